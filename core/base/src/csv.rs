@@ -11,11 +11,11 @@ pub fn csv_cell(text: &str) -> String {
         Some(b'+' | b'-') => !is_number(),
         first => matches!(first, Some(b'=' | b'@' | b'\t' | b'\r' | b'\n')),
     };
-    let guard = if is_formula { "'" } else { "" };
+    let escape_prefix = if is_formula { "'" } else { "" };
     // Some locales split cells at semicolons or tabs.
     if text.contains([',', ';', '"', '\t', '\n', '\r']) {
-        format!("\"{guard}{}\"", text.replace('"', "\"\""))
+        format!("\"{escape_prefix}{}\"", text.replace('"', "\"\""))
     } else {
-        format!("{guard}{text}")
+        format!("{escape_prefix}{text}")
     }
 }

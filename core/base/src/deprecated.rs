@@ -1,4 +1,4 @@
-//! Released names of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
+//! Deprecated aliases for released items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
 
 use crate::topology::NodeShape;
 

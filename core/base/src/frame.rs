@@ -47,7 +47,7 @@ pub struct ProcessFrame {
 pub struct Impairment {
     /// The type of degradation.
     pub kind: Kind,
-    /// Description in a few words: `work takes 10 times as long`.
+    /// A short description, such as `work takes 10 times as long`.
     pub says: String,
 }
 

@@ -12,11 +12,11 @@ use crate::time::Instant;
 /// Lanes are assigned over the whole run, so an interval keeps its lane when the visible time range changes.
 #[derive(Debug, Default)]
 pub struct Lanes {
-    groups: SortedMap<u16, Group>,
+    groups: SortedMap<u16, LaneGroup>,
 }
 
 #[derive(Debug, Default)]
-struct Group {
+struct LaneGroup {
     lanes: u32,
     free: SortedSet<u32>,
     /// The occupied lanes, each with the time at which it becomes free.

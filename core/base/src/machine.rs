@@ -1,7 +1,7 @@
-//! Contract between a protocol that runs on several processes and its driver.
+//! The interface between a distributed protocol's state machine and the driver that executes it.
 //!
-//! A machine is a plain value. A step takes an input and the local time and returns outputs, in order. It holds no clock,
-//! no random state and no connection, so a simulation, a model checker and a service can all drive the same code.
+//! A state machine is a plain value with no clock, random state or connection. Each step takes an input and the local time, and returns an ordered
+//! list of outputs. A simulation, a model checker and a real service can therefore all drive the same code.
 //!
 //! The driver must follow one durability rule: an [`Output::Send`] or [`Output::Reply`] that follows an [`Output::Persist`] in the same
 //! step is sent only once that record is durable.

@@ -1,7 +1,8 @@
 //! The names by which an SLO may refer to a metric or verdict, besides its id.
 
-/// Each line has an id, the title of its tile or badge if that differs, and further aliases. A test compares them with the titles.
-const NAMES: &str = "\
+/// Each line has a metric or verdict id, then its title in the UI (if different), then any further aliases. A test checks this table against the UI
+/// titles.
+const ALIAS_TABLE: &str = "\
 availability success_rate
 p50 p50_latency median latency_p50
 p99 p99_latency latency_p99
@@ -157,20 +158,20 @@ no-forgery rejection_of_forged_requests";
 /// The characters of an SLO's comparison operator.
 pub const COMPARISON_SIGNS: [char; 5] = ['<', '>', '=', '≤', '≥'];
 
-/// Each `(name, id)`. An id that has an alias is listed as its own name too.
+/// Iterates over all `(alias, id)` pairs. Each id in the table also appears as an alias of itself.
 pub fn result_names() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
-    NAMES.lines().flat_map(|line| {
+    ALIAS_TABLE.lines().flat_map(|line| {
         let id = line.split(' ').next().unwrap_or_default();
         line.split(' ').map(move |name| (name, id))
     })
 }
 
-/// True if the SLO `want` is the verdict `id`.
+/// True if the SLO expression `want` refers to the correctness check `id`.
 pub fn names_verdict(want: &str, id: &str) -> bool {
     !want.contains(COMPARISON_SIGNS) && result_id(want, [id].into_iter()).is_some()
 }
 
-/// The id that `name` stands for among `ids`, ignoring case and punctuation: `Maximum staleness` is `outdated`.
+/// Resolves `name` to one of `ids`, ignoring case and punctuation. For example, `Maximum staleness` resolves to `outdated`.
 pub fn result_id<'a>(
     name: &str,
     mut ids: impl Iterator<Item = &'a str> + Clone,
@@ -179,9 +180,9 @@ pub fn result_id<'a>(
         let letters = word.bytes().filter(|letter| !b" -_.()'".contains(letter));
         letters.map(|letter| letter.to_ascii_lowercase())
     }
-    let is_named = |candidate: &str| candidate == name || letters(candidate).eq(letters(name));
-    ids.clone().find(|id| is_named(id)).or_else(|| {
-        let (_, meant) = result_names().find(|(alias, _)| is_named(alias))?;
-        ids.find(|id| *id == meant)
+    let matches_name = |candidate: &str| candidate == name || letters(candidate).eq(letters(name));
+    ids.clone().find(|id| matches_name(id)).or_else(|| {
+        let (_, aliased_id) = result_names().find(|(alias, _)| matches_name(alias))?;
+        ids.find(|id| *id == aliased_id)
     })
 }

@@ -1,4 +1,4 @@
-//! Sorting, compiled once.
+//! Sorting functions that share one compiled implementation, to keep binaries small.
 //!
 //! The standard library's sort is monomorphised for every type and comparator, at about 5 KB of code each. These functions share one
 //! instance. Use them for lists of up to a few thousand items, and the standard sort for longer ones.
@@ -17,19 +17,19 @@ pub fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 
 /// Sorts by a comparison; equal items keep their order.
 pub fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
-    let mut from = order(items.len(), &|left, right| {
+    let mut permutation = order(items.len(), &|left, right| {
         compare(&items[left], &items[right])
     });
     // Applies the permutation cycle by cycle. A finished index maps to itself.
     for start in 0..items.len() {
         let mut index = start;
         loop {
-            let next = std::mem::replace(&mut from[index], index);
-            if next == start {
+            let source_index = std::mem::replace(&mut permutation[index], index);
+            if source_index == start {
                 break;
             }
-            items.swap(index, next);
-            index = next;
+            items.swap(index, source_index);
+            index = source_index;
         }
     }
 }

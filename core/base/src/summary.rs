@@ -1,4 +1,4 @@
-//! Summary of a run: metrics, charts and verdicts, as the page and the command line show them.
+//! The summary of a run: the metrics, charts and verdicts that the web UI and the CLI display.
 
 use serde::{Deserialize, Serialize};
 
@@ -211,12 +211,12 @@ pub enum Holds {
 impl Holds {
     /// Combines outcomes: failed if any failed, otherwise inconclusive if any is inconclusive, otherwise passed.
     pub fn all(outcomes: impl IntoIterator<Item = Self>) -> Self {
-        let worse = |left, right| match (left, right) {
+        let worse_of = |left, right| match (left, right) {
             (Self::No, _) | (_, Self::No) => Self::No,
             (Self::Undecided, _) | (_, Self::Undecided) => Self::Undecided,
             (Self::Yes, Self::Yes) => Self::Yes,
         };
-        outcomes.into_iter().fold(Self::Yes, worse)
+        outcomes.into_iter().fold(Self::Yes, worse_of)
     }
 }
 
@@ -249,7 +249,7 @@ pub struct ObjectiveResult {
 pub struct FaultSpan {
     /// Index in the scenario's fault list of this fault, or of the chaos (random faults) entry that generated it.
     pub origin: u32,
-    /// Effect in a few words: `app/1 crashes`.
+    /// A short description of the fault's effect, such as `app/1 crashes`.
     pub label: String,
     /// Start, in seconds.
     pub from: f64,
@@ -270,7 +270,7 @@ impl Line {
 impl Chart {
     /// Index of the last sample at or before `seconds`; `None` if the time is negative or not finite. The index is not bounds-checked.
     pub fn place(&self, seconds: f64) -> Option<usize> {
-        // Rounding may leave a time in seconds just short of a multiple of the bin.
+        // The epsilon keeps floating-point error from moving a time on a bin boundary into the previous bin.
         let index = seconds / self.bin + 1e-6;
         (index.is_finite() && index >= 0.0).then_some(index as usize)
     }
@@ -286,14 +286,19 @@ impl FaultSpan {
 impl Summary {
     /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.
     pub fn outcome(&self) -> Holds {
-        let truncated = self.truncated.as_ref().map(|_| Holds::Undecided);
-        Holds::all(self.objectives.iter().map(|slo| slo.holds).chain(truncated))
+        let truncation_outcome = self.truncated.as_ref().map(|_| Holds::Undecided);
+        Holds::all(
+            self.objectives
+                .iter()
+                .map(|slo| slo.holds)
+                .chain(truncation_outcome),
+        )
     }
 
     /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
         let objectives = self.objectives.iter().filter(|slo| slo.holds == Holds::No);
-        let is_wanted = |id: &str| {
+        let is_slo = |id: &str| {
             self.objectives
                 .iter()
                 .any(|slo| crate::internal::names_verdict(&slo.want, id))
@@ -302,7 +307,7 @@ impl Summary {
             .verdicts
             .iter()
             .filter(|verdict| verdict.holds == Holds::No);
-        let verdicts = verdicts.filter(move |verdict| !is_wanted(&verdict.id));
+        let verdicts = verdicts.filter(move |verdict| !is_slo(&verdict.id));
         let verdicts = verdicts.map(|verdict| verdict.id.as_str());
         objectives.map(|slo| slo.want.as_str()).chain(verdicts)
     }
@@ -312,12 +317,12 @@ impl Summary {
     /// The array starts with the number of lines and the length of each; then come the values.
     pub fn detach(&mut self) -> Vec<f64> {
         let lines = || self.charts.iter().flat_map(|chart| &chart.lines);
-        let mut bulk = vec![lines().count() as f64];
-        bulk.extend(lines().map(|line| line.values.len() as f64));
+        let mut flat_values = vec![lines().count() as f64];
+        flat_values.extend(lines().map(|line| line.values.len() as f64));
         for line in self.charts.iter_mut().flat_map(|chart| &mut chart.lines) {
-            bulk.append(&mut line.values);
+            flat_values.append(&mut line.values);
         }
-        bulk
+        flat_values
     }
 
     /// Restores the chart values that [`Summary::detach`] removed. If `bulk` is too short, the last lines are truncated or empty.
@@ -328,9 +333,10 @@ impl Summary {
         let (lengths, mut values) = rest.split_at((*count as usize).min(rest.len()));
         let lines = self.charts.iter_mut().flat_map(|chart| &mut chart.lines);
         for (line, length) in lines.zip(lengths) {
-            let (line_values, others) = values.split_at((*length as usize).min(values.len()));
+            let (line_values, remaining_values) =
+                values.split_at((*length as usize).min(values.len()));
             line.values = line_values.to_vec();
-            values = others;
+            values = remaining_values;
         }
     }
 
@@ -381,14 +387,14 @@ mod tests {
             chart("a", vec![line("x", &[1.0, 2.0]), line("y", &[])]),
             chart("b", vec![line("z", &[3.0])]),
         ];
-        let before = Summary {
+        let original = Summary {
             charts,
             ..Summary::default()
         };
-        let mut after = before.clone();
-        let bulk = after.detach();
-        assert!(after.charts[0].lines[0].values.is_empty());
-        after.attach(&bulk);
-        assert_eq!(before, after);
+        let mut round_tripped = original.clone();
+        let flat_values = round_tripped.detach();
+        assert!(round_tripped.charts[0].lines[0].values.is_empty());
+        round_tripped.attach(&flat_values);
+        assert_eq!(original, round_tripped);
     }
 }

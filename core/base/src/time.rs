@@ -1,7 +1,7 @@
 //! Simulated time: instants and spans in whole nanoseconds.
 //!
-//! Integers, because the order of events must never depend on rounding. A `u64` of nanoseconds
-//! holds 584 years. People write spans as `250ms`; [`Span`] reads and prints this form without loss.
+//! Times are integers, because the order of events must never depend on rounding. A `u64` of nanoseconds holds 584 years. [`Span`] parses and prints
+//! durations such as `250ms` without loss of precision.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -165,27 +165,27 @@ impl Sub for Span {
 
 impl Mul<u64> for Span {
     type Output = Self;
-    fn mul(self, times: u64) -> Self {
-        Self(self.0.saturating_mul(times))
+    fn mul(self, factor: u64) -> Self {
+        Self(self.0.saturating_mul(factor))
     }
 }
 
-/// The nearest whole number, ties to even; negative numbers and NaN become zero, the rest is clamped.
+/// Rounds to the nearest integer, with ties to even. Negative numbers and NaN become zero, and overflow saturates.
 ///
-/// From 2^52 on, numbers have no fraction, so adding 2^52 rounds, and the lowest bits of the sum are the result. This is
-/// faster than a conversion, which has to check for values out of range.
+/// An `f64` of 2^52 or more has no fractional bits, so adding 2^52 rounds the value and leaves the result in the low bits. This is faster than a cast,
+/// which needs a range check.
 #[inline]
 fn nearest(value: f64) -> u64 {
     const TWO_POW_52: f64 = (1_u64 << 52) as f64;
     if value < TWO_POW_52 {
-        let positive = if value > 0.0 { value } else { 0.0 };
-        (positive + TWO_POW_52).to_bits() - TWO_POW_52.to_bits()
+        let clamped_value = if value > 0.0 { value } else { 0.0 };
+        (clamped_value + TWO_POW_52).to_bits() - TWO_POW_52.to_bits()
     } else {
         value as u64
     }
 }
 
-/// The spellings of each unit, and its size.
+/// The accepted spellings of each time unit, and its length in nanoseconds.
 const UNITS: [(&str, u64); 7] = [
     ("ms msec millis millisecond milliseconds", 1_000_000),
     ("s sec secs second seconds", SECOND),
@@ -208,7 +208,7 @@ const DISPLAY_UNITS: [(&str, u64); 4] =
     [("s", SECOND), ("ms", 1_000_000), ("us", 1_000), ("ns", 1)];
 
 impl fmt::Display for Span {
-    /// The largest unit that leaves at most three decimals: `250ms`, `1.5s`, `0s`.
+    /// Formats the duration in the largest unit that needs at most three decimals: `250ms`, `1.5s`, `0s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0 == 0 {
             return write!(f, "0s");
@@ -222,12 +222,12 @@ impl fmt::Display for Span {
                     .find(|(_, size)| self.0.is_multiple_of(*size))
             })
             .unwrap_or(("ns", 1));
-        let (whole, rest) = (self.0 / size, self.0 % size);
-        if rest == 0 {
-            return write!(f, "{whole}{unit}");
+        let (whole_units, remainder) = (self.0 / size, self.0 % size);
+        if remainder == 0 {
+            return write!(f, "{whole_units}{unit}");
         }
-        let decimals = format!("{:03}", u128::from(rest) * 1000 / u128::from(size));
-        write!(f, "{whole}.{}{unit}", decimals.trim_end_matches('0'))
+        let decimals = format!("{:03}", u128::from(remainder) * 1000 / u128::from(size));
+        write!(f, "{whole_units}.{}{unit}", decimals.trim_end_matches('0'))
     }
 }
 
@@ -242,7 +242,7 @@ impl FromStr for Span {
 
     /// Reads `250ms`, `1.5 s`, `6m`, `2 minutes` or `1h30m`; a unit is required.
     fn from_str(text: &str) -> Result<Self, String> {
-        sum_of_terms(text.trim()).map(Self).ok_or_else(|| {
+        parse_nanos(text.trim()).map(Self).ok_or_else(|| {
             format!(
                 "expected a time such as 250ms, 1.5s, 2min or 1h, found \"{}\"",
                 shorten(text)
@@ -251,20 +251,20 @@ impl FromStr for Span {
     }
 }
 
-/// The nanoseconds of one or more numbers with units, largest unit first.
-fn sum_of_terms(mut text: &str) -> Option<u64> {
+/// Parses a duration such as `1h30m` into nanoseconds. The units must be in descending order.
+fn parse_nanos(mut text: &str) -> Option<u64> {
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
-    let (mut total, mut previous) = (0_u64, u64::MAX);
+    let (mut total_nanos, mut previous_unit) = (0_u64, u64::MAX);
     loop {
         let (number, rest) = text.split_at(text.find(|c| !is_numeric(c))?);
-        let (name, rest) = rest.split_at(rest.find(is_numeric).unwrap_or(rest.len()));
-        let Span(size) = unit(name.trim()).filter(|size| size.0 < previous)?;
-        total = total.checked_add(scale_decimal(number, size)?)?;
+        let (unit_name, rest) = rest.split_at(rest.find(is_numeric).unwrap_or(rest.len()));
+        let Span(size) = unit(unit_name.trim()).filter(|size| size.0 < previous_unit)?;
+        total_nanos = total_nanos.checked_add(scale_decimal(number, size)?)?;
         if rest.is_empty() {
-            // Half the range, so that the sum of two spans that were read cannot overflow.
-            return (total <= u64::MAX / 2).then_some(total);
+            // Only half the `u64` range is allowed, so that adding two parsed durations cannot overflow.
+            return (total_nanos <= u64::MAX / 2).then_some(total_nanos);
         }
-        (text, previous) = (rest, size);
+        (text, previous_unit) = (rest, size);
     }
 }
 
@@ -312,7 +312,7 @@ mod tests {
 
     #[test]
     fn floats_round_to_the_nearest_nanosecond() {
-        for (nanos, nearest) in [
+        for (nanos, expected) in [
             (0.0, 0),
             (-1.0, 0),
             (f64::NAN, 0),
@@ -324,7 +324,7 @@ mod tests {
             (9_007_199_254_740_993.0, 9_007_199_254_740_992),
             (f64::INFINITY, u64::MAX),
         ] {
-            assert_eq!(Span::nearest(nanos), Span(nearest), "{nanos}");
+            assert_eq!(Span::nearest(nanos), Span(expected), "{nanos}");
         }
     }
 

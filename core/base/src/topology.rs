@@ -111,7 +111,7 @@ pub struct ProcessShape {
     pub label: String,
     /// Index of the process's node in [`Topology::nodes`].
     pub node: u32,
-    /// The zone of its host, written `region/zone`.
+    /// The zone of the process's host, written `region/zone`.
     pub zone: String,
 }
 

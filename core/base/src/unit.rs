@@ -34,25 +34,28 @@ impl Unit {
     /// Formats a value and returns the number and unit symbol separately, such as `("412", "ms")`.
     pub fn parts(self, value: f64) -> (String, &'static str) {
         match self {
-            Self::Share => (digits(value * 100.0, percentage_decimals(value)), "%"),
-            Self::Seconds if value.abs() >= 1.0 => (significant(value), "s"),
+            Self::Share => (format_fixed(value * 100.0, percentage_decimals(value)), "%"),
+            Self::Seconds if value.abs() >= 1.0 => (format_significant(value), "s"),
             Self::Seconds if value.abs() >= 0.001 || value == 0.0 => {
-                (significant(value * 1e3), "ms")
+                (format_significant(value * 1e3), "ms")
             }
-            Self::Seconds => (significant(value * 1e6), "\u{b5}s"),
-            Self::PerSecond => (significant(value), "/s"),
-            Self::Count => (digits(value, 0), ""),
-            Self::Times => (digits(value, 2), "x"),
+            Self::Seconds => (format_significant(value * 1e6), "\u{b5}s"),
+            Self::PerSecond => (format_significant(value), "/s"),
+            Self::Count => (format_fixed(value, 0), ""),
+            Self::Times => (format_fixed(value, 2), "x"),
             Self::Dollars => {
                 let sign = if value < 0.0 { "-" } else { "" };
                 let decimals = if value.abs() < 100.0 { 2 } else { 0 };
-                (format!("{sign}${}", digits(value.abs(), decimals)), "")
+                (
+                    format!("{sign}${}", format_fixed(value.abs(), decimals)),
+                    "",
+                )
             }
         }
     }
 }
 
-/// The number of decimals, which grows as a ratio approaches 1: 99.95 % and 99.999 % are far apart.
+/// The number of decimals to show in a percentage. Values near 100 % get more, to distinguish 99.95 % from 99.999 %.
 fn percentage_decimals(value: f64) -> usize {
     match 1.0 - value {
         missing if missing <= 0.0 => 0,
@@ -67,32 +70,32 @@ fn percentage_decimals(value: f64) -> usize {
 }
 
 /// Formats a value with three significant digits, or as an integer from 100 up.
-fn significant(value: f64) -> String {
+fn format_significant(value: f64) -> String {
     match value.abs() {
-        size if size >= 99.95 || size == 0.0 => digits(value, 0),
-        size if size >= 9.995 => digits(value, 1),
-        _ => digits(value, 2),
+        size if size >= 99.95 || size == 0.0 => format_fixed(value, 0),
+        size if size >= 9.995 => format_fixed(value, 1),
+        _ => format_fixed(value, 2),
     }
 }
 
-/// A number with `decimals` decimals, and commas between thousands.
-fn digits(value: f64, decimals: usize) -> String {
+/// Formats a number with `decimals` decimal places and thousands separators.
+fn format_fixed(value: f64, decimals: usize) -> String {
     let text = format!("{value:.decimals$}");
     let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
     let (sign, whole) = whole
         .strip_prefix('-')
         .map_or(("", whole), |rest| ("-", rest));
-    let mut grouped = String::new();
+    let mut grouped_digits = String::new();
     for (index, digit) in whole.chars().enumerate() {
         if index > 0 && (whole.len() - index).is_multiple_of(3) {
-            grouped.push(',');
+            grouped_digits.push(',');
         }
-        grouped.push(digit);
+        grouped_digits.push(digit);
     }
     if fraction.is_empty() {
-        format!("{sign}{grouped}")
+        format!("{sign}{grouped_digits}")
     } else {
-        format!("{sign}{grouped}.{fraction}")
+        format!("{sign}{grouped_digits}.{fraction}")
     }
 }
 

@@ -1,7 +1,7 @@
-//! Released methods of engine types. `docs/upgrading.md` lists the replacements.
+//! Deprecated methods of engine types, kept for compatibility. `docs/upgrading.md` lists the replacements.
 //!
-//! Four of them take types of `netsplit-model`, which this crate cannot name. They take a trait instead, which that crate implements.
-//! Each trait also holds through [`Deref`], so that arguments coerce as they do for a concrete type.
+//! Four methods accept types from `netsplit-model`, which this crate cannot depend on. They are generic over traits that `netsplit-model` implements.
+//! Each trait is also implemented through [`Deref`], so that arguments coerce as they would for a concrete type.
 
 pub(crate) mod extensions;
 
@@ -190,14 +190,14 @@ macro_rules! serialize_in_snake_case {
 serialize_in_snake_case!(BreakerState, MessageKind, Outcome, ReportName, Status);
 
 fn snake_case(name: &str) -> String {
-    let mut snake = String::new();
+    let mut snake_name = String::new();
     for letter in name.chars() {
-        if letter.is_ascii_uppercase() && !snake.is_empty() {
-            snake.push('_');
+        if letter.is_ascii_uppercase() && !snake_name.is_empty() {
+            snake_name.push('_');
         }
-        snake.push(letter.to_ascii_lowercase());
+        snake_name.push(letter.to_ascii_lowercase());
     }
-    snake
+    snake_name
 }
 
 impl crate::packet::Request {

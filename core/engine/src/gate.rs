@@ -28,7 +28,7 @@ pub const GATES: usize = 4;
 #[doc(hidden)]
 pub const BULKHEAD: usize = 1;
 
-/// Index of the circuit breaker among the gates of a call.
+/// Index of the circuit breaker among the gates (admission control policies) of a call.
 pub(crate) const BREAKER: usize = 2;
 
 /// The admission control policies of a call, in the order in which an attempt passes them; `None` for a policy that is not set.
@@ -59,12 +59,12 @@ impl<T> Default for Notes<T> {
 
 impl<T: Copy> Notes<T> {
     /// Stores a value and returns its ticket.
-    pub fn keep(&mut self, note: T) -> Ticket {
-        if let Some(free) = self.free.pop() {
-            self.slots[free as usize] = note;
-            return Ticket(free);
+    pub fn keep(&mut self, value: T) -> Ticket {
+        if let Some(free_index) = self.free.pop() {
+            self.slots[free_index as usize] = value;
+            return Ticket(free_index);
         }
-        self.slots.push(note);
+        self.slots.push(value);
         Ticket(self.slots.len() as u32 - 1)
     }
 

@@ -66,11 +66,11 @@ impl Letters {
     /// Stores a message and returns the handle to send.
     pub fn post<M: Clone + 'static>(&mut self, message: M) -> Letter {
         let message_type = TypeId::of::<M>();
-        let known = self
+        let existing_table = self
             .tables
             .iter()
             .position(|(table_type, _)| *table_type == message_type);
-        let table = known.unwrap_or_else(|| {
+        let table = existing_table.unwrap_or_else(|| {
             let table = SlotMap::<MessageKey, M>::with_key();
             self.tables.push((message_type, Box::new(table)));
             self.tables.len() - 1
@@ -126,15 +126,15 @@ mod tests {
     #[test]
     fn a_message_is_taken_once_and_only_as_its_own_type() {
         let mut letters = Letters::default();
-        let (word, number) = (letters.post("vote"), letters.post(7_u64));
-        let copy = letters.copy(word).expect("it is on its way");
+        let (text_handle, number_handle) = (letters.post("vote"), letters.post(7_u64));
+        let copy = letters.copy(text_handle).expect("it is on its way");
         assert_eq!(letters.count(), 3);
-        assert_eq!(letters.open::<u64>(word), None, "of another type");
-        assert_eq!(letters.open(word), Some("vote"));
-        assert_eq!(letters.open::<&str>(word), None, "open already");
+        assert_eq!(letters.open::<u64>(text_handle), None, "of another type");
+        assert_eq!(letters.open(text_handle), Some("vote"));
+        assert_eq!(letters.open::<&str>(text_handle), None, "open already");
         assert_eq!(letters.open(copy), Some("vote"));
-        letters.discard(number);
+        letters.discard(number_handle);
         assert_eq!(letters.count(), 0);
-        assert!(letters.copy(number).is_none());
+        assert!(letters.copy(number_handle).is_none());
     }
 }

@@ -22,10 +22,10 @@ new_key_type! {
     pub struct CallId;
 }
 
-/// The value of a `Refused` response if the request had reached the process: the connection was reset, and the request may have had an effect.
+/// The value of a `Refused` response whose connection was reset after the request arrived. The request may have taken effect.
 pub(crate) const CONNECTION_RESET: u32 = 1;
 
-/// Link numbers from this one on name no link of the topology, but a probe on the process's own host.
+/// The first loopback link number. Numbers at or above it are not in the topology; they identify probes on a process's own host.
 pub(crate) const LOOPBACK: u32 = 1 << 31;
 
 /// A message between two processes. It is self-contained, because the sender may have given up before it arrives.
@@ -132,7 +132,7 @@ impl Order {
 pub struct Seen([u8; 3]);
 
 impl Seen {
-    /// The highest position that fits.
+    /// The highest log position that fits in 24 bits.
     const MAX_POSITION: u32 = (1 << 24) - 1;
 
     /// Packs a position, saturating at the 24-bit maximum.
@@ -162,7 +162,7 @@ pub enum Token {
 
 impl Token {
     /// The flag that distinguishes a log position from a written value.
-    const POSITION: u32 = 1 << 31;
+    const POSITION_FLAG: u32 = 1 << 31;
 
     /// Encodes the token for [`Request::value`]. A log position is limited to 31 bits.
     #[inline]
@@ -170,7 +170,7 @@ impl Token {
         match self {
             Self::Nothing | Self::Position(0) => 0,
             Self::Write(value) => value,
-            Self::Position(position) => Self::POSITION | position,
+            Self::Position(position) => Self::POSITION_FLAG | position,
         }
     }
 
@@ -179,7 +179,7 @@ impl Token {
     pub fn of(value: u32) -> Self {
         match value {
             0 => Self::Nothing,
-            Self::POSITION.. => Self::Position(value & !Self::POSITION),
+            Self::POSITION_FLAG.. => Self::Position(value & !Self::POSITION_FLAG),
             _ => Self::Write(value),
         }
     }
@@ -369,26 +369,30 @@ impl TimeLeft {
     pub const UNSAID: Self = Self(u16::MAX);
 
     /// Bits of the mantissa.
-    const BITS: u32 = 11;
+    const MANTISSA_BITS: u32 = 11;
 
     /// Encodes the remaining time; `None` gives [`Self::UNSAID`].
-    pub fn new(left: Option<Span>) -> Self {
-        let Some(Span(nanos)) = left else {
+    pub fn new(remaining: Option<Span>) -> Self {
+        let Some(Span(nanos)) = remaining else {
             return Self::UNSAID;
         };
-        let exponent = (u64::BITS - nanos.leading_zeros()).saturating_sub(Self::BITS);
+        let exponent =
+            (u64::BITS - nanos.leading_zeros()).saturating_sub(Self::MANTISSA_BITS);
         // The largest encodable duration exceeds any deadline that a scenario can set.
         let max_encoded = u16::MAX - 1;
-        if exponent > u32::from(max_encoded >> Self::BITS) {
+        if exponent > u32::from(max_encoded >> Self::MANTISSA_BITS) {
             return Self(max_encoded);
         }
-        Self(((exponent as u16) << Self::BITS | (nanos >> exponent) as u16).min(max_encoded))
+        Self(
+            ((exponent as u16) << Self::MANTISSA_BITS | (nanos >> exponent) as u16)
+                .min(max_encoded),
+        )
     }
 
     /// The remaining time, if the caller propagates its deadline.
     pub fn span(self) -> Option<Span> {
-        let mantissa = u64::from(self.0) & ((1 << Self::BITS) - 1);
-        (self != Self::UNSAID).then(|| Span(mantissa << (self.0 >> Self::BITS)))
+        let mantissa = u64::from(self.0) & ((1 << Self::MANTISSA_BITS) - 1);
+        (self != Self::UNSAID).then(|| Span(mantissa << (self.0 >> Self::MANTISSA_BITS)))
     }
 }
 
@@ -413,9 +417,9 @@ mod tests {
 
     #[test]
     fn a_response_carries_positions_of_three_bytes() {
-        let carried = |position| Seen::new(position).position();
+        let round_trip = |position| Seen::new(position).position();
         assert_eq!(
-            [0, 7, 70_000, 1 << 24].map(carried),
+            [0, 7, 70_000, 1 << 24].map(round_trip),
             [0, 7, 70_000, Seen::MAX_POSITION]
         );
     }
@@ -433,13 +437,13 @@ mod tests {
             5_000_000_000,
             3_600_000_000_000,
         ] {
-            let told = TimeLeft::new(Some(Span(nanos)))
+            let decoded_nanos = TimeLeft::new(Some(Span(nanos)))
                 .span()
                 .expect("it is said")
                 .0;
             assert!(
-                told <= nanos && told >= nanos - nanos / 1000,
-                "{nanos}: {told}"
+                decoded_nanos <= nanos && decoded_nanos >= nanos - nanos / 1000,
+                "{nanos}: {decoded_nanos}"
             );
         }
     }

@@ -3,11 +3,11 @@
 //! A [`Payload`] is `Copy` and never allocates. In a packet it takes six bytes: a [`PayloadTag`] and the 32-bit `value` field. Read it
 //! with [`Request::payload`] and set it with [`Request::with_payload`], which keep the two parts together.
 //!
-//! Drivers that use only `value` keep working: it holds the same encoding as before there was a tag, and the simulation derives the tag
-//! of the requests that they send.
+//! A driver may ignore the tag and use only `value`, whose encoding does not depend on the tag. The simulation derives the tag for the requests of
+//! such a driver.
 //!
-//! Larger content travels by handle: protocol messages as [letters](crate::letters), key versions as [`SessionVersions`], and endpoint
-//! lists through [`Runtime::reply_with_instances`](crate::driver::Runtime::reply_with_instances).
+//! Larger content is passed by handle: protocol messages through the [payload store](crate::letters), key versions as [`SessionVersions`], and
+//! endpoint lists through [`Runtime::reply_with_instances`](crate::driver::Runtime::reply_with_instances).
 
 use crate::driver::MachineSettings;
 use crate::packet::{Order, Request, Token};
@@ -50,7 +50,7 @@ pub enum Payload {
 /// A handle to an immutable version vector. For each store, the vector holds the newest version of the request's key that the user's
 /// session has seen.
 ///
-/// Requests and responses carry it, so a lost response tells its caller nothing. Drivers use
+/// The handle travels in requests and responses, so a lost response does not advance the caller's session. Drivers use
 /// [`Runtime::version_seen`](crate::driver::Runtime::version_seen) and [`Runtime::note_version`](crate::driver::Runtime::note_version).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct SessionVersions(pub(crate) u32);
@@ -77,16 +77,16 @@ enum Tag {
     Invalidate,
     Session,
     Event,
-    /// A transaction call. Holds the high byte of the fencing token, for which the value has no room.
+    /// A transaction call. The field is the high byte of the fencing token, which does not fit in `value`.
     Transaction(u8),
     Unlock,
     Heartbeat,
     Leave,
     ReadOnly(u8),
     Encoded,
-    /// Only in a packet: the value is a handle to another payload and its session versions.
+    /// The value is a handle to another payload and its session versions. This tag appears only in packets.
     Versioned,
-    /// The expected value of a compare-and-set, with the ordinal of its write.
+    /// The value is the one that a compare-and-set expects. The field is the write's index among its client request's writes to one store.
     Expected(u8),
 }
 
@@ -96,12 +96,12 @@ impl PayloadTag {
 
     pub(crate) const VERSIONED: Self = Self(Tag::Versioned);
 
-    /// The tag of a compare-and-set that makes the write with this ordinal.
+    /// Creates the tag of a compare-and-set. `ordinal` is its index among its client request's writes to one store.
     pub(crate) fn compare_and_set(ordinal: u8) -> Self {
         Self(Tag::Expected(ordinal))
     }
 
-    /// The ordinal of the write that a compare-and-set makes.
+    /// The index of a compare-and-set among its client request's writes to one store; 0 for any other payload.
     #[inline]
     pub(crate) fn ordinal(self) -> u8 {
         if let Tag::Expected(ordinal) = self.0 {
@@ -188,7 +188,7 @@ impl Payload {
         }
     }
 
-    /// Decodes a value without a tag. Only the callee knows whether the value of a write stands for something else.
+    /// Decodes an untagged value. A write is decoded by the callee's settings, because its meaning depends on the callee.
     pub(crate) fn decode(verb: Verb, value: u32, callee: Option<&dyn MachineSettings>) -> Self {
         match verb {
             Verb::Read => Self::Session(Token::of(value)),
@@ -211,7 +211,7 @@ impl Payload {
         }
     }
 
-    /// The payload of a read that must include the session's state. A transaction under a lock goes to the primary anyway.
+    /// Attaches a session token to the payload of a read. A [`Self::Transaction`] needs no token, because it always goes to the primary.
     pub(crate) fn in_session(self, token: Token) -> Self {
         match self {
             Self::ReadOnly { transaction, .. } => Self::ReadOnly {
@@ -241,7 +241,7 @@ impl Request {
 
     /// The payload of a request in which a driver may have replaced `verb` or `value` without updating the tag.
     pub(crate) fn edited_payload(&self) -> Payload {
-        let fits = match self.tag.0 {
+        let can_trust_tag = match self.tag.0 {
             Tag::Value
             | Tag::Invalidate
             | Tag::Session
@@ -254,7 +254,7 @@ impl Request {
                 self.verb == Verb::Write
             }
         };
-        if fits {
+        if can_trust_tag {
             self.payload()
         } else if self.verb == Verb::Write && self.value != DROP {
             Payload::Encoded(self.value)
@@ -309,7 +309,7 @@ mod tests {
 
     #[test]
     fn every_payload_round_trips_through_a_packet() {
-        let order = Order {
+        let transaction_call = Order {
             transaction: 255,
             token: u32::MAX,
         };
@@ -320,7 +320,7 @@ mod tests {
             Payload::Session(Token::Write(u32::MAX >> 1)),
             Payload::Session(Token::Position(u32::MAX >> 1)),
             Payload::Event(EventId(u32::MAX)),
-            Payload::Transaction(order),
+            Payload::Transaction(transaction_call),
             Payload::Unlock(u32::MAX),
             Payload::ReadOnly {
                 transaction: 255,

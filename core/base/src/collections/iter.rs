@@ -1,4 +1,4 @@
-//! Iterators over a map's chunks. They are written out because `Flatten` and `Chain` generate several times more code.
+//! Iterators over a map's chunks. They avoid `Flatten` and `Chain`, which generate several times more code.
 
 use std::{mem, slice, vec};
 
@@ -42,8 +42,8 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {
-        let middle: usize = self.middle.iter().map(Vec::len).sum();
-        let len = self.front.len() + middle + self.back.len();
+        let middle_len: usize = self.middle.iter().map(Vec::len).sum();
+        let len = self.front.len() + middle_len + self.back.len();
         (len, Some(len))
     }
 

@@ -16,26 +16,26 @@ const CHUNK_BYTES: usize = 2048;
 /// The list of chunks is itself a vector. Prefer a B-tree for many millions of entries in random order.
 #[derive(Clone)]
 pub struct SortedMap<K, V> {
-    /// The chunks before the last. None is empty.
+    /// All chunks except the last. No chunk in this list is empty.
     pub(super) head: Vec<Vec<(K, V)>>,
     /// The last chunk, which is empty only if the map is.
     pub(super) tail: Vec<(K, V)>,
     pub(super) len: usize,
 }
 
-/// The position of an entry, or of the gap before it. The tail's chunk number is the length of the head.
+/// The position of an entry, or of the insertion point before it. The chunk index of `tail` is `head.len()`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Position {
     pub(super) chunk: usize,
     pub(super) index: usize,
 }
 
-const FIRST: Position = Position { chunk: 0, index: 0 };
+const FIRST_POSITION: Position = Position { chunk: 0, index: 0 };
 
 /// The methods are those of [`std::collections::BTreeMap`].
 #[expect(missing_docs, reason = "the standard library documents them")]
 impl<K, V> SortedMap<K, V> {
-    const CHUNK_LEN: usize = 16 + CHUNK_BYTES / (size_of::<(K, V)>() + 1);
+    const MAX_CHUNK_LEN: usize = 16 + CHUNK_BYTES / (size_of::<(K, V)>() + 1);
 
     pub const fn new() -> Self {
         Self {
@@ -98,7 +98,7 @@ impl<K, V> SortedMap<K, V> {
     pub fn first_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
         (!self.is_empty()).then_some(OccupiedEntry {
             map: self,
-            at: FIRST,
+            at: FIRST_POSITION,
         })
     }
 
@@ -118,8 +118,8 @@ impl<K, V> SortedMap<K, V> {
 
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
         self.len = 0;
-        for chunk in 0..=self.head.len() {
-            let chunk = self.chunk_mut(chunk);
+        for chunk_index in 0..=self.head.len() {
+            let chunk = self.chunk_mut(chunk_index);
             chunk.retain_mut(|(key, value)| keep(key, value));
             self.len += chunk.len();
         }
@@ -131,8 +131,8 @@ impl<K, V> SortedMap<K, V> {
         self.head.get(chunk).unwrap_or(&self.tail)
     }
 
-    pub(super) fn chunk_mut(&mut self, chunk: usize) -> &mut Vec<(K, V)> {
-        self.head.get_mut(chunk).unwrap_or(&mut self.tail)
+    pub(super) fn chunk_mut(&mut self, chunk_index: usize) -> &mut Vec<(K, V)> {
+        self.head.get_mut(chunk_index).unwrap_or(&mut self.tail)
     }
 
     fn end(&self) -> Position {
@@ -142,50 +142,53 @@ impl<K, V> SortedMap<K, V> {
         }
     }
 
-    pub(super) fn insert_at(&mut self, mut at: Position, entry: (K, V)) -> &mut V {
-        if self.chunk(at.chunk).len() >= Self::CHUNK_LEN {
-            at = self.split(at);
+    pub(super) fn insert_at(&mut self, mut position: Position, entry: (K, V)) -> &mut V {
+        if self.chunk(position.chunk).len() >= Self::MAX_CHUNK_LEN {
+            position = self.split(position);
         }
         self.len += 1;
-        let chunk = self.chunk_mut(at.chunk);
-        chunk.insert(at.index, entry);
-        &mut chunk[at.index].1
+        let chunk = self.chunk_mut(position.chunk);
+        chunk.insert(position.index, entry);
+        &mut chunk[position.index].1
     }
 
-    /// Splits the chunk of a gap, and returns the gap's new position.
+    /// Splits the chunk that contains an insertion point, and returns the new position of that point.
     #[cold]
-    fn split(&mut self, at: Position) -> Position {
-        // Ascending keys fill every chunk completely.
-        let middle = if at == self.end() {
-            at.index
+    fn split(&mut self, position: Position) -> Position {
+        // An append starts a new chunk, so keys inserted in ascending order fill every chunk completely.
+        let split_index = if position == self.end() {
+            position.index
         } else {
-            Self::CHUNK_LEN / 2
+            Self::MAX_CHUNK_LEN / 2
         };
-        let chunk = self.chunk_mut(at.chunk);
-        let upper = chunk.split_off(middle);
+        let chunk = self.chunk_mut(position.chunk);
+        let upper = chunk.split_off(split_index);
         let lower = mem::replace(chunk, upper);
-        self.head.insert(at.chunk, lower);
-        at.index.checked_sub(middle).map_or(at, |index| Position {
-            chunk: at.chunk + 1,
-            index,
-        })
+        self.head.insert(position.chunk, lower);
+        position
+            .index
+            .checked_sub(split_index)
+            .map_or(position, |index| Position {
+                chunk: position.chunk + 1,
+                index,
+            })
     }
 
-    pub(super) fn remove_at(&mut self, at: Position) -> (K, V) {
+    pub(super) fn remove_at(&mut self, position: Position) -> (K, V) {
         self.len -= 1;
-        let chunk = self.chunk_mut(at.chunk);
-        let entry = chunk.remove(at.index);
+        let chunk = self.chunk_mut(position.chunk);
+        let entry = chunk.remove(position.index);
         if chunk.is_empty() && !self.head.is_empty() {
-            self.remove_chunk(at.chunk);
+            self.remove_chunk(position.chunk);
         }
         entry
     }
 
     #[cold]
-    fn remove_chunk(&mut self, chunk: usize) {
-        let previous = self.head.remove(chunk.min(self.head.len() - 1));
+    fn remove_chunk(&mut self, chunk_index: usize) {
+        let removed_chunk = self.head.remove(chunk_index.min(self.head.len() - 1));
         if self.tail.is_empty() {
-            self.tail = previous;
+            self.tail = removed_chunk;
         }
     }
 
@@ -210,8 +213,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let at = self.search(key).ok()?;
-        let (key, value) = self.chunk(at.chunk).get(at.index)?;
+        let position = self.search(key).ok()?;
+        let (key, value) = self.chunk(position.chunk).get(position.index)?;
         Some((key, value))
     }
 
@@ -219,8 +222,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let at = self.search(key).ok()?;
-        let entry = self.chunk_mut(at.chunk).get_mut(at.index);
+        let position = self.search(key).ok()?;
+        let entry = self.chunk_mut(position.chunk).get_mut(position.index);
         entry.map(|(_, value)| value)
     }
 
@@ -245,8 +248,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let at = self.search(key).ok()?;
-        Some(self.remove_at(at).1)
+        let position = self.search(key).ok()?;
+        Some(self.remove_at(position).1)
     }
 
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
@@ -258,38 +261,42 @@ impl<K: Ord, V> SortedMap<K, V> {
 
     /// Unlike the standard method, this does not panic if the range is reversed.
     pub fn range(&self, range: impl RangeBounds<K>) -> Iter<'_, K, V> {
-        self.between(range.start_bound(), range.end_bound())
+        self.iter_between(range.start_bound(), range.end_bound())
     }
 
     pub fn range_mut(&mut self, range: impl RangeBounds<K>) -> IterMut<'_, K, V> {
-        let (from, to) = self.positions(range.start_bound(), range.end_bound());
+        let (from, to) = self.bound_positions(range.start_bound(), range.end_bound());
         if from.chunk == to.chunk {
             let entries = &mut self.chunk_mut(from.chunk)[from.index..to.index];
             return IterMut::new(entries, &mut [], &mut []);
         }
-        let (before, rest) = self.head.split_at_mut(to.chunk);
-        let (first, middle) = before[from.chunk..].split_at_mut(1);
-        let last = rest.first_mut().unwrap_or(&mut self.tail);
-        IterMut::new(&mut first[0][from.index..], middle, &mut last[..to.index])
+        let (earlier_chunks, later_chunks) = self.head.split_at_mut(to.chunk);
+        let (first_chunk, middle) = earlier_chunks[from.chunk..].split_at_mut(1);
+        let last_chunk = later_chunks.first_mut().unwrap_or(&mut self.tail);
+        IterMut::new(
+            &mut first_chunk[0][from.index..],
+            middle,
+            &mut last_chunk[..to.index],
+        )
     }
 
     #[must_use]
     pub fn split_off(&mut self, key: &K) -> Self {
         let (Ok(at) | Err(at)) = self.search(key);
-        let mut upper = mem::take(self);
-        self.head = upper.head.drain(..at.chunk).collect();
-        self.tail = upper.chunk_mut(0).drain(..at.index).collect();
+        let mut upper_map = mem::take(self);
+        self.head = upper_map.head.drain(..at.chunk).collect();
+        self.tail = upper_map.chunk_mut(0).drain(..at.index).collect();
         self.refill_tail();
         self.len = self.head.iter().map(Vec::len).sum::<usize>() + self.tail.len();
-        upper.len -= self.len;
-        upper
+        upper_map.len -= self.len;
+        upper_map
     }
 
     pub fn append(&mut self, other: &mut Self) {
         self.extend(mem::take(other));
     }
 
-    /// The position of a key, or else of the gap where it belongs. Only the tail has a gap after its last entry.
+    /// Returns `Ok` with the position of a key, or `Err` with its insertion point. Only in `tail` can an insertion point follow a chunk's last entry.
     fn search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
     where
         K: Borrow<Q>,
@@ -318,32 +325,32 @@ impl<K: Ord, V> SortedMap<K, V> {
         Err(Position { chunk, index })
     }
 
-    fn between(&self, start: Bound<&K>, end: Bound<&K>) -> Iter<'_, K, V> {
-        let (from, to) = self.positions(start, end);
-        let (first, last) = (self.chunk(from.chunk), self.chunk(to.chunk));
+    fn iter_between(&self, start: Bound<&K>, end: Bound<&K>) -> Iter<'_, K, V> {
+        let (from, to) = self.bound_positions(start, end);
+        let (first_chunk, last_chunk) = (self.chunk(from.chunk), self.chunk(to.chunk));
         if from.chunk == to.chunk {
-            return Iter::new(&first[from.index..to.index], &[], &[]);
+            return Iter::new(&first_chunk[from.index..to.index], &[], &[]);
         }
         let middle = &self.head[from.chunk + 1..to.chunk];
-        Iter::new(&first[from.index..], middle, &last[..to.index])
+        Iter::new(&first_chunk[from.index..], middle, &last_chunk[..to.index])
     }
 
-    fn positions(&self, start: Bound<&K>, end: Bound<&K>) -> (Position, Position) {
+    fn bound_positions(&self, start: Bound<&K>, end: Bound<&K>) -> (Position, Position) {
         let from = match start {
-            Bound::Included(key) => self.gap(key, false),
-            Bound::Excluded(key) => self.gap(key, true),
-            Bound::Unbounded => FIRST,
+            Bound::Included(key) => self.position_beside(key, false),
+            Bound::Excluded(key) => self.position_beside(key, true),
+            Bound::Unbounded => FIRST_POSITION,
         };
         let to = match end {
-            Bound::Included(key) => self.gap(key, true),
-            Bound::Excluded(key) => self.gap(key, false),
+            Bound::Included(key) => self.position_beside(key, true),
+            Bound::Excluded(key) => self.position_beside(key, false),
             Bound::Unbounded => self.end(),
         };
         (from, to.max(from))
     }
 
-    /// The gap before or after a key.
-    fn gap(&self, key: &K, is_after: bool) -> Position {
+    /// The position just before `key`, or just after it if `is_after` is set.
+    fn position_beside(&self, key: &K, is_after: bool) -> Position {
         match self.search(key) {
             Ok(at) => Position {
                 index: at.index + usize::from(is_after),

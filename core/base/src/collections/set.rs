@@ -99,12 +99,12 @@ impl<T: Ord> SortedSet<T> {
     }
 
     pub fn intersection<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> + Clone {
-        let (small, large) = if self.len() <= other.len() {
+        let (smaller_set, larger_set) = if self.len() <= other.len() {
             (self, other)
         } else {
             (other, self)
         };
-        small.iter().filter(|item| large.contains(item))
+        smaller_set.iter().filter(|item| larger_set.contains(item))
     }
 
     pub fn is_subset(&self, other: &Self) -> bool {

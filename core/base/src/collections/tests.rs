@@ -7,15 +7,15 @@ use std::ops::Bound;
 use super::{SortedMap, SortedSet};
 use crate::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 
-/// Large, so that a chunk holds few entries.
-type Value = [u32; 32];
+/// A large value type, so that a chunk holds few entries.
+type LargeValue = [u32; 32];
 
 fn random_numbers(seed: u64) -> impl FnMut(u32) -> u32 {
-    let (luck, mut ordinal) = (Luck::new(Seed(seed)), 0);
+    let (rng, mut ordinal) = (Luck::new(Seed(seed)), 0);
     move |limit| {
         ordinal += 1;
         let key = DrawKey::ordinal(ordinal);
-        let draw = luck.draw(Entity::named("test"), Purpose::Arrival, key);
+        let draw = rng.draw(Entity::named("test"), Purpose::Arrival, key);
         (draw.uniform() * f64::from(limit)) as u32
     }
 }
@@ -26,7 +26,7 @@ fn hash(value: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-fn assert_same(map: &SortedMap<u32, Value>, oracle: &BTreeMap<u32, Value>) {
+fn assert_matches_oracle(map: &SortedMap<u32, LargeValue>, oracle: &BTreeMap<u32, LargeValue>) {
     assert_eq!(map.len(), oracle.len());
     assert!(map.iter().eq(oracle));
     assert!(map.iter().rev().eq(oracle.iter().rev()));
@@ -38,36 +38,40 @@ fn assert_same(map: &SortedMap<u32, Value>, oracle: &BTreeMap<u32, Value>) {
 fn random_operations_agree_with_a_b_tree() {
     let mut max_chunks = 0;
     for seed in 0..20 {
-        let mut random = random_numbers(seed);
+        let mut random_below = random_numbers(seed);
         let (mut map, mut oracle) = (SortedMap::new(), BTreeMap::new());
         for step in 0..3000 {
-            let key = if seed % 4 == 0 { step } else { random(500) };
+            let key = if seed % 4 == 0 {
+                step
+            } else {
+                random_below(500)
+            };
             let bound = |kind, key| {
                 [Bound::Included(key), Bound::Excluded(key), Bound::Unbounded][kind as usize]
             };
             let range = (
-                bound(random(3), key),
-                bound(random(3), key + 1 + random(90)),
+                bound(random_below(3), key),
+                bound(random_below(3), key + 1 + random_below(90)),
             );
             // The map grows, then empties.
-            match random(if step < 1500 { 200 } else { 500 }) {
+            match random_below(if step < 1500 { 200 } else { 500 }) {
                 0 => {
                     map.retain(|stored_key, _| stored_key / 40 != key / 40);
                     oracle.retain(|stored_key, _| stored_key / 40 != key / 40);
                 }
                 1 => {
                     let (mut upper, mut expected) = (map.split_off(&key), oracle.split_off(&key));
-                    assert_same(&upper, &expected);
-                    assert_same(&map, &oracle);
+                    assert_matches_oracle(&upper, &expected);
+                    assert_matches_oracle(&map, &oracle);
                     map.append(&mut upper);
                     oracle.append(&mut expected);
                 }
                 2..20 => {
                     map.range_mut(range)
-                        .for_each(|(_, value): (_, &mut Value)| value[0] += 1);
+                        .for_each(|(_, value): (_, &mut LargeValue)| value[0] += 1);
                     oracle
                         .range_mut(range)
-                        .for_each(|(_, value): (_, &mut Value)| value[0] += 1);
+                        .for_each(|(_, value): (_, &mut LargeValue)| value[0] += 1);
                 }
                 20..170 => assert_eq!(map.insert(key, [step; 32]), oracle.insert(key, [step; 32])),
                 170..300 => assert_eq!(map.remove(&key), oracle.remove(&key)),
@@ -78,7 +82,7 @@ fn random_operations_agree_with_a_b_tree() {
             assert!(map.range(range).eq(oracle.range(range)));
             assert!(map.range(range).rev().eq(oracle.range(range).rev()));
             if step % 50 == 0 {
-                assert_same(&map, &oracle);
+                assert_matches_oracle(&map, &oracle);
                 assert!(map.clone().into_iter().eq(oracle.clone()));
             }
             max_chunks = max_chunks.max(map.head.len());
@@ -106,21 +110,43 @@ fn equality_hashes_and_serialisation_ignore_the_insertion_order() {
 
 #[test]
 fn set_operations_agree_with_a_b_tree() {
-    let mut random = random_numbers(1);
+    let mut random_below = random_numbers(1);
     for _ in 0..200 {
-        let lists = [3, 12].map(|limit| (0..random(limit)).map(|_| random(8)).collect::<Vec<_>>());
-        let [a, b] = lists.clone().map(SortedSet::from_iter);
-        let [x, y] = lists.map(BTreeSet::from_iter);
-        assert!(a.difference(&b).eq(x.difference(&y)));
-        assert!(b.intersection(&a).eq(y.intersection(&x)));
-        assert_eq!(
-            (a.is_subset(&b), a.is_disjoint(&b), a.cmp(&b)),
-            (x.is_subset(&y), x.is_disjoint(&y), x.cmp(&y))
+        let lists = [3, 12].map(|limit| {
+            (0..random_below(limit))
+                .map(|_| random_below(8))
+                .collect::<Vec<_>>()
+        });
+        let [left, right] = lists.clone().map(SortedSet::from_iter);
+        let [left_oracle, right_oracle] = lists.map(BTreeSet::from_iter);
+        assert!(
+            left.difference(&right)
+                .eq(left_oracle.difference(&right_oracle))
         );
-        assert_eq!((format!("{b:?}"), hash(&b)), (format!("{y:?}"), hash(&y)));
+        assert!(
+            right
+                .intersection(&left)
+                .eq(right_oracle.intersection(&left_oracle))
+        );
         assert_eq!(
-            serde_json::to_value(&b).unwrap(),
-            serde_json::to_value(&y).unwrap()
+            (
+                left.is_subset(&right),
+                left.is_disjoint(&right),
+                left.cmp(&right)
+            ),
+            (
+                left_oracle.is_subset(&right_oracle),
+                left_oracle.is_disjoint(&right_oracle),
+                left_oracle.cmp(&right_oracle)
+            )
+        );
+        assert_eq!(
+            (format!("{right:?}"), hash(&right)),
+            (format!("{right_oracle:?}"), hash(&right_oracle))
+        );
+        assert_eq!(
+            serde_json::to_value(&right).unwrap(),
+            serde_json::to_value(&right_oracle).unwrap()
         );
     }
 }

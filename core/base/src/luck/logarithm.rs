@@ -1,7 +1,7 @@
-//! Natural logarithm of positive numbers, by table: half of the cost of an exponential draw.
+//! A table-driven natural logarithm. The logarithm accounts for half the cost of an exponential sample.
 //!
-//! Tang, "Table-driven implementation of the logarithm function in IEEE floating-point arithmetic" (ACM Transactions on
-//! Mathematical Software 16, 1990), with the quotient replaced by a product:
+//! The method follows Tang, "Table-driven implementation of the logarithm function in IEEE floating-point arithmetic" (ACM Transactions on
+//! Mathematical Software 16, 1990), with the division replaced by a multiplication:
 //!
 //! ```text
 //! x = 2^k z,  z in [3/4, 3/2),  c the nearest of 128 centres,  r = (z - c) / c,  |r| <= 2^-8
@@ -19,7 +19,7 @@
 
 use std::f64::consts::LN_2;
 
-/// Bits of the fraction that select the cell; the rest is the position in the cell.
+/// The number of mantissa bits that index the lookup table. Each table entry covers one cell, an interval of inputs.
 const CELL_BITS: u32 = 7;
 
 /// The number of fraction bits that give the offset within a cell.
@@ -28,38 +28,38 @@ const OFFSET_BITS: u32 = f64::MANTISSA_DIGITS - 1 - CELL_BITS;
 /// The bit pattern of the first cell's centre.
 const LOWEST_CENTRE: u64 = 0.75_f64.to_bits();
 
-/// Half a cell, since centres are in the middle of their cells.
-const HALF_A_CELL: u64 = 1 << (OFFSET_BITS - 1);
+/// The distance from the start of a cell to its centre, as a difference of bit patterns.
+const HALF_CELL_WIDTH: u64 = 1 << (OFFSET_BITS - 1);
 
 /// Selects the fraction bits of an `f64`.
 const FRACTION_MASK: u64 = (1 << (f64::MANTISSA_DIGITS - 1)) - 1;
 
-/// Precomputed values of the centre of a cell.
+/// A lookup table entry: the reciprocal and the logarithm of a cell's centre.
 #[derive(Clone, Copy)]
-struct Centre {
+struct TableEntry {
     inverse: f64,
     logarithm: f64,
 }
 
-static CENTRES: [Centre; 1 << CELL_BITS] = centres();
+static CENTRES: [TableEntry; 1 << CELL_BITS] = centres();
 
 /// The natural logarithm of a positive number that is neither subnormal nor infinite, within two units in the last place.
 #[inline(always)]
 #[doc(hidden)]
 pub fn ln(x: f64) -> f64 {
-    // Relative to the lowest centre, the bits of a number are its exponent, its cell, and its position in the cell.
-    let above = x.to_bits().wrapping_sub(LOWEST_CENTRE - HALF_A_CELL);
-    let exponent = above.cast_signed() >> (f64::MANTISSA_DIGITS - 1);
-    let cell = (above & FRACTION_MASK) >> OFFSET_BITS;
-    let z = f64::from_bits(LOWEST_CENTRE - HALF_A_CELL + (above & FRACTION_MASK));
+    // After this subtraction, the bits hold the exponent, the cell index and the offset within the cell, from high to low.
+    let relative_bits = x.to_bits().wrapping_sub(LOWEST_CENTRE - HALF_CELL_WIDTH);
+    let exponent = relative_bits.cast_signed() >> (f64::MANTISSA_DIGITS - 1);
+    let cell = (relative_bits & FRACTION_MASK) >> OFFSET_BITS;
+    let z = f64::from_bits(LOWEST_CENTRE - HALF_CELL_WIDTH + (relative_bits & FRACTION_MASK));
     let centre = f64::from_bits(LOWEST_CENTRE + (cell << OFFSET_BITS));
-    let known = CENTRES[cell as usize];
-    // The difference is exact: both are within a factor of two of each other.
-    let r = (z - centre) * known.inverse;
-    exponent as f64 * LN_2 + known.logarithm + r + r * r * higher_order_terms(r)
+    let entry = CENTRES[cell as usize];
+    // The subtraction is exact, because `z` and `centre` are within a factor of two of each other.
+    let r = (z - centre) * entry.inverse;
+    exponent as f64 * LN_2 + entry.logarithm + r + r * r * higher_order_terms(r)
 }
 
-/// Series of `ln(1 + r)` from the second power on, divided by that power, as three independent sums.
+/// The Taylor series of `(ln(1 + r) - r) / r^2`, evaluated as three independent partial sums.
 #[inline(always)]
 fn higher_order_terms(r: f64) -> f64 {
     let square = r * r;
@@ -69,15 +69,15 @@ fn higher_order_terms(r: f64) -> f64 {
     (low + square * middle) + square * square * high
 }
 
-const fn centres() -> [Centre; 1 << CELL_BITS] {
-    let mut centres = [Centre {
+const fn centres() -> [TableEntry; 1 << CELL_BITS] {
+    let mut centres = [TableEntry {
         inverse: 1.0,
         logarithm: 0.0,
     }; 1 << CELL_BITS];
     let mut cell = 0;
     while cell < centres.len() {
         let centre = f64::from_bits(LOWEST_CENTRE + ((cell as u64) << OFFSET_BITS));
-        centres[cell] = Centre {
+        centres[cell] = TableEntry {
             inverse: 1.0 / centre,
             logarithm: ln_by_series(centre),
         };
@@ -102,7 +102,7 @@ const fn ln_by_series(c: f64) -> f64 {
 mod tests {
     use super::*;
 
-    /// Distance of a result from that of `libm`, in units of the last place.
+    /// The difference between [`ln`] and `libm::log`, in units in the last place (ULP).
     fn ulp_error(x: f64) -> u64 {
         let (actual, reference) = (ln(x), libm::log(x));
         actual.to_bits().abs_diff(reference.to_bits())
@@ -111,7 +111,7 @@ mod tests {
     #[test]
     fn ln_agrees_with_libm() {
         let mut state = 1_u64;
-        let mut worst = 0;
+        let mut max_ulp_error = 0;
         for _ in 0..1_000_000 {
             state = state
                 .wrapping_mul(6_364_136_223_846_793_005)
@@ -124,17 +124,20 @@ mod tests {
                 uniform * 1e-12,
                 uniform * 1e12,
             ] {
-                worst = worst.max(ulp_error(x));
+                max_ulp_error = max_ulp_error.max(ulp_error(x));
             }
         }
-        assert!(worst <= 2, "{worst} units in the last place");
+        assert!(
+            max_ulp_error <= 2,
+            "{max_ulp_error} units in the last place"
+        );
     }
 
     #[test]
     fn ln_is_accurate_at_cell_boundaries() {
         for cell in 0..1_u64 << CELL_BITS {
-            let border = LOWEST_CENTRE + (cell << OFFSET_BITS) - HALF_A_CELL;
-            for bits in border - 2..=border + 2 {
+            let boundary = LOWEST_CENTRE + (cell << OFFSET_BITS) - HALF_CELL_WIDTH;
+            for bits in boundary - 2..=boundary + 2 {
                 let x = f64::from_bits(bits);
                 assert!(ulp_error(x) <= 2, "{x}");
             }
@@ -150,13 +153,14 @@ mod tests {
         assert!(ln(1.0 - f64::EPSILON / 2.0) < 0.0);
     }
 
-    /// Samples are monotone in the uniform, so the logarithm has to be monotone.
+    /// A larger uniform random number must never give a smaller sample, which requires a monotonic logarithm.
     #[test]
     fn ln_is_monotonic() {
         for cell in 0..1_u64 << CELL_BITS {
-            let border = LOWEST_CENTRE + (cell << OFFSET_BITS) - HALF_A_CELL;
-            let around = (border - 1000..border + 1000).map(|bits| ln(f64::from_bits(bits)));
-            assert!(around.is_sorted(), "cell {cell}");
+            let boundary = LOWEST_CENTRE + (cell << OFFSET_BITS) - HALF_CELL_WIDTH;
+            let nearby_logarithms =
+                (boundary - 1000..boundary + 1000).map(|bits| ln(f64::from_bits(bits)));
+            assert!(nearby_logarithms.is_sorted(), "cell {cell}");
         }
     }
 }

@@ -40,7 +40,7 @@ pub struct Entity(u64);
 impl Entity {
     /// Creates an entity by hashing `path` with 64-bit FNV-1a, then the `MurmurHash3` finaliser.
     ///
-    /// FNV alone leaves names that differ only in their last letter close to each other.
+    /// Without the finaliser, names that differ only in their last letter would have similar hashes.
     pub const fn named(path: &str) -> Self {
         let bytes = path.as_bytes();
         let mut hash: u64 = 0xcbf2_9ce4_8422_2325;
@@ -85,7 +85,7 @@ pub enum Purpose {
     Error = 11,
     /// Duration of a randomised timer, between its minimum and maximum.
     Timer = 12,
-    /// Jitter of the pause before a retry.
+    /// Jitter of the backoff before a retry.
     Jitter = 13,
     /// Time until a write is durable.
     Fsync = 14,
@@ -93,7 +93,7 @@ pub enum Purpose {
     Sample = 15,
     /// The user who sends a request.
     User = 16,
-    /// Refusal of a saga's action by a participant.
+    /// Whether a participant rejects a saga step.
     Refusal = 17,
     /// Extra latency that depends on the message type.
     Kind = 18,
@@ -260,14 +260,13 @@ fn below(word: u64, n: u32) -> u32 {
     (((word >> 32) * u64::from(n)) >> 32) as u32
 }
 
-/// The middle of one of 2^52 equal cells of (0, 1), chosen by the high bits of a word.
+/// Converts a random word to the midpoint of one of 2^52 equal subintervals of (0, 1), selected by the word's high bits.
 ///
-/// There are 52 bits and not 53, because the middles of 2^53 cells need 54 bits, and the last would round to 1. All
-/// middles are exact, and so is one minus each of them, so the upper tails of distributions are as fine as the lower.
-/// The bits become the fraction of a number in [1, 2), minus one, plus half a cell: on x86 this avoids a conversion that
-/// would make every draw wait for the one before it.
+/// Using 53 bits would need 54-bit midpoints, and the highest midpoint would round to 1. With 52 bits, both `u` and `1 - u` are exact, so upper and
+/// lower tails have the same resolution. The bits become the mantissa of a number in [1, 2), which is then shifted down. On x86 this avoids an
+/// integer-to-float conversion that would make each draw wait for the previous draw.
 #[inline]
 fn to_open_unit_interval(word: u64) -> f64 {
-    const ONE_LESS_HALF_A_CELL: f64 = 1.0 - f64::EPSILON / 2.0;
-    f64::from_bits(1.0_f64.to_bits() | word >> 12) - ONE_LESS_HALF_A_CELL
+    const ONE_MINUS_HALF_STEP: f64 = 1.0 - f64::EPSILON / 2.0;
+    f64::from_bits(1.0_f64.to_bits() | word >> 12) - ONE_MINUS_HALF_STEP
 }

@@ -1,13 +1,13 @@
 //! Standard normal distribution: quantile, distribution function and density.
 //!
-//! The quantile is Wichura, "Algorithm AS241: the percentage points of the normal distribution"
-//! (Applied Statistics 37, 1988), routine PPND16: about one part in 10^16. Unlike Box-Muller and the ziggurat, it maps
-//! one uniform to one normal, so samples stay monotone in the uniform.
+//! The quantile function is routine PPND16 of Wichura, "Algorithm AS241: the percentage points of the normal distribution" (Applied Statistics 37,
+//! 1988), accurate to about one part in 10^16. Unlike Box-Muller and the ziggurat, it maps one uniform random number to one normal sample, and the
+//! mapping is monotonic.
 
 use super::ln;
 
 /// Coefficients of numerator and denominator, lowest power first, for |p - 0.5| up to 0.425.
-const CENTRE: [[f64; 8]; 2] = [
+const CENTRE_COEFFICIENTS: [[f64; 8]; 2] = [
     [
         3.387_132_872_796_366_5,
         133.141_667_891_784_38,
@@ -31,7 +31,7 @@ const CENTRE: [[f64; 8]; 2] = [
 ];
 
 /// Coefficients of numerator and denominator, lowest power first, for tails down to about 1.4e-11.
-const MIDDLE: [[f64; 8]; 2] = [
+const NEAR_TAIL_COEFFICIENTS: [[f64; 8]; 2] = [
     [
         1.423_437_110_749_683_5,
         4.630_337_846_156_546,
@@ -54,8 +54,8 @@ const MIDDLE: [[f64; 8]; 2] = [
     ],
 ];
 
-/// Coefficients of numerator and denominator, lowest power first, for the rest.
-const TAIL: [[f64; 8]; 2] = [
+/// Coefficients of numerator and denominator, lowest power first, for tail probabilities below about 1.4e-11.
+const FAR_TAIL_COEFFICIENTS: [[f64; 8]; 2] = [
     [
         6.657_904_643_501_103,
         5.463_784_911_164_114,
@@ -81,17 +81,25 @@ const TAIL: [[f64; 8]; 2] = [
 /// Quantile of the standard normal at `p`, for `p` strictly inside (0, 1).
 #[doc(hidden)]
 pub fn quantile(p: f64) -> f64 {
-    let from_centre = p - 0.5;
-    if from_centre.abs() <= 0.425 {
-        return from_centre * rational_function(CENTRE, 0.180_625 - from_centre * from_centre);
+    let centre_offset = p - 0.5;
+    if centre_offset.abs() <= 0.425 {
+        return centre_offset
+            * rational_function(
+                CENTRE_COEFFICIENTS,
+                0.180_625 - centre_offset * centre_offset,
+            );
     }
-    let tail = (-ln(if from_centre < 0.0 { p } else { 1.0 - p })).sqrt();
-    let size = if tail <= 5.0 {
-        rational_function(MIDDLE, tail - 1.6)
+    let tail_depth = (-ln(if centre_offset < 0.0 { p } else { 1.0 - p })).sqrt();
+    let magnitude = if tail_depth <= 5.0 {
+        rational_function(NEAR_TAIL_COEFFICIENTS, tail_depth - 1.6)
     } else {
-        rational_function(TAIL, tail - 5.0)
+        rational_function(FAR_TAIL_COEFFICIENTS, tail_depth - 5.0)
     };
-    if from_centre < 0.0 { -size } else { size }
+    if centre_offset < 0.0 {
+        -magnitude
+    } else {
+        magnitude
+    }
 }
 
 /// Probability that a standard normal is at most `x`.
@@ -104,13 +112,13 @@ pub(crate) fn density(x: f64) -> f64 {
     libm::exp(-0.5 * x * x) / (2.0 * std::f64::consts::PI).sqrt()
 }
 
-/// Numerator over denominator, both by Horner's rule.
+/// Evaluates a ratio of two polynomials at `x`, using Horner's rule.
 fn rational_function([numerator, denominator]: [[f64; 8]; 2], x: f64) -> f64 {
-    let horner = |powers: [f64; 8]| {
-        powers
+    let horner = |coefficients: [f64; 8]| {
+        coefficients
             .iter()
             .rev()
-            .fold(0.0, |sum, factor| sum * x + factor)
+            .fold(0.0, |sum, coefficient| sum * x + coefficient)
     };
     horner(numerator) / horner(denominator)
 }
@@ -119,7 +127,7 @@ fn rational_function([numerator, denominator]: [[f64; 8]; 2], x: f64) -> f64 {
 mod tests {
     use super::*;
 
-    /// The first three are the check values of the paper, the others come from tables.
+    /// The first three cases are the check values in Wichura's paper. The remaining cases come from statistical tables.
     #[test]
     fn quantiles_match_published_values() {
         for (p, expected) in [
@@ -143,7 +151,7 @@ mod tests {
     fn quantile_inverts_cdf() {
         for step in -80..=80_i32 {
             let x = f64::from(step) / 10.0;
-            // Above zero the probability is rounded near one, so the lower tail is the sharper test.
+            // For positive `x` the probability loses precision as it approaches 1, so the tolerance is wider.
             let tolerance = if x > 0.0 { 1e-16 / density(x) } else { 1e-13 };
             assert!((quantile(cdf(x)) - x).abs() <= tolerance.max(1e-13), "{x}");
         }

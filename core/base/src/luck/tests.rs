@@ -2,12 +2,12 @@
 
 use super::*;
 
-const DRAWS: u64 = 1 << 17;
-const LUCK: Luck = Luck::new(Seed(7));
+const DRAW_COUNT: u64 = 1 << 17;
+const RNG: Luck = Luck::new(Seed(7));
 const ORDERS: Entity = Entity::named("orders/1");
 
 fn nth_draw(n: u64) -> Draw {
-    LUCK.draw(ORDERS, Purpose::Work, DrawKey::ordinal(n))
+    RNG.draw(ORDERS, Purpose::Work, DrawKey::ordinal(n))
 }
 
 /// Pearson's chi-squared statistic of counts that should be equal.
@@ -21,50 +21,51 @@ fn chi_square(counts: &[u32]) -> f64 {
 
 /// Fails unless the chi-squared statistic lies within five standard deviations of its expectation.
 fn assert_uniform(counts: &[u32], label: &str) {
-    let freedom = counts.len() as f64 - 1.0;
-    let distance = (chi_square(counts) - freedom) / (2.0 * freedom).sqrt();
+    let degrees_of_freedom = counts.len() as f64 - 1.0;
+    let z_score = (chi_square(counts) - degrees_of_freedom) / (2.0 * degrees_of_freedom).sqrt();
     assert!(
-        distance.abs() < 5.0,
-        "{label}: {distance:.1} standard deviations"
+        z_score.abs() < 5.0,
+        "{label}: {z_score:.1} standard deviations"
     );
 }
 
-fn cell(u: f64, cells: u32) -> u32 {
-    (u * f64::from(cells)) as u32
+fn bin_index(u: f64, bin_count: u32) -> u32 {
+    (u * f64::from(bin_count)) as u32
 }
 
-/// Fails unless pairs of uniforms fill a grid of 16 by 16 evenly and are uncorrelated.
-fn assert_independent(label: &str, pair: impl Fn(u64) -> (f64, f64)) {
+/// Asserts that the pairs of random numbers fill a 16-by-16 grid evenly and are uncorrelated.
+fn assert_independent(label: &str, nth_pair: impl Fn(u64) -> (f64, f64)) {
     let mut grid = [0_u32; 256];
-    let mut product = 0.0;
-    for n in 0..DRAWS {
-        let (first, second) = pair(n);
-        grid[(cell(first, 16) * 16 + cell(second, 16)) as usize] += 1;
-        product += (first - 0.5) * (second - 0.5);
+    let mut product_sum = 0.0;
+    for n in 0..DRAW_COUNT {
+        let (first, second) = nth_pair(n);
+        grid[(bin_index(first, 16) * 16 + bin_index(second, 16)) as usize] += 1;
+        product_sum += (first - 0.5) * (second - 0.5);
     }
     assert_uniform(&grid, label);
     // The correlation of n independent pairs has a standard deviation of 1 / sqrt(n).
-    let correlation = 12.0 * product / DRAWS as f64;
+    let correlation = 12.0 * product_sum / DRAW_COUNT as f64;
     assert!(
-        correlation.abs() < 5.0 / (DRAWS as f64).sqrt(),
+        correlation.abs() < 5.0 / (DRAW_COUNT as f64).sqrt(),
         "{label}: correlation {correlation}"
     );
 }
 
 #[test]
 fn both_words_fill_64_cells_evenly() {
-    for read in [Draw::uniform, Draw::second] {
-        let mut cells = [0_u32; 64];
-        (0..DRAWS).for_each(|n| cells[cell(read(nth_draw(n)), 64) as usize] += 1);
-        assert_uniform(&cells, "uniformity");
+    for to_uniform in [Draw::uniform, Draw::second] {
+        let mut histogram = [0_u32; 64];
+        (0..DRAW_COUNT)
+            .for_each(|n| histogram[bin_index(to_uniform(nth_draw(n)), 64) as usize] += 1);
+        assert_uniform(&histogram, "uniformity");
     }
 }
 
 #[test]
 fn mean_and_variance_are_those_of_a_uniform() {
-    let count = DRAWS as f64;
-    let mean = (0..DRAWS).map(|n| nth_draw(n).uniform()).sum::<f64>() / count;
-    let variance = (0..DRAWS)
+    let count = DRAW_COUNT as f64;
+    let mean = (0..DRAW_COUNT).map(|n| nth_draw(n).uniform()).sum::<f64>() / count;
+    let variance = (0..DRAW_COUNT)
         .map(|n| (nth_draw(n).uniform() - mean) * (nth_draw(n).uniform() - mean))
         .sum::<f64>()
         / count;
@@ -80,8 +81,8 @@ fn mean_and_variance_are_those_of_a_uniform() {
 
 #[test]
 fn draws_with_adjacent_inputs_are_independent() {
-    let cart = Entity::named("orders/2");
-    let reseeded = Luck::new(Seed(8));
+    let other_entity = Entity::named("orders/2");
+    let other_rng = Luck::new(Seed(8));
     assert_independent("keys", |n| {
         (nth_draw(n).uniform(), nth_draw(n + 1).uniform())
     });
@@ -89,39 +90,39 @@ fn draws_with_adjacent_inputs_are_independent() {
     assert_independent("purposes", |n| {
         (
             nth_draw(n).uniform(),
-            LUCK.draw(ORDERS, Purpose::Latency, DrawKey::ordinal(n))
+            RNG.draw(ORDERS, Purpose::Latency, DrawKey::ordinal(n))
                 .uniform(),
         )
     });
     assert_independent("entities", |n| {
         (
             nth_draw(n).uniform(),
-            LUCK.draw(cart, Purpose::Work, DrawKey::ordinal(n))
+            RNG.draw(other_entity, Purpose::Work, DrawKey::ordinal(n))
                 .uniform(),
         )
     });
     assert_independent("seeds", |n| {
         (
             nth_draw(n).uniform(),
-            reseeded
+            other_rng
                 .draw(ORDERS, Purpose::Work, DrawKey::ordinal(n))
                 .uniform(),
         )
     });
     assert_independent("attempts", |n| {
-        let leg = |attempt| {
-            LUCK.draw(
+        let draw_for_attempt = |attempt| {
+            RNG.draw(
                 ORDERS,
                 Purpose::Loss,
-                DrawKey::leg(fortune(n as u32), attempt, 0),
+                DrawKey::leg(stream_key(n as u32), attempt, 0),
             )
             .uniform()
         };
-        (leg(0), leg(1))
+        (draw_for_attempt(0), draw_for_attempt(1))
     });
 }
 
-fn fortune(request: u32) -> Fortune {
+fn stream_key(request: u32) -> Fortune {
     Fortune::of_request(ORDERS, 0, request)
 }
 
@@ -131,8 +132,8 @@ fn stream_keys_of_requests_and_calls_do_not_collide() {
     let mut stream_keys = Vec::new();
     for request in 0..100 {
         for route in ["a->b", "b->a"] {
-            for place in [0, 1, 1 << 16, 1 << 32] {
-                stream_keys.push(fortune(request).call(Entity::named(route), place));
+            for call_position in [0, 1, 1 << 16, 1 << 32] {
+                stream_keys.push(stream_key(request).call(Entity::named(route), call_position));
             }
         }
         stream_keys.push(Fortune::of_request(ORDERS, 1, request));
@@ -146,33 +147,34 @@ fn stream_keys_of_requests_and_calls_do_not_collide() {
 /// Multi-seed studies use the same draw under many seeds, so it must be uniform across seeds too.
 #[test]
 fn one_draw_over_many_seeds_is_uniform() {
-    let mut cells = [0_u32; 64];
-    for seed in 0..DRAWS {
+    let mut histogram = [0_u32; 64];
+    for seed in 0..DRAW_COUNT {
         let draw = Luck::new(Seed(seed)).draw(ORDERS, Purpose::Arrival, DrawKey::ordinal(0));
-        cells[cell(draw.uniform(), 64) as usize] += 1;
+        histogram[bin_index(draw.uniform(), 64) as usize] += 1;
     }
-    assert_uniform(&cells, "seeds");
+    assert_uniform(&histogram, "seeds");
 }
 
 /// Flipping any one bit of any input changes each output bit with probability one half.
 #[test]
 fn every_input_bit_changes_half_of_the_output() {
-    const BASES: u64 = 64;
-    let words =
+    const INPUT_COUNT: u64 = 64;
+    let generate =
         |input: [u64; 4]| threefry::threefry2x64([input[0], input[1]], [input[2], input[3]]);
     for bit in 0..256_usize {
-        let mut changed = 0;
-        for base in 0..BASES {
-            let input = [base, ORDERS.0, base * 3, Purpose::Work as u64];
+        let mut changed_bits = 0;
+        for trial in 0..INPUT_COUNT {
+            let input = [trial, ORDERS.0, trial * 3, Purpose::Work as u64];
             let mut flipped = input;
             flipped[bit / 64] ^= 1 << (bit % 64);
-            let (before, after) = (words(input), words(flipped));
-            changed += (before[0] ^ after[0]).count_ones() + (before[1] ^ after[1]).count_ones();
+            let (before, after) = (generate(input), generate(flipped));
+            changed_bits +=
+                (before[0] ^ after[0]).count_ones() + (before[1] ^ after[1]).count_ones();
         }
         // 64 * 128 coin flips: mean 4096, standard deviation 45.
         assert!(
-            (f64::from(changed) - 4096.0).abs() < 5.0 * 45.3,
-            "bit {bit}: {changed}"
+            (f64::from(changed_bits) - 4096.0).abs() < 5.0 * 45.3,
+            "bit {bit}: {changed_bits}"
         );
     }
 }
@@ -191,19 +193,22 @@ fn extreme_words_stay_inside_the_open_interval() {
 
 #[test]
 fn below_covers_its_range_evenly() {
-    let mut cells = [0_u32; 10];
-    (0..DRAWS).for_each(|n| cells[nth_draw(n).below(10) as usize] += 1);
-    assert_uniform(&cells, "below");
+    let mut histogram = [0_u32; 10];
+    (0..DRAW_COUNT).for_each(|n| histogram[nth_draw(n).below(10) as usize] += 1);
+    assert_uniform(&histogram, "below");
     assert_eq!(below(u64::MAX, 3), 2);
     assert_eq!(nth_draw(0).below(0), 0);
 }
 
 #[test]
 fn chance_matches_its_probability() {
-    let lost = (0..DRAWS).filter(|n| nth_draw(*n).chance(0.01)).count() as f64;
+    let hit_count = (0..DRAW_COUNT)
+        .filter(|n| nth_draw(*n).chance(0.01))
+        .count() as f64;
     assert!(
-        (lost / DRAWS as f64 - 0.01).abs() < 5.0 * (0.01 * 0.99 / DRAWS as f64).sqrt(),
-        "{lost}"
+        (hit_count / DRAW_COUNT as f64 - 0.01).abs()
+            < 5.0 * (0.01 * 0.99 / DRAW_COUNT as f64).sqrt(),
+        "{hit_count}"
     );
     assert!((0..1000).all(|n| nth_draw(n).chance(1.0)
         && !nth_draw(n).chance(0.0)
@@ -212,7 +217,7 @@ fn chance_matches_its_probability() {
 
 #[test]
 fn attempts_and_their_steps_have_distinct_draw_keys() {
-    let legs = [
+    let key_inputs = [
         (0, 0, 0),
         (0, 0, 1),
         (0, 1, 0),
@@ -221,15 +226,15 @@ fn attempts_and_their_steps_have_distinct_draw_keys() {
         (0, 0, u16::MAX),
         (u32::MAX, 0, 0),
     ];
-    let mut keys = legs
-        .map(|(request, attempt, leg)| DrawKey::leg(fortune(request), attempt, leg))
+    let mut keys = key_inputs
+        .map(|(request, attempt, leg)| DrawKey::leg(stream_key(request), attempt, leg))
         .to_vec();
     keys.sort_unstable();
     keys.dedup();
-    assert_eq!(keys.len(), legs.len());
+    assert_eq!(keys.len(), key_inputs.len());
 }
 
-/// Every link that was ever shared depends on these values: they must never change.
+/// These values must never change, because shared URLs rely on them to reproduce their runs.
 #[test]
 fn entity_hashes_and_draws_match_golden_values() {
     assert_eq!(Entity::named("").0, 0xefd0_1f60_ba99_2926);

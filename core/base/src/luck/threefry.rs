@@ -1,29 +1,26 @@
-//! Threefry-2x64: a counter-based generator, so that a draw needs no state and no order.
+//! Threefry-2x64, a counter-based random number generator. Its draws need no state and can be made in any order.
 //!
-//! Salmon, Moraes, Dror and Shaw, "Parallel random numbers: as easy as 1, 2, 3" (SC 2011), where
-//! Threefry is the cipher Threefish without its tweak and with fewer rounds. Thirteen are the fewest
-//! for this width that pass all of `BigCrush`. It only adds, rotates and xors, so every
-//! platform agrees.
+//! See Salmon, Moraes, Dror and Shaw, "Parallel random numbers: as easy as 1, 2, 3" (SC 2011). Threefry is the Threefish cipher without its tweak and
+//! with fewer rounds. At this width, 13 rounds are the minimum that passes all of `BigCrush`. The algorithm only adds, rotates and XORs, so its
+//! results are the same on every platform.
 
 #![expect(
     clippy::inline_always,
     reason = "the page is compiled for size, where rounds would be calls that pass their words through memory"
 )]
 
-/// Rotation distances of the first four rounds and every second four after them (`R_64x2` in the
-/// authors' Random123).
+/// Rotation distances for the odd-numbered groups of four rounds (`R_64x2` in the authors' Random123).
 const ODD_GROUP_ROTATIONS: [u32; 4] = [16, 42, 12, 31];
 
-/// Rotation distances of the other groups of four rounds.
+/// Rotation distances for the even-numbered groups of four rounds.
 const EVEN_GROUP_ROTATIONS: [u32; 4] = [16, 32, 24, 21];
 
 /// The word that completes the key schedule: the constant `C240` of Threefish.
-const PARITY: u64 = 0x1BD1_1BDA_A9FC_1A22;
+const KEY_SCHEDULE_PARITY: u64 = 0x1BD1_1BDA_A9FC_1A22;
 
 /// Two pseudo-random words, a function of key and counter.
 ///
-/// The rounds are written out, since compilers do not unroll the loop: rotating by constants makes a draw more than
-/// twice as fast.
+/// The rounds are unrolled manually, because compilers do not unroll the loop. Constant rotation distances make a draw more than twice as fast.
 #[inline(always)]
 pub(crate) fn threefry2x64(key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
     let schedule = schedule(key);
@@ -37,23 +34,23 @@ pub(crate) fn threefry2x64(key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
     round(words, EVEN_GROUP_ROTATIONS[0])
 }
 
-/// The key, followed by the word that makes the xor of all three a constant.
+/// Builds the key schedule: the two key words and a parity word, which makes the XOR of all three a constant.
 #[inline(always)]
 fn schedule(key: [u64; 2]) -> [u64; 3] {
-    [key[0], key[1], PARITY ^ key[0] ^ key[1]]
+    [key[0], key[1], KEY_SCHEDULE_PARITY ^ key[0] ^ key[1]]
 }
 
-/// Four rounds, then the `step`-th injection of the key.
+/// Applies four rounds, followed by key injection number `step`.
 #[inline(always)]
 fn four_rounds(words: [u64; 2], rotation: [u32; 4], schedule: [u64; 3], step: usize) -> [u64; 2] {
     let words = round(
         round(round(round(words, rotation[0]), rotation[1]), rotation[2]),
         rotation[3],
     );
-    let second = schedule[(step + 1) % 3].wrapping_add(step as u64);
+    let second_subkey = schedule[(step + 1) % 3].wrapping_add(step as u64);
     [
         words[0].wrapping_add(schedule[step % 3]),
-        words[1].wrapping_add(second),
+        words[1].wrapping_add(second_subkey),
     ]
 }
 
@@ -70,7 +67,7 @@ mod tests {
     /// Counter and key of the third known answer: the first hexadecimal digits of pi.
     const PI_COUNTER: [u64; 2] = [0x243f_6a88_85a3_08d3, 0x1319_8a2e_0370_7344];
     const PI_KEY: [u64; 2] = [0xa409_3822_299f_31d0, 0x082e_fa98_ec4e_6c89];
-    const ONES: [u64; 2] = [u64::MAX; 2];
+    const ALL_ONES: [u64; 2] = [u64::MAX; 2];
 
     /// Known answers from the file `kat_vectors` of Random123, the authors' implementation.
     #[test]
@@ -80,7 +77,7 @@ mod tests {
             [0xf167_b032_c3b4_80bd, 0xe91f_9fee_4b7a_6fb5]
         );
         assert_eq!(
-            threefry2x64(ONES, ONES),
+            threefry2x64(ALL_ONES, ALL_ONES),
             [0xccde_c5c9_17a8_74b1, 0x4df5_3abc_a26c_eb01]
         );
         assert_eq!(
@@ -89,13 +86,13 @@ mod tests {
         );
     }
 
-    /// Any multiple of four rounds, as the known answers for 20 and 32 rounds need.
+    /// Runs Threefry with `count` groups of four rounds, to check the test vectors for 20 and 32 rounds.
     fn with_round_groups(count: usize, key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
-        let start = [
+        let initial_words = [
             counter[0].wrapping_add(key[0]),
             counter[1].wrapping_add(key[1]),
         ];
-        (1..=count).fold(start, |words, step| {
+        (1..=count).fold(initial_words, |words, step| {
             four_rounds(
                 words,
                 if step % 2 == 1 {
@@ -109,7 +106,7 @@ mod tests {
         })
     }
 
-    /// More rounds reach parts of the key schedule that thirteen do not.
+    /// The 20- and 32-round variants cover parts of the key schedule that the 13-round variant does not.
     #[test]
     fn more_rounds_give_the_published_answers() {
         assert_eq!(
@@ -117,7 +114,7 @@ mod tests {
             [0xc2b6_e3a8_c2c6_9865, 0x6f81_ed42_f350_084d]
         );
         assert_eq!(
-            with_round_groups(5, ONES, ONES),
+            with_round_groups(5, ALL_ONES, ALL_ONES),
             [0xe02c_b7c4_d95d_277a, 0xd066_33d0_893b_8b68]
         );
         assert_eq!(

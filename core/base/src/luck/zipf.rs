@@ -17,7 +17,7 @@ const MAX_EXPONENT: f64 = 10.0;
 pub struct Zipf {
     /// Cumulative probability of each key.
     cumulative: Arc<[f64]>,
-    /// First key of each of the equal cells of [0, 1), a power of two of them, then the last key.
+    /// The guide table. It splits [0, 1) into 2^k equal cells and holds the lowest key of each cell, followed by the highest key overall.
     guide: Arc<[u32]>,
 }
 
@@ -47,35 +47,35 @@ impl Zipf {
     /// The key for a uniform `u` in (0, 1), from [`Draw::uniform`](super::Draw::uniform); a larger `u` never gives a more
     /// popular key.
     pub fn sample(&self, u: f64) -> u32 {
-        let cells = self.guide.len() - 1;
-        let cell = ((u * cells as f64) as usize).min(cells - 1);
-        let (first, last) = (self.guide[cell], self.guide[cell + 1]);
-        let searched = &self.cumulative[first as usize..last as usize];
-        first + searched.partition_point(|until| *until <= u) as u32
+        let cell_count = self.guide.len() - 1;
+        let cell = ((u * cell_count as f64) as usize).min(cell_count - 1);
+        let (min_key, max_key) = (self.guide[cell], self.guide[cell + 1]);
+        let candidates = &self.cumulative[min_key as usize..max_key as usize];
+        min_key + candidates.partition_point(|threshold| *threshold <= u) as u32
     }
 }
 
-/// Running sums of the weights, scaled so that the last is exactly one.
+/// Computes the cumulative probability of each key. The last value is exactly 1.
 fn cumulative(n: u32, s: f64) -> Vec<f64> {
     let mut total = 0.0;
-    let mut add = |rank: u32| {
+    let mut accumulate_weight = |rank: u32| {
         total += libm::pow(f64::from(rank), -s);
         total
     };
-    let sums: Vec<f64> = (1..=n).map(&mut add).collect();
+    let sums: Vec<f64> = (1..=n).map(&mut accumulate_weight).collect();
     sums.into_iter().map(|sum| sum / total).collect()
 }
 
-/// For each cell, the first key that a uniform in it can map to.
+/// Builds the guide table: for each cell of [0, 1), the lowest key that a random number in that cell can select.
 ///
-/// The number of cells is a power of two, so that scaling a uniform to cells is exact: otherwise a uniform just below a
-/// border could round into the next cell and miss its key.
+/// The cell count is a power of two, so the cell index is computed exactly. Otherwise a number just below a cell boundary could round into the next
+/// cell and select the wrong key.
 fn guide(cumulative: &[f64]) -> Vec<u32> {
-    let cells = cumulative.len().next_power_of_two();
+    let cell_count = cumulative.len().next_power_of_two();
     let mut key = 0;
-    let mut guide: Vec<u32> = (0..cells)
+    let mut guide: Vec<u32> = (0..cell_count)
         .map(|cell| {
-            while cumulative[key] <= cell as f64 / cells as f64 {
+            while cumulative[key] <= cell as f64 / cell_count as f64 {
                 key += 1;
             }
             key as u32
@@ -90,18 +90,18 @@ mod tests {
     use super::*;
     use crate::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 
-    const DRAWS: u64 = 200_000;
+    const DRAW_COUNT: u64 = 200_000;
 
     fn frequencies(zipf: &Zipf, n: usize) -> Vec<f64> {
-        let luck = Luck::new(Seed(3));
+        let rng = Luck::new(Seed(3));
         let mut counts = vec![0.0; n];
-        for ordinal in 0..DRAWS {
-            let draw = luck.draw(
+        for ordinal in 0..DRAW_COUNT {
+            let draw = rng.draw(
                 Entity::named("users"),
                 Purpose::Key,
                 DrawKey::ordinal(ordinal),
             );
-            counts[zipf.sample(draw.uniform()) as usize] += 1.0 / DRAWS as f64;
+            counts[zipf.sample(draw.uniform()) as usize] += 1.0 / DRAW_COUNT as f64;
         }
         counts
     }
@@ -114,21 +114,21 @@ mod tests {
                 .map(|rank| libm::pow(f64::from(rank), -s))
                 .collect();
             let total: f64 = weights.iter().sum();
-            let measured = frequencies(&Zipf::new(100, s).unwrap(), 100);
+            let measured_frequencies = frequencies(&Zipf::new(100, s).unwrap(), 100);
             for (key, weight) in weights.iter().enumerate() {
                 let p = weight / total;
-                let deviation = (p * (1.0 - p) / DRAWS as f64).sqrt();
+                let deviation = (p * (1.0 - p) / DRAW_COUNT as f64).sqrt();
                 assert!(
-                    (measured[key] - p).abs() < 5.0 * deviation,
+                    (measured_frequencies[key] - p).abs() < 5.0 * deviation,
                     "s {s}, key {key}: {}",
-                    measured[key]
+                    measured_frequencies[key]
                 );
             }
         }
     }
 
     #[test]
-    fn without_skew_a_key_is_a_scaled_uniform() {
+    fn zero_skew_selects_keys_uniformly() {
         for n in [1, 2, 8, 1024] {
             let zipf = Zipf::new(n, 0.0).unwrap();
             for step in 0..10_000 {
@@ -149,16 +149,16 @@ mod tests {
             (65_537, 1.3),
         ] {
             let zipf = Zipf::new(n, s).unwrap();
-            let borders = zipf
+            let boundaries = zipf
                 .cumulative
                 .iter()
                 .flat_map(|c| [c.next_down(), *c, c.next_up()]);
             let grid = (0..10_000).map(|step| f64::from(step) / 10_000.0);
-            for u in borders.chain(grid).filter(|u| *u < 1.0) {
-                let whole = zipf.cumulative.partition_point(|until| *until <= u);
+            for u in boundaries.chain(grid).filter(|u| *u < 1.0) {
+                let full_search_key = zipf.cumulative.partition_point(|threshold| *threshold <= u);
                 assert_eq!(
                     zipf.sample(u) as usize,
-                    whole.min(n as usize - 1),
+                    full_search_key.min(n as usize - 1),
                     "{n} keys, s {s}, u {u}"
                 );
             }
@@ -181,10 +181,10 @@ mod tests {
             (10, 10.1),
             (10, f64::NAN),
         ] {
-            let sentence = Zipf::new(n, s).unwrap_err();
+            let error = Zipf::new(n, s).unwrap_err();
             assert!(
-                sentence.contains("found") && sentence.contains("expected"),
-                "{sentence}"
+                error.contains("found") && error.contains("expected"),
+                "{error}"
             );
         }
     }

@@ -87,13 +87,13 @@ macro_rules! declare {
                 vec![$( &self.$field ),*]
             }
 
-            /// Reads the declared fields of an opened object.
+            /// Parses the declared fields from `object`.
             pub(crate) fn read_fields(
                 object: &mut $crate::params::Object<'_>,
                 issues: &mut $crate::params::Issues,
             ) -> Option<Self> {
                 let mut declared = Self::DECLARED.iter();
-                // Each field is read before any is unwrapped, so that every issue is reported at once.
+                // All fields are parsed before the first `?`, so that all validation errors are reported together.
                 $(
                     let default = $crate::params::declare!(@value $type $(, $default)?);
                     let $field = object.field::<$type>(declared.next()?, default, issues);
@@ -284,7 +284,7 @@ macro_rules! tagged {
                 }
             }
 
-            /// Fields of the variant.
+            /// The variant's parameter struct, type-erased.
             fn held(&self) -> &dyn $crate::params::Held {
                 match self { $( Self::$variant(inner) => inner, )+ }
             }

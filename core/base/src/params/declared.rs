@@ -1,4 +1,4 @@
-//! The data-driven code behind all declared types, compiled once instead of once per type.
+//! Non-generic helpers for the types that `declare!` generates. They are compiled once instead of once per type.
 
 use serde_json::{Map, Value, json};
 
@@ -62,12 +62,12 @@ impl Declaration {
     /// True if `magnitude`, the numeric form of `value`, is within the field's range. Otherwise adds a validation error to `issues`.
     pub fn allows(&self, magnitude: f64, value: &Value, path: &Path, issues: &mut Issues) -> bool {
         let (low, high) = self.range;
-        let is_inside = (low..=high).contains(&magnitude);
-        if !is_inside {
+        let is_in_range = (low..=high).contains(&magnitude);
+        if !is_in_range {
             let (low, high) = (self.kind.print(low), self.kind.print(high));
             expected(value, &format!("{low} to {high}"), path, issues);
         }
-        is_inside
+        is_in_range
     }
 
     /// Public description of the field.
@@ -108,7 +108,7 @@ pub fn write(declared: &[Declaration], held: &[&dyn Held]) -> Value {
     let mut map = Map::new();
     for (field, held) in declared.iter().zip(held) {
         let value = held.written();
-        // A null is left out only where its absence reads as null too.
+        // Omit a null value only if the missing field would be parsed as null again.
         if !value.is_null()
             || !field.optional
             || field.default.is_some_and(|default| !default().is_null())
@@ -123,8 +123,8 @@ pub fn write(declared: &[Declaration], held: &[&dyn Held]) -> Value {
 pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
-    for (param, of_type) in declared.iter().map(Declaration::param).zip(types) {
-        let mut schema = with_help(of_type(), &help_with_range(&param));
+    for (param, type_schema) in declared.iter().map(Declaration::param).zip(types) {
+        let mut schema = with_help(type_schema(), &help_with_range(&param));
         if !param.default.is_null() {
             schema["default"] = param.default;
         }
@@ -162,12 +162,14 @@ fn help_with_range(param: &Param) -> String {
 
 /// Looks up the declaration of a possibly nested field by `path`. `held` has the values of the `declared` fields.
 pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Option<Param> {
-    let (first, rest) = path.split_first()?;
-    if rest.is_empty() {
-        return param(declared, first);
+    let (field_name, subpath) = path.split_first()?;
+    if subpath.is_empty() {
+        return param(declared, field_name);
     }
-    let index = declared.iter().position(|field| field.name() == *first)?;
-    held.get(index)?.found(rest)
+    let index = declared
+        .iter()
+        .position(|field| field.name() == *field_name)?;
+    held.get(index)?.found(subpath)
 }
 
 /// Appends each declared field and its nested parameters, with their paths, to `into`. An object precedes its fields.

@@ -1,20 +1,20 @@
-//! Starts reading a JSON object. For any other value, the error shows an example object.
+//! Opens a JSON object for parsing. If the value is not an object, the error message shows an example of the expected object.
 
 use serde_json::Value;
 
 use super::{Declaration, Issues, Object, Path, expected};
 
 /// The maximum number of keys in an example.
-const MAX_KEYS: usize = 3;
+const MAX_EXAMPLE_KEYS: usize = 3;
 
-/// Like [`Object::open`]. The example has the first keys that are required or have a scalar default.
+/// Like [`Object::open`], but the error includes an example. The example shows the first few keys that are required or have a scalar default.
 pub fn open_declared<'a>(
     value: &'a Value,
     declared: &[Declaration],
     path: &'a Path,
     issues: &mut Issues,
 ) -> Option<Object<'a>> {
-    let entry = |field: &Declaration| {
+    let example_entry = |field: &Declaration| {
         let text = match field.default.map(|default| default()) {
             None => "...".to_owned(),
             Some(Value::String(text)) if !text.is_empty() && !text.contains(',') => text,
@@ -24,7 +24,11 @@ pub fn open_declared<'a>(
         Some(format!("{}: {text}", field.name()))
     };
     open(value, path, issues, &|| {
-        let entries: Vec<_> = declared.iter().filter_map(entry).take(MAX_KEYS).collect();
+        let entries: Vec<_> = declared
+            .iter()
+            .filter_map(example_entry)
+            .take(MAX_EXAMPLE_KEYS)
+            .collect();
         match declared.first() {
             Some(first) if entries.is_empty() => format!("{}: ...", first.name()),
             Some(_) | None => entries.join(", "),
@@ -32,17 +36,20 @@ pub fn open_declared<'a>(
     })
 }
 
-/// Like [`Object::open`], for an object whose `tag` is one of `words`.
+/// Like [`Object::open`], for an object whose `tag` is one of `tag_values`.
 pub fn open_tagged<'a>(
     value: &'a Value,
     tag: &str,
-    words: &[&str],
+    tag_values: &[&str],
     path: &'a Path,
     issues: &mut Issues,
 ) -> Option<Object<'a>> {
     open(value, path, issues, &|| {
-        let word = words.iter().find(|word| value == **word).or(words.first());
-        format!("{tag}: {}", word.unwrap_or(&"..."))
+        let tag_value = tag_values
+            .iter()
+            .find(|word| value == **word)
+            .or(tag_values.first());
+        format!("{tag}: {}", tag_value.unwrap_or(&"..."))
     })
 }
 
@@ -50,12 +57,12 @@ fn open<'a>(
     value: &'a Value,
     path: &'a Path,
     issues: &mut Issues,
-    entries: &dyn Fn() -> String,
+    example_entries: &dyn Fn() -> String,
 ) -> Option<Object<'a>> {
     if !value.is_object() {
         expected(
             value,
-            &format!("an object such as {{ {} }}", entries()),
+            &format!("an object such as {{ {} }}", example_entries()),
             path,
             issues,
         );

@@ -1,4 +1,4 @@
-//! Values of a scenario: how each is read, checked, printed and described.
+//! Parsing, validation, serialisation and JSON Schemas for the value types of a scenario.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -59,13 +59,14 @@ pub trait Field: Sized {
     }
 }
 
-/// Longest name, in bytes.
+/// The maximum length of a name, in bytes.
 const MAX_NAME_LEN: usize = 40;
 
 /// True if `text` is a valid name in a scenario: 1 to 40 lowercase ASCII letters, digits, hyphens or underscores.
 pub fn is_name(text: &str) -> bool {
-    let is_plain = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, b'-' | b'_');
-    (1..=MAX_NAME_LEN).contains(&text.len()) && text.bytes().all(is_plain)
+    let is_name_byte =
+        |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, b'-' | b'_');
+    (1..=MAX_NAME_LEN).contains(&text.len()) && text.bytes().all(is_name_byte)
 }
 
 /// True if `text` is a valid list item name. Numbers are not, because paths use them as indices.
@@ -79,19 +80,21 @@ pub fn item_name(item: &Value) -> Option<&str> {
     is_item_name(name).then_some(name)
 }
 
-/// Resolves the path segment `part`, an index or an item name, to an index into `items`; `None` if there is no such item.
-pub fn place(items: &[Value], part: &str) -> Option<usize> {
-    if let Ok(index) = part.parse::<usize>() {
+/// Resolves a path `segment`, an index or an item name, to an index into `items`; `None` if there is no such item.
+pub fn place(items: &[Value], segment: &str) -> Option<usize> {
+    if let Ok(index) = segment.parse::<usize>() {
         return (index < items.len()).then_some(index);
     }
-    items.iter().position(|item| item_name(item) == Some(part))
+    items
+        .iter()
+        .position(|item| item_name(item) == Some(segment))
 }
 
 /// Adds a validation error such as "expected a string, found 5" to `issues`.
 pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) {
     issues.add(
         path,
-        format!("expected {allowed}, found {}", describe(value)),
+        format!("expected {allowed}, found {}", describe_value(value)),
     );
 }
 
@@ -105,12 +108,12 @@ pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Is
             } else {
                 "option"
             };
-            let suggested = option_of(key, input, words).or_else(|| nearest(input, words));
-            message(NameSource::Scenario, noun, input, suggested, words)
+            let suggestion = option_of(key, input, words).or_else(|| nearest(input, words));
+            message(NameSource::Scenario, noun, input, suggestion, words)
         }
         None => format!(
             "found {}; {}",
-            describe(value),
+            describe_value(value),
             alternatives(NameSource::Scenario, "option", words)
         ),
     };
@@ -130,10 +133,10 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
     }
     let given_keys = value.as_object().into_iter().flat_map(Map::keys);
     let given_keys: Vec<_> = given_keys.map(String::as_str).collect();
-    let misspelled = given_keys
+    let misspelled_key = given_keys
         .iter()
         .find(|key| nearest_key(key, &keys).is_some());
-    let problem = match misspelled.or(given_keys.first()) {
+    let problem = match misspelled_key.or(given_keys.first()) {
         Some(key) if examples.is_empty() => unknown_key(key, &keys),
         Some(_) => {
             let (given_keys, examples) = (super::listed(given_keys), examples.join(" or "));
@@ -143,7 +146,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
             let example = forms.first().map_or("", |(_, example)| example);
             format!(
                 "found {}; expected an object such as {example}",
-                describe(value)
+                describe_value(value)
             )
         }
     };
@@ -160,7 +163,7 @@ pub fn only_entry(value: &Value) -> Option<(&str, &Value)> {
 }
 
 /// Describes a JSON value for an error message.
-fn describe(value: &Value) -> String {
+fn describe_value(value: &Value) -> String {
     match value {
         Value::Object(_) => "an object".to_owned(),
         Value::Array(_) => "a list".to_owned(),
@@ -198,17 +201,17 @@ impl<'a> Object<'a> {
     ) -> Option<&'static str> {
         self.known.push(tag);
         let tag_value = self.map.get(tag).unwrap_or(&Value::Null);
-        let word = words.iter().find(|word| tag_value == **word);
+        let matching_tag = words.iter().find(|word| tag_value == **word);
         if !self.map.contains_key(tag) {
             let problem = format!(
                 "found no `{tag}` key; {}",
                 alternatives(NameSource::Scenario, "option", words)
             );
             issues.add(&self.path.child(tag), problem);
-        } else if word.is_none() {
+        } else if matching_tag.is_none() {
             expected_word(tag_value, words, &self.path.child(tag), issues);
         }
-        word.copied()
+        matching_tag.copied()
     }
 
     /// Parses and range-checks the `declared` field, using `default` if it is absent. If the field is invalid, or required but absent, adds an
@@ -223,14 +226,14 @@ impl<'a> Object<'a> {
         let Some(value) = self.entry(declared, &path, issues) else {
             return default.map(|default| default());
         };
-        let read = T::read(value, &path, issues)?;
-        let is_allowed = read
+        let parsed_value = T::read(value, &path, issues)?;
+        let is_in_range = parsed_value
             .magnitude()
             .is_none_or(|magnitude| declared.allows(magnitude, value, &path, issues));
-        is_allowed.then_some(read)
+        is_in_range.then_some(parsed_value)
     }
 
-    /// Value given for a declared field; an issue if a required field is missing.
+    /// Looks up the JSON value of a declared field. Adds a validation error if a required field is missing.
     fn entry(
         &mut self,
         declared: &Declaration,
@@ -259,8 +262,8 @@ impl<'a> Object<'a> {
     }
 }
 
-/// The text of a quantity. A number needs no unit if it is zero, or a rate per second.
-fn with_unit(value: &Value, kind: Kind) -> Option<Cow<'_, str>> {
+/// Converts a JSON value to text with a unit. A bare number is accepted only if it is zero or a rate per second.
+fn quantity_text(value: &Value, kind: Kind) -> Option<Cow<'_, str>> {
     match (value.as_f64(), kind) {
         (None, _) => value.as_str().map(Cow::from),
         (Some(_), Kind::Rate) => Some(format!("{value}/s").into()),
@@ -277,7 +280,7 @@ macro_rules! text_field {
             const KIND: Kind = $kind;
 
             fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-                let Some(text) = with_unit(value, Self::KIND) else {
+                let Some(text) = quantity_text(value, Self::KIND) else {
                     expected(value, concat!("a string such as \"", $example, "\""), path, issues);
                     return None;
                 };
@@ -407,7 +410,7 @@ impl Field for String {
     }
 }
 
-/// Any JSON value, taken as it is: the value of a `set` intervention.
+/// Accepts any JSON value unchanged. This is the value type of a `set` intervention.
 impl Field for Value {
     const KIND: Kind = Kind::Any;
 
@@ -475,13 +478,14 @@ impl<T: Field> Field for Vec<T> {
             expected(value, "a list [ ... ]", path, issues);
             return None;
         };
-        let read = items.iter().enumerate();
-        read.map(|(index, item)| {
-            let number = index.to_string();
-            let name = item_name(item).filter(|_| T::NAMED);
-            T::read(item, &path.child(name.unwrap_or(&number)), issues)
-        })
-        .collect()
+        let indexed_items = items.iter().enumerate();
+        indexed_items
+            .map(|(index, item)| {
+                let index_text = index.to_string();
+                let name = item_name(item).filter(|_| T::NAMED);
+                T::read(item, &path.child(name.unwrap_or(&index_text)), issues)
+            })
+            .collect()
     }
 
     fn write(&self) -> Value {
@@ -493,12 +497,12 @@ impl<T: Field> Field for Vec<T> {
     }
 
     fn find(&self, path: &[&str]) -> Option<Param> {
-        let (first, rest) = path.split_first()?;
-        let item = match first.parse::<usize>() {
+        let (segment, subpath) = path.split_first()?;
+        let item = match segment.parse::<usize>() {
             Ok(index) => self.get(index),
-            Err(_) => self.iter().find(|item| item.name() == Some(*first)),
+            Err(_) => self.iter().find(|item| item.name() == Some(*segment)),
         };
-        item?.find(rest)
+        item?.find(subpath)
     }
 
     fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
@@ -529,11 +533,11 @@ impl<T: Field> Field for BTreeMap<String, T> {
             );
             return None;
         };
-        let mut read = Self::new();
+        let mut entries = Self::new();
         for (name, item) in map {
-            read.insert(name.clone(), T::read(item, &path.child(name), issues)?);
+            entries.insert(name.clone(), T::read(item, &path.child(name), issues)?);
         }
-        Some(read)
+        Some(entries)
     }
 
     fn write(&self) -> Value {
@@ -549,8 +553,8 @@ impl<T: Field> Field for BTreeMap<String, T> {
     }
 
     fn find(&self, path: &[&str]) -> Option<Param> {
-        let (first, rest) = path.split_first()?;
-        self.get(*first)?.find(rest)
+        let (key, subpath) = path.split_first()?;
+        self.get(*key)?.find(subpath)
     }
 
     fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {

@@ -129,13 +129,13 @@ impl std::error::Error for Issues {}
 pub fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     const MAX_LISTED: usize = 20;
     let mut names: Vec<_> = names.into_iter().map(shorten).collect();
-    let more = names.len().saturating_sub(MAX_LISTED);
+    let omitted_count = names.len().saturating_sub(MAX_LISTED);
     names.truncate(MAX_LISTED);
     let names = names.join(", ");
-    if more == 0 {
+    if omitted_count == 0 {
         names
     } else {
-        format!("{names} and {more} more")
+        format!("{names} and {omitted_count} more")
     }
 }
 
@@ -152,35 +152,35 @@ pub fn counted(count: impl fmt::Display, noun: &str) -> String {
 
 /// Returns `text` with its first character in upper case.
 pub fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
-    first.chain(letters).collect()
+    let mut chars = text.chars();
+    let initial = chars.next().into_iter().flat_map(char::to_uppercase);
+    initial.chain(chars).collect()
 }
 
 /// Sanitises untrusted text for an error message: replaces control characters, and truncates after 60 characters with `...`.
 pub fn shorten(text: &str) -> String {
     const MAX_CHARS: usize = 60;
-    let is_plain = |c: u8| (b' '..=b'~').contains(&c);
-    if text.len() <= MAX_CHARS && text.bytes().all(is_plain) {
+    let is_printable_ascii = |c: u8| (b' '..=b'~').contains(&c);
+    if text.len() <= MAX_CHARS && text.bytes().all(is_printable_ascii) {
         return text.to_owned();
     }
-    let clean: String = text
+    let sanitised_text: String = text
         .chars()
         .map(|c| if c.is_control() { '\u{fffd}' } else { c })
         .take(MAX_CHARS)
         .collect();
     if text.chars().nth(MAX_CHARS).is_some() {
-        format!("{clean}...")
+        format!("{sanitised_text}...")
     } else {
-        clean
+        sanitised_text
     }
 }
 /// Looks up `input` among the `(name, value)` pairs in `allowed`. The error message lists the allowed names.
 #[doc(hidden)]
 pub fn choose<T: Copy>(input: &str, allowed: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = allowed.iter().map(|(name, _)| *name).collect();
-    let chosen = allowed.iter().find(|(name, _)| *name == input);
-    chosen.map(|(_, value)| *value).ok_or_else(|| {
+    let matching_entry = allowed.iter().find(|(name, _)| *name == input);
+    matching_entry.map(|(_, value)| *value).ok_or_else(|| {
         format!(
             "expected {}, found \"{}\"",
             names.join(" or "),

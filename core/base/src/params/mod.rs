@@ -1,8 +1,8 @@
 //! Parameters declared as data.
 //!
-//! One field declaration (name, type, default, range, one line of help) drives parsing, validation, printing, the JSON Schema, the
-//! page's sliders and the reference tables. The macros [`declare!`](crate::params), `choices!` and `tagged!` turn declarations into plain
-//! structs and enums that implement [`Field`].
+//! One field declaration (name, type, default, range, one line of help) drives parsing, validation, printing, the JSON Schema, the web UI's sliders
+//! and the reference tables. The macros [`declare!`](crate::params), `choices!` and `tagged!` turn declarations into plain structs and enums that
+//! implement [`Field`].
 //!
 //! Serde's derive is not used because it stops at the first error and loses the path inside tagged values. Declarations report every
 //! error with its path.
@@ -48,8 +48,8 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub fn read<T: Field>(value: &serde_json::Value) -> Result<T, Issues> {
     let mut issues = Issues::default();
-    let read = T::read(value, &Path::root(), &mut issues);
-    match read {
+    let parsed_value = T::read(value, &Path::root(), &mut issues);
+    match parsed_value {
         Some(read) if issues.is_empty() => Ok(read),
         _ => Err(issues),
     }

@@ -1,12 +1,12 @@
-//! Errors for unknown words: what was found, then the nearest match.
+//! Error messages for unknown names, with "did you mean" suggestions.
 
 use super::{Issue, STANDARD_TERMS, listed, shorten};
 
 /// The largest number of alternatives that an error lists in full.
-const MAX_LISTED: usize = 20;
+const MAX_LISTED_NAMES: usize = 20;
 
 /// The number of names that an error shows from a longer list.
-const EXAMPLES: usize = 4;
+const EXAMPLE_COUNT: usize = 4;
 
 /// Where the user can look up the valid names, if there are too many for an error message.
 #[derive(Clone, Copy, Debug)]
@@ -34,7 +34,7 @@ impl NameSource {
     }
 }
 
-/// Removes case and separators. Truncation bounds the cost of the edit distance.
+/// Lowercases a word and removes its separators. A long word is truncated to bound the cost of computing edit distances.
 #[inline(never)]
 fn normalise(word: &str) -> String {
     super::terms::letters(&shorten(word)).collect()
@@ -47,51 +47,57 @@ pub fn nearest<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
     let is_affix = |part: &str, whole: &str| {
         part.len() >= 3 && (whole.starts_with(part) || whole.ends_with(part))
     };
-    let (mut best, mut min) = (None, usize::MAX);
+    let (mut best_match, mut min_distance) = (None, usize::MAX);
     for word in known {
         let candidate = normalise(word);
         let distance = strsim::osa_distance(&input, &candidate);
         let is_close = distance <= input.len().max(candidate.len()) / 3
             || is_affix(&input, &candidate)
             || is_affix(&candidate, &input);
-        if is_close && distance < min {
-            (best, min) = (Some(*word), distance);
+        if is_close && distance < min_distance {
+            (best_match, min_distance) = (Some(*word), distance);
         }
     }
-    best
+    best_match
 }
 
-/// Like [`nearest`], for keys, where a longer name is usually another setting: `max_backoff` is not `backoff`, and not `min_backoff`.
+/// A stricter [`nearest`] for object keys, where a similar name is often a different setting. For example, `max_backoff` matches neither `backoff` nor
+/// `min_backoff`.
 #[inline(never)]
 pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
-    let units = ["_ms", "_secs", "_seconds", "_percent"];
-    let stem = units.iter().find_map(|unit| input.strip_suffix(unit));
+    let unit_suffixes = ["_ms", "_secs", "_seconds", "_percent"];
+    let stem = unit_suffixes
+        .iter()
+        .find_map(|unit| input.strip_suffix(unit));
     let input = normalise(stem.unwrap_or(input));
-    let (mut best, mut min, mut longer) = (None, usize::MAX, Vec::new());
+    let (mut best_match, mut min_distance, mut completions) = (None, usize::MAX, Vec::new());
     for word in known {
         let candidate = normalise(word);
         let distance = strsim::osa_distance(&input, &candidate);
-        let has_other_bound = ["min", "max"]
+        let min_max_differs = ["min", "max"]
             .iter()
             .any(|bound| input.starts_with(bound) != candidate.starts_with(bound));
         let is_typo =
-            distance <= input.len().max(candidate.len()) / 3 && !(has_other_bound && distance > 1);
-        if is_typo && distance < min {
-            (best, min) = (Some(*word), distance);
+            distance <= input.len().max(candidate.len()) / 3 && !(min_max_differs && distance > 1);
+        if is_typo && distance < min_distance {
+            (best_match, min_distance) = (Some(*word), distance);
         } else if input.len() > 3
             && (candidate.starts_with(&input) || candidate.ends_with(&input))
-            && !longer.contains(word)
+            && !completions.contains(word)
         {
-            longer.push(*word);
+            completions.push(*word);
         }
     }
-    best.or(longer.first().copied().filter(|_| longer.len() == 1))
+    best_match.or(completions
+        .first()
+        .copied()
+        .filter(|_| completions.len() == 1))
 }
 
 /// Lists the valid names. For a long list, gives a few examples and says where to find the rest.
 #[inline(never)]
 pub(super) fn alternatives(source: NameSource, noun: &str, known: &[&str]) -> String {
-    let first = |count: usize| listed(known[..count].iter().copied());
+    let list_first = |count: usize| listed(known[..count].iter().copied());
     let source = match source {
         NameSource::Schema => "`netsplit schema` lists",
         NameSource::Labs => "`netsplit labs` lists",
@@ -100,16 +106,16 @@ pub(super) fn alternatives(source: NameSource, noun: &str, known: &[&str]) -> St
     };
     match known.len() {
         0 => "none is defined".to_owned(),
-        1 => format!("expected {}", first(1)),
-        count @ 2..=8 => format!("expected one of {}", first(count)),
-        count @ 9..=MAX_LISTED => format!(
+        1 => format!("expected {}", list_first(1)),
+        count @ 2..=8 => format!("expected one of {}", list_first(count)),
+        count @ 9..=MAX_LISTED_NAMES => format!(
             "expected {} or {}",
-            first(count - 1),
+            list_first(count - 1),
             shorten(known[count - 1])
         ),
         _ => format!(
             "expected {} or another {noun} that {source}",
-            first(EXAMPLES)
+            list_first(EXAMPLE_COUNT)
         ),
     }
 }
@@ -119,14 +125,14 @@ pub(super) fn message(
     source: NameSource,
     noun: &str,
     input: &str,
-    suggested: Option<&str>,
+    suggestion: Option<&str>,
     known: &[&str],
 ) -> String {
-    let fix = match suggested {
+    let hint = match suggestion {
         Some(word) => format!("did you mean `{}`?", shorten(word)),
         None => alternatives(source, noun, known),
     };
-    format!("found the unknown {noun} \"{}\"; {fix}", shorten(input))
+    format!("found the unknown {noun} \"{}\"; {hint}", shorten(input))
 }
 
 /// Builds the error message for a name that is not among the `known` names of a scenario. `noun` is the kind of name, such as `node`.
@@ -137,14 +143,15 @@ pub fn unknown<'a>(noun: &str, input: &str, known: impl IntoIterator<Item = &'a 
 /// Builds the error message for an object key that is not in `known`. If `input` is a synonym of a known key, suggests that key.
 pub fn unknown_key(input: &str, known: &[&str]) -> String {
     let mut terms = STANDARD_TERMS.iter();
-    let by_term = terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, input));
-    let suggested = by_term
+    let synonym_entry =
+        terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, input));
+    let suggestion = synonym_entry
         .map(|(key, _)| *key)
         .or_else(|| nearest_key(input, known));
-    message(NameSource::Schema, "key", input, suggested, known)
+    message(NameSource::Schema, "key", input, suggestion, known)
 }
 
-/// The keys that an unknown-key error offers instead.
+/// The valid keys that an unknown-key error suggests.
 #[derive(PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum KeyHint<'a> {
@@ -152,21 +159,22 @@ pub enum KeyHint<'a> {
     Nearest(&'a str),
     /// All keys of the object.
     All(Vec<&'a str>),
-    /// One key, or a few examples.
+    /// The error names only one valid key, or a few examples.
     Examples,
 }
 
 impl Issue {
-    /// The inverse of [`unknown_key`]; `None` for any other error. Callers that know more keys use it to improve the message.
+    /// Parses the suggested keys out of an [`unknown_key`] message; `None` for any other error. Callers that know more keys use the result to improve
+    /// the message.
     ///
-    /// `Issue` is a released exhaustive type, so it cannot have a field for the hint.
+    /// The hint cannot be stored in `Issue`, because adding a field would break the public API.
     #[doc(hidden)]
     pub fn key_hint(&self) -> Option<KeyHint<'_>> {
         let rest = self.problem.strip_prefix("found the unknown key \"")?;
-        let (_, fix) = rest.rsplit_once("; ")?;
-        Some(if let Some(key) = fix.strip_prefix("did you mean `") {
+        let (_, hint) = rest.rsplit_once("; ")?;
+        Some(if let Some(key) = hint.strip_prefix("did you mean `") {
             KeyHint::Nearest(key.split('`').next()?)
-        } else if let Some(list) = fix
+        } else if let Some(list) = hint
             .strip_prefix("expected ")
             .filter(|list| list.contains(", ") && !list.contains('`'))
         {
@@ -183,13 +191,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_hint_is_read_back_from_every_form_of_the_message() {
+    fn key_hint_parses_every_message_form() {
         for (input, known, hint) in [
             ("too", &["to", "from"][..], KeyHint::Nearest("to")),
             ("a; `b`", &["to", "from"], KeyHint::All(vec!["to", "from"])),
             ("colour", &["to"], KeyHint::Examples),
             ("colour", &["to"; 9], KeyHint::All(vec!["to"; 9])),
-            ("colour", &["to"; MAX_LISTED + 1], KeyHint::Examples),
+            ("colour", &["to"; MAX_LISTED_NAMES + 1], KeyHint::Examples),
         ] {
             let issue = Issue::whole(unknown_key(input, known));
             assert_eq!(issue.key_hint(), Some(hint), "{issue}");
@@ -200,14 +208,14 @@ mod tests {
     #[test]
     fn typos_and_affixes_match_and_other_words_do_not() {
         let known = ["replicas", "balancer", "max_surge", "to"];
-        for (input, suggested) in [
+        for (input, expected) in [
             ("replcias", Some("replicas")),
             ("maxSurge", Some("max_surge")),
             ("load-balancer", Some("balancer")),
             ("colour", None),
             ("", None),
         ] {
-            assert_eq!(nearest(input, &known), suggested, "{input}");
+            assert_eq!(nearest(input, &known), expected, "{input}");
         }
     }
 
@@ -222,7 +230,7 @@ mod tests {
             "found the unknown node \"x\"; expected a, b, c, d, e, f, g, h or i"
         );
         assert_eq!(
-            unknown_key("x", &["a"; MAX_LISTED + 1]),
+            unknown_key("x", &["a"; MAX_LISTED_NAMES + 1]),
             "found the unknown key \"x\"; expected a, a, a, a or another key that `netsplit schema` lists"
         );
     }
@@ -237,7 +245,7 @@ mod tests {
             "max_surge",
             "max_unavailable",
         ];
-        for (input, suggested) in [
+        for (input, expected) in [
             ("max_backoff", None),
             ("max_replicas", None),
             ("idle_timeout", None),
@@ -248,7 +256,7 @@ mod tests {
             ("mx_surge", Some("max_surge")),
             ("backof", Some("backoff")),
         ] {
-            assert_eq!(nearest_key(input, &known), suggested, "{input}");
+            assert_eq!(nearest_key(input, &known), expected, "{input}");
         }
     }
 }

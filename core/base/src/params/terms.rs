@@ -1,4 +1,4 @@
-//! Standard terms for scenario keys and option values that are spelled differently.
+//! Industry-standard synonyms for scenario keys and option values.
 
 /// Industry-standard synonyms for scenario keys, as `(key, term)`. If a key has several terms, the first is the most common.
 ///

@@ -28,28 +28,28 @@ pub struct Bytes(pub u64);
 #[derive(Clone, Copy, PartialEq, PartialOrd, Default, Debug)]
 pub struct Money(pub f64);
 
-const SIZES: [(&str, f64); 4] = [("GB", 1e9), ("MB", 1e6), ("KB", 1e3), ("B", 1.0)];
-const OTHER_SIZES: [(&str, f64); 4] = [
+const SIZE_UNITS: [(&str, f64); 4] = [("GB", 1e9), ("MB", 1e6), ("KB", 1e3), ("B", 1.0)];
+const INPUT_ONLY_SIZE_UNITS: [(&str, f64); 4] = [
     ("kB", 1e3),
     ("KiB", 1024.0),
     ("MiB", 1_048_576.0),
     ("GiB", 1_073_741_824.0),
 ];
 
-/// The nouns that a rate may name, as in `40 req/s`. Any other word may be a multiplier or a size, so it is refused.
+/// The nouns allowed in a rate, such as `req` in `40 req/s`. Other words are rejected, because they could be a multiplier or a size unit.
 const RATE_NOUNS: &str = "r req request op call msg message event tx txn";
 
 /// Parses a finite, non-negative decimal number.
-fn number(text: &str) -> Option<f64> {
+fn parse_decimal(text: &str) -> Option<f64> {
     let text = text.trim();
-    let plain =
+    let is_unsigned_decimal =
         !text.is_empty() && text.len() < 20 && text.chars().all(|c| c.is_ascii_digit() || c == '.');
-    plain.then(|| text.parse().ok()).flatten()
+    is_unsigned_decimal.then(|| text.parse().ok()).flatten()
 }
 
-fn parse_error<T>(text: &str, allowed: &str) -> Result<T, String> {
+fn parse_error<T>(text: &str, expected: &str) -> Result<T, String> {
     Err(format!(
-        "expected {allowed}, found \"{}\"",
+        "expected {expected}, found \"{}\"",
         super::issue::shorten(text)
     ))
 }
@@ -57,10 +57,14 @@ fn parse_error<T>(text: &str, allowed: &str) -> Result<T, String> {
 impl FromStr for Share {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let trimmed = text.trim();
-        let fraction = || number(trimmed).filter(|_| trimmed.starts_with("0."));
-        let percent = trimmed.strip_suffix('%').and_then(number);
-        match percent.map(|percent| percent / 100.0).or_else(fraction) {
+        let trimmed_text = text.trim();
+        let parse_fraction =
+            || parse_decimal(trimmed_text).filter(|_| trimmed_text.starts_with("0."));
+        let percent = trimmed_text.strip_suffix('%').and_then(parse_decimal);
+        match percent
+            .map(|percent| percent / 100.0)
+            .or_else(parse_fraction)
+        {
             Some(share) => Ok(Self(share)),
             None => parse_error(text, "a percentage such as 0.1% or 50%"),
         }
@@ -69,27 +73,29 @@ impl FromStr for Share {
 
 impl fmt::Display for Share {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Ten decimals hide the rounding of the multiplication; trailing zeros are dropped.
-        write!(f, "{}%", trimmed(self.0 * 100.0, 10))
+        // Rounding to ten decimals hides the floating-point error of the multiplication.
+        write!(f, "{}%", format_decimal(self.0 * 100.0, 10))
     }
 }
 
 impl FromStr for Rate {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let trimmed = text.trim().to_ascii_lowercase().replace(" per ", "/");
-        let rate = || {
-            let per_second = ["rps", "qps", "tps"]
+        let normalised_text = text.trim().to_ascii_lowercase().replace(" per ", "/");
+        let parse_rate = || {
+            let count_per_second = ["rps", "qps", "tps"]
                 .iter()
-                .find_map(|unit| trimmed.strip_suffix(unit));
-            let (count, period) = trimmed.split_once('/').or(per_second.zip(Some("s")))?;
+                .find_map(|unit| normalised_text.strip_suffix(unit));
+            let (count, period) = normalised_text
+                .split_once('/')
+                .or(count_per_second.zip(Some("s")))?;
             let digits = count.trim_end().trim_end_matches(char::is_alphabetic);
             let noun = count[digits.len()..].trim().trim_end_matches('s');
-            let is_counted = RATE_NOUNS.split(' ').any(|known| known == noun);
-            let count = number(if is_counted { digits } else { count })?;
+            let has_known_noun = RATE_NOUNS.split(' ').any(|known| known == noun);
+            let count = parse_decimal(if has_known_noun { digits } else { count })?;
             Some(Self(count / crate::time::unit(period.trim())?.as_secs()))
         };
-        rate().map_or_else(
+        parse_rate().map_or_else(
             || parse_error(text, "a rate such as 100/s, 6/min or 3600/h"),
             Ok,
         )
@@ -98,16 +104,16 @@ impl FromStr for Rate {
 
 impl fmt::Display for Rate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/s", trimmed(self.0, 10))
+        write!(f, "{}/s", format_decimal(self.0, 10))
     }
 }
 
 impl FromStr for Bytes {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let trimmed = text.trim();
-        for (unit, size) in SIZES.into_iter().chain(OTHER_SIZES) {
-            if let Some(count) = trimmed.strip_suffix(unit).and_then(number) {
+        let trimmed_text = text.trim();
+        for (unit, size) in SIZE_UNITS.into_iter().chain(INPUT_ONLY_SIZE_UNITS) {
+            if let Some(count) = trimmed_text.strip_suffix(unit).and_then(parse_decimal) {
                 return Ok(Self((count * size).round() as u64));
             }
         }
@@ -118,18 +124,18 @@ impl FromStr for Bytes {
 impl fmt::Display for Bytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let size = self.0 as f64;
-        let (unit, scale) = SIZES
+        let (unit, scale) = SIZE_UNITS
             .into_iter()
             .find(|(_, scale)| size >= *scale)
             .unwrap_or(("B", 1.0));
-        write!(f, "{}{unit}", trimmed(size / scale, 9))
+        write!(f, "{}{unit}", format_decimal(size / scale, 9))
     }
 }
 
 impl FromStr for Money {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        match text.trim().strip_prefix('$').and_then(number) {
+        match text.trim().strip_prefix('$').and_then(parse_decimal) {
             Some(dollars) => Ok(Self(dollars)),
             None => parse_error(text, "an amount such as $100"),
         }
@@ -138,12 +144,12 @@ impl FromStr for Money {
 
 impl fmt::Display for Money {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "${}", trimmed(self.0, 4))
+        write!(f, "${}", format_decimal(self.0, 4))
     }
 }
 
-/// A number with at most `decimals` decimals and no trailing zeros.
-fn trimmed(value: f64, decimals: usize) -> String {
+/// Formats a number with at most `decimals` decimal places and no trailing zeros.
+fn format_decimal(value: f64, decimals: usize) -> String {
     let text = format!("{value:.decimals$}");
     if text.contains('.') {
         text.trim_end_matches('0').trim_end_matches('.').to_owned()

@@ -1,4 +1,4 @@
-//! Released type maps on nodes and routes. The planner stores nothing in them.
+//! Per-node and per-route type maps, kept for API compatibility. The planner stores nothing in them.
 
 use std::any::Any;
 use std::panic::RefUnwindSafe;
@@ -55,7 +55,7 @@ impl Settings {
     }
 }
 
-/// Markers that a program can add to a route.
+/// Marker types that a library user can add to a route's extensions.
 pub mod data_access {
     /// A request keeps its pooled connection until its handler ends.
     #[derive(Clone, Copy, Debug)]
@@ -66,7 +66,7 @@ pub mod data_access {
     pub struct ReadsFromFollowers;
 }
 
-/// Adds the markers of a route to its options.
+/// Enables the route options that correspond to the marker types in the route's extensions.
 #[inline]
 pub(crate) fn with_markers(
     mut options: RouteOptions,

@@ -8,9 +8,9 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use super::Runtime;
 use crate::vocabulary::RequestKind;
 
-/// Apply jobs in the thread pool beyond one per thread. Without them, a busy single thread would apply only one write per pass through
-/// its queue, and fall behind although it has spare capacity.
-const EXTRA_JOBS: usize = 3;
+/// How many [`Job::Apply`] jobs may be in the thread pool, in addition to one per thread. Without these extra jobs, a busy single thread would apply
+/// only one write per pass through its queue, and fall behind despite spare capacity.
+const EXTRA_APPLY_JOBS: usize = 3;
 
 /// A kind of work that a replica does for another replica.
 ///
@@ -48,14 +48,14 @@ impl Job {
 pub enum Incoming<M> {
     /// The message costs no work and is delivered at once.
     Free(M),
-    /// One job. The message is dropped if the job is rejected or shed.
+    /// The message costs one job, and is dropped if that job is rejected or shed.
     Request(Job, M),
     /// One [`Job::Apply`] for each of these messages, which may finish in any order.
     Writes(Vec<M>),
 }
 
 /// The purpose of a running job.
-enum Running<M> {
+enum RunningJob<M> {
     Request(u32, M),
     Write(u32, M),
     /// The log entry at this position, counted from 0.
@@ -66,20 +66,20 @@ enum Running<M> {
 pub(super) enum Finished<M> {
     /// A message to deliver to the state machine, with its sender's index.
     Message(u32, M),
-    /// The machine may apply more of its log.
+    /// The state machine may apply more log entries.
     Entries,
 }
 
 /// The running and waiting jobs of a replica. `M` is the type of its messages.
 pub(super) struct Backlog<M> {
-    running: SortedMap<u32, Running<M>>,
+    running: SortedMap<u32, RunningJob<M>>,
     /// Replicated writes that wait for a job, each with its sender.
     writes: VecDeque<(u32, M)>,
     /// The number of log entries whose work has started.
     started: u64,
     /// The positions of the started entries whose work is not finished.
     unfinished: SortedSet<u64>,
-    /// The number of jobs so far, including those before a crash.
+    /// The number of jobs submitted so far. A crash does not reset it.
     jobs: u32,
 }
 
@@ -101,7 +101,7 @@ impl<M> Backlog<M> {
         self.unfinished.first().copied().unwrap_or(self.started)
     }
 
-    /// Queues a message that needs a job. Returns any other message.
+    /// Queues a message that needs thread pool work. A message that needs none is returned for immediate delivery.
     pub(super) fn receive(
         &mut self,
         from: u32,
@@ -110,7 +110,7 @@ impl<M> Backlog<M> {
     ) -> Option<M> {
         match incoming {
             Incoming::Request(job, message) if run.job_threads(job) > 0 => {
-                self.start(job, Running::Request(from, message), run);
+                self.start(job, RunningJob::Request(from, message), run);
             }
             Incoming::Free(message) | Incoming::Request(_, message) => return Some(message),
             Incoming::Writes(writes) => {
@@ -122,7 +122,7 @@ impl<M> Backlog<M> {
         None
     }
 
-    /// Starts jobs for unapplied log entries. Returns true if they take no time, so that the apply limit has risen already.
+    /// Starts jobs for unapplied log entries. Returns true if applying takes no time, in which case the apply limit has already advanced.
     pub(super) fn start_entries(&mut self, unapplied: Range<u64>, run: &mut dyn Runtime) -> bool {
         if self.started.max(unapplied.start) >= unapplied.end {
             return false;
@@ -134,10 +134,10 @@ impl<M> Backlog<M> {
             return true;
         }
         while self.started < unapplied.end
-            && self.unfinished.len() < threads.saturating_add(EXTRA_JOBS)
+            && self.unfinished.len() < threads.saturating_add(EXTRA_APPLY_JOBS)
         {
             self.unfinished.insert(self.started);
-            self.start(Job::Apply, Running::Entry(self.started), run);
+            self.start(Job::Apply, RunningJob::Entry(self.started), run);
             self.started += 1;
         }
         false
@@ -146,21 +146,23 @@ impl<M> Backlog<M> {
     /// Ends a job. A replicated write that was shed is queued again.
     pub(super) fn finish(
         &mut self,
-        number: u32,
-        done: bool,
+        job_id: u32,
+        completed: bool,
         run: &mut dyn Runtime,
     ) -> Option<Finished<M>> {
-        match self.running.remove(&number)? {
-            Running::Request(from, message) => done.then_some(Finished::Message(from, message)),
-            shed if !done => {
+        match self.running.remove(&job_id)? {
+            RunningJob::Request(from, message) => {
+                completed.then_some(Finished::Message(from, message))
+            }
+            shed if !completed => {
                 self.start(Job::Apply, shed, run);
                 None
             }
-            Running::Write(from, message) => {
+            RunningJob::Write(from, message) => {
                 self.start_writes(run);
                 Some(Finished::Message(from, message))
             }
-            Running::Entry(position) => {
+            RunningJob::Entry(position) => {
                 self.unfinished.remove(&position);
                 Some(Finished::Entries)
             }
@@ -183,14 +185,14 @@ impl<M> Backlog<M> {
 
     fn start_writes(&mut self, run: &mut dyn Runtime) {
         let threads = run.job_threads(Job::Apply) as usize;
-        while self.running.len() < threads.saturating_add(EXTRA_JOBS)
+        while self.running.len() < threads.saturating_add(EXTRA_APPLY_JOBS)
             && let Some((from, write)) = self.writes.pop_front()
         {
-            self.start(Job::Apply, Running::Write(from, write), run);
+            self.start(Job::Apply, RunningJob::Write(from, write), run);
         }
     }
 
-    fn start(&mut self, job: Job, purpose: Running<M>, run: &mut dyn Runtime) {
+    fn start(&mut self, job: Job, purpose: RunningJob<M>, run: &mut dyn Runtime) {
         self.jobs += 1;
         if run.start_job(self.jobs, job) {
             self.running.insert(self.jobs, purpose);

@@ -1,4 +1,4 @@
-//! A checkpoint of a log, so that recovery costs as much as the state and not as much as its history.
+//! Log checkpoints, which make the cost of recovery proportional to the size of the state instead of the length of the log.
 
 use std::collections::BTreeMap;
 

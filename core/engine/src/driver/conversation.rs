@@ -19,7 +19,7 @@ pub struct Conversation {
     last: Option<(u32, bool)>,
     /// The attempt number, from 1, of the command sent most recently in this transaction; 0 before the first command.
     pub attempt: u16,
-    /// The rank of the latest phase that a replicated orchestrator has recorded.
+    /// The furthest saga phase that a replicated orchestrator has recorded, encoded as a number that increases with each phase.
     progress: u16,
 }
 
@@ -36,15 +36,15 @@ impl Conversation {
         }
     }
 
-    /// Notes the phase of a saga. Returns true if it is later than all phases so far.
+    /// Records a saga's phase. Returns true if the phase is later than every phase recorded before.
     pub(crate) fn advance(&mut self, phase: Phase) -> bool {
-        let rank = match phase {
+        let phase_rank = match phase {
             Phase::Acting { step } => step as u16 + 1,
             Phase::Compensating { left } => u16::MAX - left as u16,
             Phase::Ended(_) => u16::MAX,
         };
-        let is_later = rank > self.progress;
-        self.progress = self.progress.max(rank);
+        let is_later = phase_rank > self.progress;
+        self.progress = self.progress.max(phase_rank);
         is_later
     }
 

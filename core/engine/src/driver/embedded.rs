@@ -15,10 +15,10 @@ use crate::payload::Payload;
 use crate::protocols::saga::StepCall;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName};
 
-/// Added to the store's timer numbers. The outer driver uses small numbers.
+/// An offset added to the embedded store's timer numbers, so that they cannot collide with the outer driver's timers.
 const TIMER_OFFSET: u32 = 1 << 16;
 
-/// The slot version that marks the task ids of internal requests. No run reuses a slot often enough to reach it.
+/// The slot map version that marks the task ids of internal requests. No run reuses a slot often enough to reach this version.
 const INTERNAL_TASK_VERSION: u64 = 0xffff_ffff << 32;
 
 /// The store's reply to a request.
@@ -40,9 +40,9 @@ pub struct StoreReply {
 pub struct EmbeddedStore {
     driver: Box<dyn Driver>,
     replies: VecDeque<StoreReply>,
-    /// The highest session position of a reply to an internal request.
+    /// The highest log position that the store has reported for an internal request.
     position: u32,
-    /// Internal requests so far.
+    /// The number of internal requests so far.
     requests: u32,
 }
 
@@ -70,8 +70,8 @@ impl EmbeddedStore {
     /// Allocates a task id and a sequence number for an internal request: one that the enclosing driver, not a remote caller, sends to the store.
     pub fn internal_task(&mut self) -> (TaskId, u32) {
         self.requests += 1;
-        let data = KeyData::from_ffi(INTERNAL_TASK_VERSION | u64::from(self.requests));
-        (data.into(), self.requests)
+        let key_data = KeyData::from_ffi(INTERNAL_TASK_VERSION | u64::from(self.requests));
+        (key_data.into(), self.requests)
     }
 
     /// Calls `act` with the store's driver and a runtime that queues the store's replies for [`Self::next_reply`].
@@ -83,13 +83,13 @@ impl EmbeddedStore {
         label: &dyn Fn(u32, u32) -> (u32, u32),
         act: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
     ) {
-        let mut inner = InnerRuntime {
+        let mut store_runtime = InnerRuntime {
             run,
             replies: &mut self.replies,
             position: &mut self.position,
             label,
         };
-        act(&mut *self.driver, &mut inner);
+        act(&mut *self.driver, &mut store_runtime);
     }
 
     /// Removes and returns the store's next pending reply, if any.
@@ -118,7 +118,7 @@ fn outer_key(key: TimerKey) -> TimerKey {
     TimerKey { timer, ..key }
 }
 
-/// The runtime as the store sees it.
+/// The [`Runtime`] given to the embedded store. It intercepts replies and forwards most other calls to the outer runtime.
 struct InnerRuntime<'a> {
     run: &'a mut dyn Runtime,
     replies: &'a mut VecDeque<StoreReply>,
@@ -140,7 +140,7 @@ macro_rules! forward {
     };
 }
 
-// A default method would silently cut the store off from the simulation.
+// Every method must be implemented, because a default implementation would silently skip the outer runtime.
 #[warn(clippy::missing_trait_methods)]
 impl Runtime for InnerRuntime<'_> {
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32) {
@@ -159,7 +159,7 @@ impl Runtime for InnerRuntime<'_> {
         }
     }
 
-    /// A request that the store has answered keeps its thread.
+    /// Releases the task's thread, unless the request is internal or the store has already answered it.
     fn park(&mut self, task: TaskId) {
         if !is_internal(task) && self.replies.iter().all(|reply| reply.task != task) {
             self.run.park(task);

@@ -7,8 +7,8 @@
 //! crash, recovery, new settings ----> crash ...--+
 //! ```
 //!
-//! A driver owns the state machines and the disk of one process, and can use only [`Runtime`]. It does not know the kernel, other
-//! processes, or how its observations are used. In return, the simulation knows no node kind.
+//! A driver owns the state machines and the disk of one process, and interacts with the simulation only through [`Runtime`]. It cannot see the kernel,
+//! other processes, or how its observations are used. The simulation in turn does not depend on any node kind.
 //!
 //! Replication protocols share one driver, [`Replica`], which handles their messages, timers and disk. A message from a replica to itself
 //! bypasses the network.
@@ -52,7 +52,7 @@ use crate::protocols::saga::StepCall;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
 new_key_type! {
-    /// The id of a task: a request inside a process.
+    /// The id of a task, which is a request that a process is handling.
     pub struct TaskId;
 }
 
@@ -231,14 +231,13 @@ pub trait Driver {
         Vec::new()
     }
 
-    /// For a replicated database that has had a failover: the commits in the log of its newest primary, each as its key, its value and
-    /// its commit number.
+    /// The commits in the newest primary's log, as `(key, value, commit number)`. Only a replicated database that has failed over returns them.
     #[doc(hidden)]
     fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
         None
     }
 
-    /// For a broker: the number of events that the subscriber on a route (caller-to-callee edge) has yet to process.
+    /// The number of events that the subscriber on a route (caller-to-callee edge) has yet to process. Only a broker returns a value.
     #[doc(hidden)]
     fn consumer_lag(&self, _route: u16) -> Option<u64> {
         None
@@ -414,7 +413,7 @@ pub trait Runtime {
     /// Records that the driver works on a request for `duration`, so that a latency breakdown does not count it as waiting.
     fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
 
-    /// Adds work that has just ended to the node's processing time. It is wasted if the task's caller has given up.
+    /// Adds completed work to the node's processing time. The work counts as wasted if the task's caller has given up.
     #[doc(hidden)]
     fn note_worked(&mut self, _task: TaskId, _duration: Span) {}
 

@@ -9,8 +9,8 @@ use super::{Runtime, TimerKey};
 use crate::packet::{CallId, Request};
 use crate::vocabulary::Outcome;
 
-/// The number of events that a batching relay has in flight at most (`max.batch.size` in Debezium).
-const MAX_BATCH: u32 = 2048;
+/// The maximum number of events that a batching relay has in flight (`max.batch.size` in Debezium).
+const MAX_BATCH_SIZE: u32 = 2048;
 
 /// An event that is to be published.
 #[derive(Clone, Copy, Debug)]
@@ -23,17 +23,18 @@ pub struct Outgoing {
 
 /// An outbox relay: it publishes committed events in order, using its driver's timers.
 ///
-/// It polls at a fixed interval, from a random phase. After a failure it sends one event per poll, until the broker acknowledges one.
+/// The relay polls at a fixed interval, with a random offset. After a failure it sends only one event per poll, until the broker acknowledges an
+/// event.
 #[derive(Debug, Default)]
 pub struct Relay {
-    /// True if only the events of one key keep their order, and different keys travel at once.
+    /// True if events with different keys are published concurrently. Order is then preserved only within a key.
     is_batching: bool,
     /// The non-empty lanes (ordered event queues). Without batching, all events share one lane.
-    lanes: SortedMap<u32, Lane>,
+    lanes: SortedMap<u32, PublishLane>,
     /// The events by id, starting at the oldest unacknowledged event.
-    events: SortedMap<u32, Pending>,
+    events: SortedMap<u32, PendingEvent>,
     unacknowledged: u64,
-    /// The lanes that wait for the next poll.
+    /// The indices of the event queues in `lanes` that are waiting for the next poll.
     sleeping: Vec<u32>,
     /// The ids of the events that can be published now.
     ready: SortedSet<u32>,
@@ -46,17 +47,17 @@ pub struct Relay {
 }
 
 #[derive(Debug)]
-struct Pending {
+struct PendingEvent {
     event: Outgoing,
     attempts: u16,
     is_acknowledged: bool,
 }
 
-/// Events that are published in order. Those that wait together form a batch, which takes one round trip.
+/// A queue of events that are published in order. Events that are queued at the same time form a batch, which takes one round trip.
 #[derive(Debug, Default)]
-struct Lane {
+struct PublishLane {
     outbox: Outbox,
-    /// The event in flight.
+    /// The id of the event that is being published.
     publishing: Option<u32>,
     /// True unless the event in flight is the first of its batch.
     has_previous: bool,
@@ -65,7 +66,7 @@ struct Lane {
 }
 
 impl Relay {
-    /// A relay that publishes the events of different keys at once. Its driver passes results to [`Self::attempt_ended`].
+    /// Creates a relay that publishes events with different keys concurrently. Its driver must pass results to [`Self::attempt_ended`].
     #[doc(hidden)]
     pub fn batching() -> Self {
         Self {
@@ -81,7 +82,7 @@ impl Relay {
 
     /// Queues a durably committed event for publication. `number` is the event's id in the outbox, and `poll` is the polling interval.
     pub fn add(&mut self, number: u32, event: Outgoing, poll: Span, run: &mut dyn Runtime) {
-        let pending = Pending {
+        let pending = PendingEvent {
             event,
             attempts: 0,
             is_acknowledged: false,
@@ -97,14 +98,14 @@ impl Relay {
 
     /// True if `request` is the latest attempt to publish an event of the outbox.
     pub fn is_publishing(&self, request: &Request) -> bool {
-        self.published_by(request).is_some()
+        self.in_flight_event_id(request).is_some()
     }
 
-    fn published_by(&self, request: &Request) -> Option<u32> {
-        let number = self.lanes.get(&self.lane_of(request.key))?.publishing?;
-        let pending = self.events.get(&number)?;
+    fn in_flight_event_id(&self, request: &Request) -> Option<u32> {
+        let event_id = self.lanes.get(&self.lane_of(request.key))?.publishing?;
+        let pending = self.events.get(&event_id)?;
         ((pending.event.request.fortune, pending.attempts) == (request.fortune, request.attempt))
-            .then_some(number)
+            .then_some(event_id)
     }
 
     /// Handles the expiry of the polling timer.
@@ -129,7 +130,7 @@ impl Relay {
         self.attempt_ended(&request, outcome, poll, run)
     }
 
-    /// Like [`Self::finished`], for one of several attempts in flight. It ignores an attempt from before a crash.
+    /// Like [`Self::finished`], but `request` identifies which of several in-flight attempts has ended. Attempts from before a crash are ignored.
     #[doc(hidden)]
     pub fn attempt_ended(
         &mut self,
@@ -138,7 +139,7 @@ impl Relay {
         poll: Span,
         run: &mut dyn Runtime,
     ) -> Option<u32> {
-        let (number, confirmed) = (self.published_by(request)?, outcome.is_success());
+        let (event_id, confirmed) = (self.in_flight_event_id(request)?, outcome.is_success());
         self.is_failing = !confirmed;
         self.step(
             self.lane_of(request.key),
@@ -148,7 +149,7 @@ impl Relay {
         if confirmed {
             self.publish_ready(run);
         }
-        confirmed.then_some(number)
+        confirmed.then_some(event_id)
     }
 
     /// The id of the oldest event that the broker has not acknowledged.
@@ -176,18 +177,22 @@ impl Relay {
     }
 
     fn lane_of(&self, key: u32) -> u32 {
-        if self.is_batching { key % MAX_BATCH } else { 0 }
+        if self.is_batching {
+            key % MAX_BATCH_SIZE
+        } else {
+            0
+        }
     }
 
-    fn step(&mut self, index: u32, input: OutboxInput) {
-        let (lane, mut outputs) = (self.lanes.entry(index).or_default(), Vec::new());
+    fn step(&mut self, lane_index: u32, input: OutboxInput) {
+        let (lane, mut outputs) = (self.lanes.entry(lane_index).or_default(), Vec::new());
         lane.outbox.step(input, &mut outputs);
         if let OutboxInput::Published { confirmed } = input {
             lane.publishing = None;
             lane.remaining_in_batch *= usize::from(confirmed);
         }
         if lane.outbox.waiting() == 0 {
-            self.lanes.remove(&index);
+            self.lanes.remove(&lane_index);
         }
         for output in outputs {
             match output {
@@ -195,14 +200,14 @@ impl Relay {
                     self.ready.insert(number);
                 }
                 OutboxOutput::Forget(number) => self.acknowledge(number),
-                OutboxOutput::LookLater => self.sleeping.push(index),
+                OutboxOutput::LookLater => self.sleeping.push(lane_index),
             }
         }
     }
 
-    fn acknowledge(&mut self, number: u32) {
+    fn acknowledge(&mut self, event_id: u32) {
         self.unacknowledged -= 1;
-        if let Some(pending) = self.events.get_mut(&number) {
+        if let Some(pending) = self.events.get_mut(&event_id) {
             pending.is_acknowledged = true;
         }
         while self
@@ -215,31 +220,32 @@ impl Relay {
         }
     }
 
-    fn schedule_poll(&mut self, poll: Span, run: &mut dyn Runtime) {
+    fn schedule_poll(&mut self, poll_interval: Span, run: &mut dyn Runtime) {
         if self.sleeping.is_empty() || std::mem::replace(&mut self.is_polling, true) {
             return;
         }
-        let phase = run.lasting_draw(Purpose::Timer, DrawKey::ordinal(u64::MAX));
-        let elapsed = (run.now().0 + poll.scaled(phase.uniform()).0).checked_rem(poll.0);
+        let offset_draw = run.lasting_draw(Purpose::Timer, DrawKey::ordinal(u64::MAX));
+        let since_last_poll = (run.now().0 + poll_interval.scaled(offset_draw.uniform()).0)
+            .checked_rem(poll_interval.0);
         self.generation += 1;
         let key = TimerKey {
             timer: 0,
             setting: self.generation,
         };
-        run.wake_after(poll - Span(elapsed.unwrap_or(0)), key);
+        run.wake_after(poll_interval - Span(since_last_poll.unwrap_or(0)), key);
     }
 
     fn publish_ready(&mut self, run: &mut dyn Runtime) {
-        while let Some(number) = self.ready.pop_first() {
-            self.publish(number, run);
+        while let Some(event_id) = self.ready.pop_first() {
+            self.publish(event_id, run);
             if self.is_failing {
                 return;
             }
         }
     }
 
-    fn publish(&mut self, number: u32, run: &mut dyn Runtime) {
-        let Some(pending) = self.events.get_mut(&number) else {
+    fn publish(&mut self, event_id: u32, run: &mut dyn Runtime) {
+        let Some(pending) = self.events.get_mut(&event_id) else {
             return;
         };
         pending.attempts = pending.attempts.saturating_add(1);
@@ -248,9 +254,9 @@ impl Relay {
             .lanes
             .entry(self.lane_of(event.request.key))
             .or_default();
-        (lane.publishing, lane.has_previous) = (Some(number), lane.remaining_in_batch > 0);
+        (lane.publishing, lane.has_previous) = (Some(event_id), lane.remaining_in_batch > 0);
         lane.remaining_in_batch = match lane.remaining_in_batch {
-            0 => lane.outbox.waiting().min(MAX_BATCH as usize) - 1,
+            0 => lane.outbox.waiting().min(MAX_BATCH_SIZE as usize) - 1,
             remaining_in_batch => remaining_in_batch - 1,
         };
         let request = Request {

@@ -144,13 +144,13 @@ pub trait Protocol: Sized {
 pub struct Replica<P: Protocol> {
     #[doc(hidden)]
     pub protocol: P,
-    /// The disk, and the effects that wait until the records before them are durable.
+    /// The replica's disk. It also holds the outputs that are waiting for earlier records to become durable.
     pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
     /// The replica's index among the processes of its node.
     number: u32,
     /// Number of records reported to the state machine as durable since the last restart.
     reported_durable: u64,
-    /// Messages sent so far.
+    /// The number of messages sent so far.
     sent: u32,
     /// Output buffer, reused between steps.
     output_buffer: Vec<Effect<P>>,
@@ -174,10 +174,13 @@ impl<P: Protocol> Replica<P> {
         }
     }
 
-    fn wait_for_disk(&mut self, waiting: Vec<Effect<P>>) {
-        if !waiting.is_empty() {
-            let ready = self.disk.wait(waiting);
-            debug_assert!(ready.is_none(), "a record is durable before its sync");
+    fn wait_for_disk(&mut self, held_outputs: Vec<Effect<P>>) {
+        if !held_outputs.is_empty() {
+            let ready_outputs = self.disk.wait(held_outputs);
+            debug_assert!(
+                ready_outputs.is_none(),
+                "a record is durable before its sync"
+            );
         }
     }
 
@@ -189,53 +192,58 @@ impl<P: Protocol> Replica<P> {
         } else {
             run.local_now()
         };
-        let mut next = Some(input);
-        while let Some(input) = next {
+        let mut next_input = Some(input);
+        while let Some(input) = next_input {
             let mut outputs = std::mem::take(&mut self.output_buffer);
             self.protocol.step(now, input, &mut outputs);
             self.execute_outputs(&mut outputs, run);
             self.output_buffer = outputs;
-            next = None;
-            while next.is_none()
+            next_input = None;
+            while next_input.is_none()
                 && let Some(message) = self.loopback.pop_front()
             {
-                next = self.admit(self.number, message, run);
+                next_input = self.admit_message(self.number, message, run);
             }
         }
         if self.backlog.start_entries(self.protocol.unapplied(), run) {
-            self.apply(run);
+            self.apply_entries(run);
         }
     }
 
-    /// The input for a message, unless the message must wait for a job.
-    fn admit(&mut self, from: u32, message: P::Message, run: &mut dyn Runtime) -> Option<P::Input> {
+    /// Converts a message to a state machine input. Returns `None` if the message must first wait for work in the thread pool.
+    fn admit_message(
+        &mut self,
+        from: u32,
+        message: P::Message,
+        run: &mut dyn Runtime,
+    ) -> Option<P::Input> {
         let incoming = self.protocol.incoming(message, run);
         let message = self.backlog.receive(from, incoming, run)?;
         Some(P::received(from, message))
     }
 
-    /// Applies the log entries whose work is done, and starts work on the next ones.
-    fn apply(&mut self, run: &mut dyn Runtime) {
+    /// Applies the log entries whose thread pool jobs have finished, and starts jobs for the following entries.
+    fn apply_entries(&mut self, run: &mut dyn Runtime) {
         let mut outputs = std::mem::take(&mut self.output_buffer);
         self.protocol
             .limit_apply(self.backlog.apply_limit(), &mut outputs);
         self.execute_outputs(&mut outputs, run);
         self.output_buffer = outputs;
         if self.backlog.start_entries(self.protocol.unapplied(), run) {
-            self.apply(run);
+            self.apply_entries(run);
         }
     }
 
-    /// Executes the state machine's outputs. Those after a `Persist` wait for the disk.
+    /// Executes the state machine's outputs. Sends and replies that follow a `Persist` are held until the disk has synced.
     fn execute_outputs(&mut self, outputs: &mut Vec<Effect<P>>, run: &mut dyn Runtime) {
         self.protocol.observe_step(run);
-        let mut waiting: Option<Vec<Effect<P>>> = None;
+        let mut held_outputs: Option<Vec<Effect<P>>> = None;
         for effect in outputs.drain(..) {
             match effect {
                 Output::Persist(record) => {
-                    // Queued before the append, so that earlier outputs do not also wait for this record.
-                    let before = waiting.replace(Vec::new());
-                    self.wait_for_disk(before.unwrap_or_default());
+                    // Queue the held outputs before appending, so that they do not also wait for this record.
+                    let earlier_outputs = held_outputs.replace(Vec::new());
+                    self.wait_for_disk(earlier_outputs.unwrap_or_default());
                     self.protocol.observe_record(&record, run);
                     self.disk.append(record);
                 }
@@ -249,13 +257,13 @@ impl<P: Protocol> Replica<P> {
                 }
                 // A vote or acknowledgement must not leave before its record is durable. After a crash, the replica could otherwise
                 // vote twice in a term, or lack a write that a quorum has counted.
-                Output::Send { .. } | Output::Reply { .. } => match &mut waiting {
+                Output::Send { .. } | Output::Reply { .. } => match &mut held_outputs {
                     Some(waiting) => waiting.push(effect),
                     None => self.send_output(effect, run),
                 },
             }
         }
-        self.wait_for_disk(waiting.unwrap_or_default());
+        self.wait_for_disk(held_outputs.unwrap_or_default());
         begin_sync(&mut self.disk, run);
         self.protocol.report(run);
     }
@@ -268,18 +276,19 @@ impl<P: Protocol> Replica<P> {
             Output::Send { to, message } => {
                 self.sent += 1;
                 let kind = P::kind(&message);
-                let letter = run.letters().post(message);
-                run.send(to, self.sent, kind, letter);
+                let payload_handle = run.letters().post(message);
+                run.send(to, self.sent, kind, payload_handle);
             }
             Output::Reply { request, answer } => {
                 let (outcome, value) = P::outcome(&answer);
-                let (seen, shown) = (self.protocol.seen(&answer), self.protocol.shown(&answer));
+                let (session_position, key_version) =
+                    (self.protocol.seen(&answer), self.protocol.shown(&answer));
                 // The session state is attached first, because the reply ends the task.
-                if seen > 0 {
-                    run.note_seen(request, seen);
+                if session_position > 0 {
+                    run.note_seen(request, session_position);
                 }
-                if shown > 0 {
-                    run.note_version(request, shown);
+                if key_version > 0 {
+                    run.note_version(request, key_version);
                 }
                 run.reply(request, outcome, value);
             }
@@ -291,7 +300,7 @@ impl<P: Protocol> Replica<P> {
 impl<P: Protocol> Driver for Replica<P> {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         let mut outputs = Vec::new();
-        // Only synced records survive. Recovering from more would hide a missing `Persist` in the protocol.
+        // Recover from synced records only. Including unsynced records would hide a missing `Persist` in the protocol.
         self.protocol
             .recover(incarnation, self.disk.durable(), &mut outputs);
         self.protocol
@@ -321,7 +330,7 @@ impl<P: Protocol> Driver for Replica<P> {
 
     fn receive(&mut self, from: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
         if let Some(message) = run.letters().open(letter)
-            && let Some(input) = self.admit(from, message, run)
+            && let Some(input) = self.admit_message(from, message, run)
         {
             self.step(input, run);
         }
@@ -330,7 +339,7 @@ impl<P: Protocol> Driver for Replica<P> {
     fn job_ended(&mut self, number: u32, done: bool, run: &mut dyn Runtime) {
         match self.backlog.finish(number, done, run) {
             Some(Finished::Message(from, message)) => self.step(P::received(from, message), run),
-            Some(Finished::Entries) => self.apply(run),
+            Some(Finished::Entries) => self.apply_entries(run),
             None => {}
         }
     }
@@ -344,16 +353,16 @@ impl<P: Protocol> Driver for Replica<P> {
     /// Releases the outputs that waited for the sync, and notifies the state machine.
     fn synced(&mut self, run: &mut dyn Runtime) {
         let records = self.disk.end_sync();
-        let reported_durable = std::mem::replace(&mut self.reported_durable, records);
-        let synced = self.protocol.synced(records, records - reported_durable);
+        let previously_reported = std::mem::replace(&mut self.reported_durable, records);
+        let sync_input = self.protocol.synced(records, records - previously_reported);
         // The checks must see a record become durable before any reply that depends on it.
         self.protocol.observe_durable(self.disk.durable(), run);
-        while let Some(ready) = self.disk.next_ready() {
-            for effect in ready {
+        while let Some(ready_outputs) = self.disk.next_ready() {
+            for effect in ready_outputs {
                 self.send_output(effect, run);
             }
         }
-        self.step(synced, run);
+        self.step(sync_input, run);
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {

@@ -1,5 +1,5 @@
-//! A log that the replicas of a node agree on by Raft. The node's own machine runs only on the leader, which appends its decisions
-//! and acts on each once it is committed. The next leader rebuilds the machine from the log.
+//! A log that Raft replicates across the processes of a node. The node's state machine runs only on the leader, which appends each decision and acts
+//! on it once it is committed. A new leader rebuilds the state machine from the log.
 //!
 //! ```text
 //! leader       append --> a majority has it --> the effects that waited take place
@@ -37,9 +37,9 @@ pub const MESSAGES: &[MessageKind] = &[
 /// A replica's log of commands `C`, and the effects `W` that wait until an entry is committed.
 pub struct ReplicatedLog<C: Clone + 'static, W> {
     pub replica: Replica<Member<C>>,
-    /// Effects, each with the index up to which the log must be committed.
+    /// The pending effects, each with the log index that must be committed before the effect is released.
     waiting: VecDeque<(Index, W)>,
-    /// The term in which this replica serves.
+    /// The term in which this replica is the active leader, if any.
     serves: Option<u64>,
 }
 
@@ -108,13 +108,13 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
 
     /// Takes the next effect whose log entry is committed.
     pub fn next_ready(&mut self) -> Option<W> {
-        let committed = self.raft().commit_index();
+        let commit_index = self.raft().commit_index();
         let is_ready = self
             .waiting
             .front()
-            .is_some_and(|(index, _)| *index <= committed);
-        let ready = is_ready.then(|| self.waiting.pop_front());
-        ready.flatten().map(|(_, effect)| effect)
+            .is_some_and(|(index, _)| *index <= commit_index);
+        let ready_entry = is_ready.then(|| self.waiting.pop_front());
+        ready_entry.flatten().map(|(_, effect)| effect)
     }
 
     /// Polls for a leadership change since the last call. A new leader is reported only once it has committed an entry of its own term.
@@ -126,30 +126,30 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     #[doc(hidden)]
     pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
         let raft = self.raft();
-        let (term, committed) = (raft.term(), raft.commit_index());
+        let (term, commit_index) = (raft.term(), raft.commit_index());
         // A new leader's commit index may lag until it commits an entry of its term (Raft, section 8). If it served earlier,
         // it could miss a decision of its predecessor and decide differently.
         let has_committed_in_term = raft
             .log()
-            .get(committed)
-            .is_some_and(|last| last.term == term);
-        let serves = (raft.role() == Role::Leader && has_committed_in_term).then_some(term);
-        if serves == self.serves {
+            .get(commit_index)
+            .is_some_and(|entry| entry.term == term);
+        let leader_term = (raft.role() == Role::Leader && has_committed_in_term).then_some(term);
+        if leader_term == self.serves {
             return None;
         }
         // A new term starts a new leadership, even on the same process: the previous one must end first.
-        let turn = match serves {
+        let leadership_change = match leader_term {
             Some(term) if self.serves.is_none() => {
                 Turn::Serves(term, self.committed_commands(cursor, term))
             }
             Some(_) | None => Turn::Deposed,
         };
-        self.serves = serves.filter(|_| matches!(turn, Turn::Serves(..)));
+        self.serves = leader_term.filter(|_| matches!(leadership_change, Turn::Serves(..)));
         if self.serves.is_none() {
             // The next leader may commit different entries at these indices, which must not release the effects.
             self.waiting.clear();
         }
-        Some(turn)
+        Some(leadership_change)
     }
 
     /// The committed commands after the cursor. The last committed entry is from `term`.
@@ -159,14 +159,14 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         let is_rewound = log
             .get(cursor.index)
             .is_none_or(|entry| entry.term != cursor.term);
-        let first = if is_rewound { 1 } else { cursor.index + 1 };
+        let start_index = if is_rewound { 1 } else { cursor.index + 1 };
         *cursor = Cursor {
             index,
             term,
             is_rewound,
         };
         let committed_commands =
-            (first..=index).filter_map(|index| match &log.get(index)?.content {
+            (start_index..=index).filter_map(|index| match &log.get(index)?.content {
                 Content::Payload(Payload::Command { command, .. }) => Some(command.clone()),
                 Content::Payload(Payload::Noop) | Content::Configuration(_) => None,
             });
@@ -200,9 +200,9 @@ pub struct Member<C> {
 }
 
 impl<C: Clone + 'static> Member<C> {
-    fn new(number: u32, replicas: u32) -> Self {
+    fn new(replica_index: u32, replicas: u32) -> Self {
         Self {
-            raft: start(number, replicas),
+            raft: initial_raft(replica_index, replicas),
             timers: Timers::default(),
             observed_role: None,
         }
@@ -213,7 +213,7 @@ impl<C: Clone + 'static> Member<C> {
     }
 }
 
-fn start<C: Clone + 'static>(number: u32, replicas: u32) -> Raft<C, Nothing, TaskId> {
+fn initial_raft<C: Clone + 'static>(replica_index: u32, replicas: u32) -> Raft<C, Nothing, TaskId> {
     let parameters = Parameters {
         election_min: Span::from_millis(300),
         election_max: Span::from_millis(600),
@@ -221,7 +221,7 @@ fn start<C: Clone + 'static>(number: u32, replicas: u32) -> Raft<C, Nothing, Tas
         ..Parameters::default()
     };
     let (members, durable) = (Members::first(replicas), Durable::default());
-    Raft::recover(number, members, parameters, durable, &mut Vec::new())
+    Raft::recover(replica_index, members, parameters, durable, &mut Vec::new())
 }
 
 impl<C: Clone + 'static> Protocol for Member<C> {
@@ -246,7 +246,7 @@ impl<C: Clone + 'static> Protocol for Member<C> {
         self.observed_role = None;
     }
 
-    /// Requests go to the owner of the log.
+    /// Rejects every request, because the driver that owns the log handles requests itself.
     fn requested(_: TaskId, _: &Request, _: u64) -> Result<Self::Input, Outcome> {
         Err(Outcome::Error)
     }
@@ -255,8 +255,10 @@ impl<C: Clone + 'static> Protocol for Member<C> {
         Input::Received { from, message }
     }
 
-    fn synced(&mut self, _: u64, new: u64) -> Self::Input {
-        Input::Persisted { records: new }
+    fn synced(&mut self, _: u64, new_records: u64) -> Self::Input {
+        Input::Persisted {
+            records: new_records,
+        }
     }
 
     fn setting(&mut self, timer: Timer) -> TimerKey {

@@ -30,8 +30,8 @@ impl<const N: usize> Timers<N> {
 
     /// Cancels all timers.
     pub fn stop(&mut self) {
-        for setting in &mut self.0 {
-            *setting += 1;
+        for generation in &mut self.0 {
+            *generation += 1;
         }
     }
 }

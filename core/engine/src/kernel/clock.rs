@@ -31,21 +31,21 @@ impl Clock {
 
     /// The local time at simulation time `now`.
     pub fn shows(&self, now: Instant) -> Instant {
-        let passed = now - self.adjusted;
+        let elapsed = now - self.adjusted;
         self.shown
             + if self.rate == 1.0 {
-                passed
+                elapsed
             } else {
-                passed.scaled(self.rate)
+                elapsed.scaled(self.rate)
             }
     }
 
     /// Steps the clock by `jump` nanoseconds and sets its `rate` (1 means no drift). The local time never goes below zero.
     pub fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
-        let shown = Instant(self.shows(now).0.saturating_add_signed(jump));
+        let local_time = Instant(self.shows(now).0.saturating_add_signed(jump));
         *self = Self {
             adjusted: now,
-            shown,
+            shown: local_time,
             rate,
         };
     }

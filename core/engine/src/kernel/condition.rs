@@ -107,7 +107,7 @@ pub struct ActiveEffects {
     links: Vec<Effects>,
 }
 
-/// Effects on one process or link, each with the number of its fault, in the order of these numbers.
+/// The active effects on one process or link, as `(fault index, effect)` pairs sorted by fault index.
 #[derive(Clone, PartialEq, Debug, Default)]
 struct Effects(Vec<(u32, Effect)>);
 
@@ -141,7 +141,7 @@ impl ProcessCondition {
         if self.clock_rate == 1.0 {
             local
         } else {
-            // A timer that took no time would find its deadline still ahead, and be set again for ever.
+            // Never round down to zero. The timer would fire before its local deadline and be set again in an endless loop.
             local
                 .scaled(1.0 / self.clock_rate)
                 .max(Span(local.0.min(1)))
@@ -278,12 +278,12 @@ impl LinkCondition {
 mod tests {
     use super::*;
 
-    const PROCESSES: usize = 3;
-    const LINKS: usize = 2;
+    const PROCESS_COUNT: usize = 3;
+    const LINK_COUNT: usize = 2;
 
-    /// Faults that overlap on all processes and links, with factors whose product depends on their order.
+    /// Overlapping process and link faults. The floating-point product of their factors depends on the order of multiplication.
     fn faults() -> Vec<(Effect, Vec<u32>, Vec<u32>)> {
-        let processes = [
+        let process_effects = [
             Effect::Crash,
             Effect::Slow(1.1),
             Effect::Slow(1.7),
@@ -297,7 +297,7 @@ mod tests {
                 rate: 1.3,
             },
         ];
-        let links = [
+        let link_effects = [
             Effect::Cut,
             Effect::Latency(Span(7)),
             Effect::Loss {
@@ -305,16 +305,16 @@ mod tests {
                 until: Instant::NEVER,
             },
         ];
-        let on_processes = processes.map(|effect| (effect, vec![0, 2], Vec::new()));
-        let on_links = links.map(|effect| (effect, Vec::new(), vec![1]));
-        on_processes.into_iter().chain(on_links).collect()
+        let process_faults = process_effects.map(|effect| (effect, vec![0, 2], Vec::new()));
+        let link_faults = link_effects.map(|effect| (effect, Vec::new(), vec![1]));
+        process_faults.into_iter().chain(link_faults).collect()
     }
 
     fn recomputed_conditions(
         faults: &[(Effect, Vec<u32>, Vec<u32>)],
         active: &[bool],
     ) -> Conditions {
-        let mut conditions = Conditions::usual(PROCESSES, LINKS);
+        let mut conditions = Conditions::usual(PROCESS_COUNT, LINK_COUNT);
         for ((effect, processes, links), _) in
             faults.iter().zip(active).filter(|(_, active)| **active)
         {
@@ -323,26 +323,28 @@ mod tests {
         conditions
     }
 
-    fn all(effects: &ActiveEffects) -> Conditions {
+    fn current_conditions(effects: &ActiveEffects) -> Conditions {
         Conditions {
-            processes: (0..PROCESSES as u32)
+            processes: (0..PROCESS_COUNT as u32)
                 .map(|process| effects.process(process))
                 .collect(),
-            links: (0..LINKS as u32).map(|link| effects.link(link)).collect(),
+            links: (0..LINK_COUNT as u32)
+                .map(|link| effects.link(link))
+                .collect(),
         }
     }
 
     #[test]
     fn the_order_in_which_faults_start_and_end_does_not_matter() {
         let faults = faults();
-        let mut effects = ActiveEffects::none(PROCESSES, LINKS);
+        let mut effects = ActiveEffects::none(PROCESS_COUNT, LINK_COUNT);
         let mut active = vec![false; faults.len()];
-        let mut state = 1_u64;
+        let mut rng_state = 1_u64;
         for _ in 0..1000 {
-            state = state
+            rng_state = rng_state
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1);
-            let fault = (state >> 33) as usize % faults.len();
+            let fault = (rng_state >> 33) as usize % faults.len();
             let (effect, processes, links) = &faults[fault];
             if active[fault] {
                 effects.end(fault as u32, processes, links);
@@ -350,7 +352,10 @@ mod tests {
                 effects.begin(fault as u32, *effect, processes, links);
             }
             active[fault] = !active[fault];
-            assert_eq!(all(&effects), recomputed_conditions(&faults, &active));
+            assert_eq!(
+                current_conditions(&effects),
+                recomputed_conditions(&faults, &active)
+            );
         }
     }
 }

@@ -11,7 +11,7 @@ pub struct Disk<R, W> {
     log: Vec<R>,
     /// Number of durable records.
     durable: usize,
-    /// Length of the log that the running sync makes durable.
+    /// The log length that will be durable when the sync in progress completes.
     syncing: Option<usize>,
     /// Number of records that became durable since the process started.
     synced: usize,
@@ -48,33 +48,33 @@ impl<R, W> Disk<R, W> {
 
     /// Starts a sync if there are unsynced records and none is in progress. If it returns true, call [`Self::end_sync`] later.
     pub fn begin_sync(&mut self) -> bool {
-        let begins = self.syncing.is_none() && self.durable < self.log.len();
-        if begins {
+        let should_sync = self.syncing.is_none() && self.durable < self.log.len();
+        if should_sync {
             // Records appended from now on need the next sync, as with a real fsync.
             self.syncing = Some(self.log.len());
         }
-        begins
+        should_sync
     }
 
     /// Completes the sync in progress. Returns the number of records synced since the last crash.
     pub fn end_sync(&mut self) -> u64 {
-        let end = self.syncing.take().unwrap_or(self.durable);
+        let synced_len = self.syncing.take().unwrap_or(self.durable);
         debug_assert!(
-            (self.durable..=self.log.len()).contains(&end),
+            (self.durable..=self.log.len()).contains(&synced_len),
             "a sync ends outside the unsynced records"
         );
-        self.synced += end - self.durable;
-        self.durable = end;
+        self.synced += synced_len - self.durable;
+        self.durable = synced_len;
         self.synced as u64
     }
 
     /// Removes and returns the next waiter whose records are durable.
     pub fn next_ready(&mut self) -> Option<W> {
-        let ready = self
+        let is_ready = self
             .waiting
             .front()
             .is_some_and(|(length, _)| *length <= self.durable);
-        if ready {
+        if is_ready {
             self.waiting.pop_front().map(|(_, waiter)| waiter)
         } else {
             None
@@ -91,17 +91,17 @@ impl<R, W> Disk<R, W> {
 
     /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
-        let (before, durable) = (self.log.len(), self.durable);
+        let (old_len, durable_len) = (self.log.len(), self.durable);
         let mut position = 0;
         self.log.retain(|record| {
             position += 1;
-            position > durable || is_needed(record)
+            position > durable_len || is_needed(record)
         });
-        let dropped = before - self.log.len();
-        self.durable -= dropped;
-        let lengths = self.waiting.iter_mut().map(|(length, _)| length);
-        for length in lengths.chain(&mut self.syncing) {
-            *length -= dropped;
+        let dropped_count = old_len - self.log.len();
+        self.durable -= dropped_count;
+        let awaited_lengths = self.waiting.iter_mut().map(|(length, _)| length);
+        for length in awaited_lengths.chain(&mut self.syncing) {
+            *length -= dropped_count;
         }
     }
 

@@ -1,7 +1,7 @@
-//! The simulation kernel: event queue, network, clocks, disks and fault effects. It knows no node kind.
+//! The simulation kernel: event queue, network, clocks, disks and fault effects. It is independent of node kinds.
 //!
-//! Ordering and loss are modelled per connection. [`Network`] carries a message that has a dedicated connection, and resolves its losses at
-//! send time. `Streams` serves messages that share a connection, where the repair of a loss depends on later traffic.
+//! Ordering and loss are modelled per connection. [`Network`] handles messages that have a dedicated connection, and computes their retransmissions at
+//! send time. `Streams` handles messages that share a connection, where loss recovery depends on later traffic.
 
 mod clock;
 mod condition;

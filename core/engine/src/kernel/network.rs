@@ -1,4 +1,4 @@
-//! Links: whether and when a message arrives.
+//! The network link model, which decides whether and when a message arrives.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::{DrawKey, Entity, Fortune, Luck, Purpose, Sampler};
@@ -33,7 +33,7 @@ pub struct LinkProfile {
 /// The result of sending a message on a link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Transit {
-    /// The message arrives at this time, and its duplicate, if any, at the second time.
+    /// The message is delivered. The fields are its arrival time and the arrival time of its duplicate, if any.
     Arrives(Instant, Option<Instant>),
     /// The message is lost and not retransmitted.
     Lost,
@@ -61,10 +61,10 @@ pub struct MessageLuck {
 pub(crate) const RETRANSMISSION_LIMIT: Span = Span::from_millis(924_600);
 
 /// The limit of a retransmission timeout's exponential backoff (`TCP_RTO_MAX` in Linux).
-const MAX_TIMEOUT: Span = Span::from_millis(120_000);
+const MAX_RTO: Span = Span::from_millis(120_000);
 
-/// Bounds the transmissions of a message whose first timeout is tiny.
-const MAX_TRIES: u32 = 48;
+/// The maximum number of transmissions of one message. It matters only if the initial retransmission timeout is tiny.
+const MAX_TRANSMISSIONS: u32 = 48;
 
 /// The simulated network: it decides whether and when a message `M` arrives.
 ///
@@ -81,11 +81,12 @@ pub struct Network<M> {
     links: Vec<LinkState>,
     /// Sending process of each link.
     senders: Vec<u32>,
-    /// Messages held at partitioned links, by sender and link, oldest first. A heal or a crash visits only its own entries.
+    /// The messages buffered on partitioned links, oldest first. They are keyed by `(sender, link)`, so healing a link or crashing a process needs no
+    /// full scan.
     held: SortedMap<(u32, u32), Vec<Held<M>>>,
-    /// Number of messages that were ever held.
+    /// The total number of messages buffered since the run began.
     total_held: u64,
-    /// Number of messages that are held.
+    /// The number of messages currently buffered.
     currently_held: usize,
 }
 
@@ -99,7 +100,7 @@ struct LinkState {
 /// A message that a stream holds during a partition.
 #[derive(Clone, Debug)]
 struct Held<M> {
-    /// Ordinal among all messages that were ever held.
+    /// A sequence number that orders all buffered messages.
     number: u64,
     sent: Instant,
     message: M,
@@ -108,11 +109,11 @@ struct Held<M> {
 impl MessageLuck {
     /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
     pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::luck::Draw {
-        let leg = (try_number << 1) as u16 | u16::from(self.answer);
+        let draw_index = (try_number << 1) as u16 | u16::from(self.answer);
         self.luck.draw(
             self.entity,
             purpose,
-            DrawKey::leg(self.fortune, self.attempt, leg),
+            DrawKey::leg(self.fortune, self.attempt, draw_index),
         )
     }
 }
@@ -147,20 +148,20 @@ impl<M> Network<M> {
                 Transit::Lost
             };
         }
-        let line = &mut self.links[link as usize];
-        let departs = line.departure(now, profile.bandwidth, size);
-        let mut arrives = departs + condition.extra;
+        let link_state = &mut self.links[link as usize];
+        let departure_time = link_state.departure(now, profile.bandwidth, size);
+        let mut arrival_time = departure_time + condition.extra;
         if is_lossy(profile, condition) {
-            let Some(delay) = loss_delay(departs, profile, condition, luck) else {
+            let Some(delay) = loss_delay(departure_time, profile, condition, luck) else {
                 return Transit::Lost;
             };
-            arrives += delay;
+            arrival_time += delay;
         }
-        let arrives = arrives + profile.latency.sample(luck.draw(Purpose::Latency, 0));
+        let arrival_time = arrival_time + profile.latency.sample(luck.draw(Purpose::Latency, 0));
         if profile.stream {
-            Transit::Arrives(arrives, None)
+            Transit::Arrives(arrival_time, None)
         } else {
-            datagram(arrives, profile, luck)
+            datagram(arrival_time, profile, luck)
         }
     }
 
@@ -177,14 +178,20 @@ impl<M> Network<M> {
         if condition.cut {
             return None;
         }
-        let departs = self.links[link as usize].departure(now, profile.bandwidth, size);
-        if is_lossy(profile, condition) && is_lost(departs, profile, condition, luck, try_number) {
+        let departure_time = self.links[link as usize].departure(now, profile.bandwidth, size);
+        if is_lossy(profile, condition)
+            && is_lost(departure_time, profile, condition, luck, try_number)
+        {
             return None;
         }
-        Some(departs + condition.extra + profile.latency.sample(luck.draw(Purpose::Latency, 0)))
+        Some(
+            departure_time
+                + condition.extra
+                + profile.latency.sample(luck.draw(Purpose::Latency, 0)),
+        )
     }
 
-    /// Uses a link's bandwidth for a message, and returns the departure of its last byte.
+    /// Reserves a link's bandwidth for a message, and returns the time at which the message's last byte is sent.
     pub(crate) fn occupy(
         &mut self,
         now: Instant,
@@ -197,13 +204,13 @@ impl<M> Network<M> {
 
     /// Buffers a stream message on a partitioned link until the partition heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
-        let held = Held {
+        let held_message = Held {
             number: self.total_held,
             sent,
             message,
         };
         let held_key = (self.senders[link as usize], link);
-        self.held.entry(held_key).or_default().push(held);
+        self.held.entry(held_key).or_default().push(held_message);
         self.total_held += 1;
         self.currently_held += 1;
     }
@@ -217,17 +224,22 @@ impl<M> Network<M> {
         now: Instant,
         healed: impl IntoIterator<Item = (u32, Span)>,
     ) -> Vec<(Option<Instant>, M)> {
-        let mut released = Vec::new();
-        for (link, wait) in healed {
+        let mut released_messages = Vec::new();
+        for (link, initial_rto) in healed {
             let held_key = (self.senders[link as usize], link);
-            let held = self.held.remove(&held_key).unwrap_or_default();
-            released.extend(held.into_iter().map(|held| (wait, held)));
+            let link_messages = self.held.remove(&held_key).unwrap_or_default();
+            released_messages.extend(link_messages.into_iter().map(|held| (initial_rto, held)));
         }
-        self.currently_held -= released.len();
-        sort::by_key(&mut released, |(_, held)| held.number);
-        released
+        self.currently_held -= released_messages.len();
+        sort::by_key(&mut released_messages, |(_, held)| held.number);
+        released_messages
             .into_iter()
-            .map(|(wait, held)| (next_retransmission(wait, held.sent, now), held.message))
+            .map(|(initial_rto, held)| {
+                (
+                    next_retransmission(initial_rto, held.sent, now),
+                    held.message,
+                )
+            })
             .collect()
     }
 
@@ -235,13 +247,13 @@ impl<M> Network<M> {
     pub fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
         let held_by_sender = self.held.range((sender, 0)..=(sender, u32::MAX));
         let held_keys: Vec<_> = held_by_sender.map(|(held_key, _)| *held_key).collect();
-        let forgotten = held_keys
+        let dropped_by_link = held_keys
             .iter()
             .filter_map(|held_key| self.held.remove(held_key));
-        let mut forgotten: Vec<_> = forgotten.flatten().collect();
-        self.currently_held -= forgotten.len();
-        sort::by_key(&mut forgotten, |held| held.number);
-        forgotten.into_iter().map(|held| held.message)
+        let mut dropped_messages: Vec<_> = dropped_by_link.flatten().collect();
+        self.currently_held -= dropped_messages.len();
+        sort::by_key(&mut dropped_messages, |held| held.number);
+        dropped_messages.into_iter().map(|held| held.message)
     }
 
     /// Number of messages held at partitioned links.
@@ -261,8 +273,9 @@ impl LinkState {
         let Some(bandwidth) = bandwidth else {
             return now;
         };
-        let sending = u128::from(size()) * u128::from(SECOND) / u128::from(bandwidth.max(1));
-        self.free_at = self.free_at.max(now) + Span(sending as u64);
+        let transmission_nanos =
+            u128::from(size()) * u128::from(SECOND) / u128::from(bandwidth.max(1));
+        self.free_at = self.free_at.max(now) + Span(transmission_nanos as u64);
         self.free_at
     }
 }
@@ -278,8 +291,8 @@ fn is_lost(
     at: Instant,
     profile: &LinkProfile,
     condition: LinkCondition,
-    luck: MessageLuck,
-    try_number: u32,
+    rng: MessageLuck,
+    transmission: u32,
 ) -> bool {
     let loss = if at < condition.lossy_until {
         profile.loss.max(condition.loss)
@@ -287,57 +300,64 @@ fn is_lost(
         profile.loss
     };
     let combined_loss = loss + profile.added_loss - loss * profile.added_loss;
-    luck.draw(Purpose::Loss, try_number).chance(combined_loss)
+    rng.draw(Purpose::Loss, transmission).chance(combined_loss)
 }
 
-/// The time that losses delay a message; `None` if it never gets through.
+/// The delay that retransmissions add to a message; `None` if every transmission is lost.
 #[cold]
 fn loss_delay(
-    departs: Instant,
+    departure_time: Instant,
     profile: &LinkProfile,
     condition: LinkCondition,
-    luck: MessageLuck,
+    rng: MessageLuck,
 ) -> Option<Span> {
-    let tries = if profile.stream { MAX_TRIES } else { 1 };
-    let mut schedule = (0..tries).zip(transmissions(profile.retransmit));
-    let (_, delay) = schedule.find(|(try_number, delay)| {
-        !is_lost(departs + *delay, profile, condition, luck, *try_number)
+    let max_transmissions = if profile.stream { MAX_TRANSMISSIONS } else { 1 };
+    let mut schedule = (0..max_transmissions).zip(transmissions(profile.retransmit));
+    let (_, delay) = schedule.find(|(transmission, delay)| {
+        !is_lost(
+            departure_time + *delay,
+            profile,
+            condition,
+            rng,
+            *transmission,
+        )
     })?;
     Some(delay)
 }
 
-/// The retransmission timeout after `timeouts` earlier ones.
-pub(super) fn backed_off(first: Span, timeouts: u32) -> Span {
-    Span(first.0.saturating_mul(1 << timeouts)).min(MAX_TIMEOUT.max(first))
+/// The retransmission timeout (RTO) after `timeouts` consecutive expiries, with exponential backoff.
+pub(super) fn backed_off(initial_rto: Span, timeouts: u32) -> Span {
+    Span(initial_rto.0.saturating_mul(1 << timeouts)).min(MAX_RTO.max(initial_rto))
 }
 
-/// The times of a stream's transmissions of one message, from the first one until it gives up.
-pub(super) fn transmissions(first: Span) -> impl Iterator<Item = Span> {
-    (0..MAX_TRIES).scan(Span::ZERO, move |next, timeouts| {
-        let delay = *next;
-        *next = delay + backed_off(first, timeouts);
+/// The send times of all transmissions of one message, as offsets from the first transmission, until the sender gives up.
+pub(super) fn transmissions(initial_rto: Span) -> impl Iterator<Item = Span> {
+    (0..MAX_TRANSMISSIONS).scan(Span::ZERO, move |next_offset, timeouts| {
+        let delay = *next_offset;
+        *next_offset = delay + backed_off(initial_rto, timeouts);
         (delay < RETRANSMISSION_LIMIT).then_some(delay)
     })
 }
 
 /// The next retransmission of a message first sent at `sent`; `None` if the stream has given up.
-fn next_retransmission(first: Span, sent: Instant, now: Instant) -> Option<Instant> {
-    let mut retransmissions = transmissions(first).skip(1).map(|delay| sent + delay);
-    retransmissions.find(|next| *next >= now)
+fn next_retransmission(initial_rto: Span, sent: Instant, now: Instant) -> Option<Instant> {
+    let mut retransmissions = transmissions(initial_rto).skip(1).map(|delay| sent + delay);
+    retransmissions.find(|time| *time >= now)
 }
 
-fn datagram(arrives: Instant, profile: &LinkProfile, luck: MessageLuck) -> Transit {
-    let late = profile.reorder > 0.0 && luck.draw(Purpose::Reorder, 0).chance(profile.reorder);
-    let arrives = if late {
-        arrives + profile.reorder_by
+fn datagram(arrival_time: Instant, profile: &LinkProfile, rng: MessageLuck) -> Transit {
+    let is_reordered =
+        profile.reorder > 0.0 && rng.draw(Purpose::Reorder, 0).chance(profile.reorder);
+    let arrival_time = if is_reordered {
+        arrival_time + profile.reorder_by
     } else {
-        arrives
+        arrival_time
     };
     let is_duplicated =
-        profile.duplicate > 0.0 && luck.draw(Purpose::Duplicate, 0).chance(profile.duplicate);
-    let second =
-        is_duplicated.then(|| arrives + profile.latency.sample(luck.draw(Purpose::Latency, 1)));
-    Transit::Arrives(arrives, second)
+        profile.duplicate > 0.0 && rng.draw(Purpose::Duplicate, 0).chance(profile.duplicate);
+    let duplicate_arrival =
+        is_duplicated.then(|| arrival_time + profile.latency.sample(rng.draw(Purpose::Latency, 1)));
+    Transit::Arrives(arrival_time, duplicate_arrival)
 }
 
 #[cfg(test)]
@@ -374,14 +394,14 @@ mod tests {
 
     fn arrivals(profile: &LinkProfile, count: u32) -> Vec<Transit> {
         let mut network = Network::<()>::new(vec![0]);
-        let healthy = LinkCondition::default();
+        let no_faults = LinkCondition::default();
         (0..count)
             .map(|key| {
                 network.send(
                     Instant(u64::from(key)),
                     0,
                     profile,
-                    healthy,
+                    no_faults,
                     || 1000,
                     luck(key),
                 )
@@ -389,7 +409,7 @@ mod tests {
             .collect()
     }
 
-    fn first(transit: &Transit) -> Option<Instant> {
+    fn first_arrival(transit: &Transit) -> Option<Instant> {
         match transit {
             Transit::Arrives(at, _) => Some(*at),
             Transit::Lost | Transit::Held => None,
@@ -398,63 +418,75 @@ mod tests {
 
     #[test]
     fn a_loss_delays_only_its_own_message() {
-        let lossy = LinkProfile {
+        let lossy_link = LinkProfile {
             loss: 0.2,
             ..profile("1ms")
         };
-        let arrived: Vec<_> = arrivals(&lossy, 20_000).iter().filter_map(first).collect();
-        assert_eq!(arrived.len(), 20_000);
+        let arrival_times: Vec<_> = arrivals(&lossy_link, 20_000)
+            .iter()
+            .filter_map(first_arrival)
+            .collect();
+        assert_eq!(arrival_times.len(), 20_000);
         for (seconds, expected) in [(0.002, 0.2), (0.2, 0.2), (0.6, 0.04), (1.4, 0.008)] {
-            let later = arrived.iter().filter(|at| at.as_secs() > seconds).count();
-            let ratio = later as f64 / 20_000.0;
+            let late_count = arrival_times
+                .iter()
+                .filter(|at| at.as_secs() > seconds)
+                .count();
+            let ratio = late_count as f64 / 20_000.0;
             assert!((ratio / expected - 1.0).abs() < 0.2, "{seconds}: {ratio}");
         }
     }
 
     #[test]
     fn datagrams_are_lost_duplicated_and_reordered_at_the_configured_rates() {
-        let raw = LinkProfile {
+        let datagram_link = LinkProfile {
             loss: 0.2,
             duplicate: 0.1,
             reorder: 0.5,
             stream: false,
             ..profile("1ms")
         };
-        let sent = arrivals(&raw, 20_000);
-        let share = |count: usize| count as f64 / 20_000.0;
-        let lost = sent
+        let transits = arrivals(&datagram_link, 20_000);
+        let fraction = |count: usize| count as f64 / 20_000.0;
+        let lost_count = transits
             .iter()
             .filter(|transit| **transit == Transit::Lost)
             .count();
-        assert!((share(lost) - 0.2).abs() < 0.01);
-        let duplicated = sent
+        assert!((fraction(lost_count) - 0.2).abs() < 0.01);
+        let duplicate_count = transits
             .iter()
             .filter(|transit| matches!(transit, Transit::Arrives(_, Some(_))))
             .count();
-        assert!((share(duplicated) - 0.08).abs() < 0.01);
-        assert!(!sent.iter().filter_map(first).is_sorted());
+        assert!((fraction(duplicate_count) - 0.08).abs() < 0.01);
+        assert!(!transits.iter().filter_map(first_arrival).is_sorted());
     }
 
     #[test]
     fn a_bandwidth_limit_queues_messages() {
-        let slow = LinkProfile {
+        let slow_link = LinkProfile {
             bandwidth: Some(1_000_000),
             ..profile("5ms")
         };
-        let arrived: Vec<_> = arrivals(&slow, 3).iter().filter_map(first).collect();
-        assert_eq!(arrived, [6, 7, 8].map(|millis| Instant(millis * 1_000_000)));
+        let arrival_times: Vec<_> = arrivals(&slow_link, 3)
+            .iter()
+            .filter_map(first_arrival)
+            .collect();
+        assert_eq!(
+            arrival_times,
+            [6, 7, 8].map(|millis| Instant(millis * 1_000_000))
+        );
     }
 
     #[test]
     fn a_partition_buffers_streams_and_drops_datagrams() {
         let mut network = Network::<&str>::new(vec![0]);
-        let cut = LinkCondition {
+        let partition = LinkCondition {
             cut: true,
             ..LinkCondition::default()
         };
         let stream = profile("1ms");
         assert_eq!(
-            network.send(Instant(0), 0, &stream, cut, || 0, luck(0)),
+            network.send(Instant(0), 0, &stream, partition, || 0, luck(0)),
             Transit::Held
         );
         let datagram = LinkProfile {
@@ -462,18 +494,19 @@ mod tests {
             ..stream
         };
         assert_eq!(
-            network.send(Instant(0), 0, &datagram, cut, || 0, luck(0)),
+            network.send(Instant(0), 0, &datagram, partition, || 0, luck(0)),
             Transit::Lost
         );
         network.hold(0, Instant(0), "kept");
-        let wait = Span::from_millis(200);
+        let initial_rto = Span::from_millis(200);
         assert_eq!(network.release(Instant(1), []), []);
-        let released = network.release(Instant::from_secs(0.7), [(0, wait)]);
+        let released = network.release(Instant::from_secs(0.7), [(0, initial_rto)]);
         assert_eq!(released, [(Some(Instant::from_secs(1.4)), "kept")]);
         assert_eq!(network.held(), 0);
     }
 
-    /// Links 0 and 2 begin at one process, 1 and 3 at another; two messages wait for each, the last link first.
+    /// A network with two buffered messages on each of four links, added in descending link order. Process 7 sends on links 0 and 2, and process 8 on
+    /// links 1 and 3.
     fn with_held_messages() -> Network<u32> {
         let mut network = Network::new(vec![7, 8, 7, 8]);
         for message in 0..8 {
@@ -485,8 +518,11 @@ mod tests {
     #[test]
     fn healed_links_release_messages_oldest_first() {
         let mut network = with_held_messages();
-        let wait = Span::from_millis(200);
-        let released = network.release(Instant(1), [(0, wait), (1, wait), (3, wait)]);
+        let initial_rto = Span::from_millis(200);
+        let released = network.release(
+            Instant(1),
+            [(0, initial_rto), (1, initial_rto), (3, initial_rto)],
+        );
         let order: Vec<_> = released.iter().map(|(_, message)| *message).collect();
         assert_eq!(order, [0, 2, 3, 4, 6, 7]);
         assert_eq!(network.held(), 2, "link 2 is still cut");
@@ -495,38 +531,38 @@ mod tests {
     #[test]
     fn a_crash_drops_only_the_buffered_messages_of_its_process() {
         let mut network = with_held_messages();
-        let forgotten: Vec<_> = network.forget(7).collect();
-        assert_eq!(forgotten, [1, 3, 5, 7]);
+        let dropped_messages: Vec<_> = network.forget(7).collect();
+        assert_eq!(dropped_messages, [1, 3, 5, 7]);
         assert_eq!(network.forget(7).count(), 0);
         assert_eq!(network.held(), 4);
     }
 
     #[test]
     fn a_stream_stops_at_its_retransmission_limit() {
-        let after = |millis| Instant::ZERO + Span::from_millis(millis);
-        let next =
-            |millis| next_retransmission(Span::from_millis(200), Instant::ZERO, after(millis));
-        assert_eq!(next(110_000), Some(after(204_600)));
-        assert_eq!(next(700_000), Some(after(804_600)));
-        assert_eq!(next(805_000), None);
-        let dead = LinkProfile {
+        let at_millis = |millis| Instant::ZERO + Span::from_millis(millis);
+        let next_send =
+            |millis| next_retransmission(Span::from_millis(200), Instant::ZERO, at_millis(millis));
+        assert_eq!(next_send(110_000), Some(at_millis(204_600)));
+        assert_eq!(next_send(700_000), Some(at_millis(804_600)));
+        assert_eq!(next_send(805_000), None);
+        let dead_link = LinkProfile {
             loss: 1.0,
             ..profile("1ms")
         };
-        assert_eq!(arrivals(&dead, 1), [Transit::Lost]);
+        assert_eq!(arrivals(&dead_link, 1), [Transit::Lost]);
     }
 
     #[test]
     fn a_retransmission_arrives_once_packet_loss_has_ended() {
         let mut network = Network::<()>::new(vec![0]);
-        let lossy = LinkCondition {
+        let total_loss = LinkCondition {
             loss: 1.0,
             lossy_until: Instant::from_secs(0.01),
             ..LinkCondition::default()
         };
         let profile = profile("1ms");
-        let sent = network.send(Instant::ZERO, 0, &profile, lossy, || 0, luck(1));
-        let retransmitted = Instant::from_secs(0.201);
-        assert_eq!(sent, Transit::Arrives(retransmitted, None));
+        let transit = network.send(Instant::ZERO, 0, &profile, total_loss, || 0, luck(1));
+        let expected_arrival = Instant::from_secs(0.201);
+        assert_eq!(transit, Transit::Arrives(expected_arrival, None));
     }
 }

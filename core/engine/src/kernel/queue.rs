@@ -26,19 +26,19 @@ pub enum Class {
 ///                  ^ most events go in here
 /// ```
 ///
-/// Most events are scheduled to happen soon: the next arrival, a message in flight. So the soonest are kept sorted, where
-/// the next one is taken without a comparison and an insertion needs only a few comparisons. The sorted list is bounded, since
-/// an insertion shifts its entries; later events wait in a heap. Only sort keys move, never the events themselves.
+/// Most events, such as the next arrival or a message in flight, are scheduled for the near future. The earliest events are therefore kept in a sorted
+/// list, where popping needs no comparison and inserting needs only a few. The list is bounded, because an insertion shifts its entries; later events
+/// wait in a heap. Only sort keys move, never the events themselves.
 ///
 /// While the heap is large, new keys go to a timing wheel instead, whose bucket width follows the density of events.
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
-    /// Keys of the soonest events, the next one last. No other key is below one of these.
+    /// The sort keys of the earliest events, in descending order, so that the next event is at the end.
     soon: Vec<Key>,
-    /// Keys of the other events, unless they are in the wheel.
+    /// The sort keys of the events that are in neither `soon` nor `wheel`.
     later: BinaryHeap<Reverse<Key>>,
     wheel: Wheel,
-    /// Work that the wheel's bucket width has wasted: empty buckets, and keys of overfull ones.
+    /// The work wasted by a poorly chosen bucket width: the number of empty buckets visited, plus the keys in overfull buckets.
     wasted: usize,
     /// The slab that stores the events.
     events: Vec<E>,
@@ -53,38 +53,38 @@ pub(crate) struct Sequence(u64);
 
 /// The sort key of an event, with its slab index (`slot`).
 ///
-/// From the highest bit down: time, class, scheduling order, slab index. The first three are unique, so the index never affects the order.
-/// One integer compares without a branch.
+/// The fields, from the highest bit down, are time, class, sequence number and slab index. Sequence numbers are unique, so the slab index never
+/// affects the order. Packing the fields into one integer makes comparisons branchless.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Key(u128);
 
-/// Bits of the slab index: room for 134 million pending events.
+/// The width of the slab index in bits, enough for 134 million pending events.
 const SLOT_BITS: u32 = 27;
 
-/// Bits of the order of scheduling: room for 68 billion events in a run, hours of computing.
-const SCHEDULED_BITS: u32 = 63 - SLOT_BITS;
+/// The width of the sequence number in bits, enough for 68 billion events (hours of computation) in one run.
+const SEQUENCE_BITS: u32 = 63 - SLOT_BITS;
 
 /// Maximum number of sorted keys. With twice as many, insertions cost more than a heap would.
-const MAX_SORTED: usize = 256;
+const MAX_SORTED_KEYS: usize = 256;
 
 /// Number of keys that an insertion compares linearly before it switches to binary search.
-const LINEAR_SCAN: usize = 8;
+const LINEAR_SCAN_LIMIT: usize = 8;
 
-/// Size of the heap from which the wheel is used.
+/// The heap size at which the queue starts using the timing wheel.
 const WHEEL_THRESHOLD: usize = 256;
 
-/// The intended number of keys in a bucket of the wheel, at most.
-const PER_BUCKET: u64 = 8;
+/// The target number of keys per timing wheel bucket. The bucket width is rounded down, so the average may be lower.
+const KEYS_PER_BUCKET: u64 = 8;
 
-/// Wasted work that is always tolerated. Beyond it, the wheel is rebuilt when that costs no more than was wasted.
+/// The timing wheel is rebuilt once its wasted work exceeds the cost of a rebuild by this margin.
 const TOLERATED_WASTE: usize = 8192;
 
 impl Key {
     #[inline]
-    fn new(at: Instant, class: Class, scheduled: u64, slot: u32) -> Self {
-        assert!(slot >> SLOT_BITS == 0 && scheduled >> SCHEDULED_BITS == 0);
-        let order = (class as u64) << 63 | scheduled << SLOT_BITS | u64::from(slot);
-        Self(u128::from(at.0) << 64 | u128::from(order))
+    fn new(at: Instant, class: Class, sequence: u64, slot: u32) -> Self {
+        assert!(slot >> SLOT_BITS == 0 && sequence >> SEQUENCE_BITS == 0);
+        let low_bits = (class as u64) << 63 | sequence << SLOT_BITS | u64::from(slot);
+        Self(u128::from(at.0) << 64 | u128::from(low_bits))
     }
 
     #[inline]
@@ -108,7 +108,7 @@ impl<E: Copy> Queue<E> {
     /// Creates an empty queue.
     pub fn new() -> Self {
         Self {
-            soon: Vec::with_capacity(MAX_SORTED),
+            soon: Vec::with_capacity(MAX_SORTED_KEYS),
             later: BinaryHeap::new(),
             wheel: Wheel::stopped(),
             wasted: 0,
@@ -139,7 +139,7 @@ impl<E: Copy> Queue<E> {
         Sequence(self.scheduled - 1)
     }
 
-    /// Schedules a normal event as if that had been done when its position was reserved.
+    /// Schedules a [`Class::Normal`] event with a sequence number from [`Self::reserve`], which orders it among simultaneous events.
     pub(crate) fn schedule_reserved(&mut self, at: Instant, sequence: Sequence, event: E) {
         let slot = self.store_event(event);
         self.insert(Key::new(at, Class::Normal, sequence.0, slot));
@@ -154,11 +154,11 @@ impl<E: Copy> Queue<E> {
     /// The next event, with its position in the order of scheduling.
     pub(crate) fn peek(&self) -> Option<(u64, E)> {
         let key = self.soon.last()?;
-        let sequence = (key.0 as u64 >> SLOT_BITS) & ((1 << SCHEDULED_BITS) - 1);
+        let sequence = (key.0 as u64 >> SLOT_BITS) & ((1 << SEQUENCE_BITS) - 1);
         Some((sequence, self.events[key.slot() as usize]))
     }
 
-    /// The number of positions that have been assigned.
+    /// The number of sequence numbers assigned so far, including reserved ones.
     pub(crate) fn scheduled(&self) -> u64 {
         self.scheduled
     }
@@ -201,7 +201,9 @@ impl<E: Copy> Queue<E> {
 
     #[inline]
     fn insert(&mut self, key: Key) {
-        if self.later.is_empty() && key.at() < self.wheel.earliest() && self.soon.len() < MAX_SORTED
+        if self.later.is_empty()
+            && key.at() < self.wheel.earliest()
+            && self.soon.len() < MAX_SORTED_KEYS
         {
             self.insert_in_order(key);
         } else {
@@ -220,51 +222,55 @@ impl<E: Copy> Queue<E> {
             }
             return;
         }
-        if self.soon.len() == MAX_SORTED {
+        if self.soon.len() == MAX_SORTED_KEYS {
             self.spill_to_heap();
         }
-        let is_later = self.later.peek().is_some_and(|Reverse(first)| *first < key);
-        if is_later {
+        let belongs_in_heap = self
+            .later
+            .peek()
+            .is_some_and(|Reverse(heap_min)| *heap_min < key);
+        if belongs_in_heap {
             return self.later.push(Reverse(key));
         }
         self.insert_in_order(key);
     }
 
-    /// Moves the keys of sooner events up by one: one by one at first, then the rest at once.
+    /// Inserts a key into the sorted list. It scans the earliest few keys linearly, then falls back to binary search.
     #[inline(never)]
     fn insert_in_order(&mut self, key: Key) {
         self.soon.push(key);
         let cells = Cell::from_mut(&mut self.soon[..]).as_slice_of_cells();
-        for neighbours in cells.windows(2).rev().take(LINEAR_SCAN) {
-            let sooner = neighbours[0].get();
-            if sooner > key {
+        for neighbours in cells.windows(2).rev().take(LINEAR_SCAN_LIMIT) {
+            let neighbour_key = neighbours[0].get();
+            if neighbour_key > key {
                 return neighbours[1].set(key);
             }
-            neighbours[1].set(sooner);
+            neighbours[1].set(neighbour_key);
         }
-        let reached = self.soon.len().saturating_sub(LINEAR_SCAN + 1);
-        let slot = self.soon[..reached].partition_point(|other| *other > key);
-        self.soon.copy_within(slot..reached, slot + 1);
-        self.soon[slot] = key;
+        let unscanned_len = self.soon.len().saturating_sub(LINEAR_SCAN_LIMIT + 1);
+        let insert_index = self.soon[..unscanned_len].partition_point(|other| *other > key);
+        self.soon
+            .copy_within(insert_index..unscanned_len, insert_index + 1);
+        self.soon[insert_index] = key;
     }
 
     /// Moves the later half of the sorted keys to the heap.
     #[cold]
     fn spill_to_heap(&mut self) {
         self.later
-            .extend(self.soon.drain(..MAX_SORTED / 2).map(Reverse));
+            .extend(self.soon.drain(..MAX_SORTED_KEYS / 2).map(Reverse));
     }
 
     /// Refills the sorted keys from the heap or the wheel. The queue must not be empty.
     #[inline(never)]
     fn refill(&mut self) {
-        while !self.wheel.is_stopped() && !self.is_heap_due() {
+        while !self.wheel.is_stopped() && !self.heap_precedes_wheel() {
             self.take_bucket();
             if !self.soon.is_empty() {
                 return;
             }
         }
-        while self.soon.len() < MAX_SORTED / 2 && self.is_heap_due() {
+        while self.soon.len() < MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
             self.soon.extend(self.later.pop().map(|Reverse(key)| key));
         }
         self.soon.reverse();
@@ -272,26 +278,28 @@ impl<E: Copy> Queue<E> {
             && self.wheel.is_stopped()
             && self.later.len() >= WHEEL_THRESHOLD
         {
-            let gap = (last.at() - first.at()).0 / self.soon.len() as u64;
-            self.wheel.start(last.at(), Span(gap * PER_BUCKET));
+            let mean_gap = (last.at() - first.at()).0 / self.soon.len() as u64;
+            self.wheel
+                .start(last.at(), Span(mean_gap * KEYS_PER_BUCKET));
         }
     }
 
     /// True if the heap has a key before the wheel's next bucket.
-    fn is_heap_due(&self) -> bool {
-        let first = self.later.peek();
-        first.is_some_and(|Reverse(key)| key.at() < self.wheel.earliest())
+    fn heap_precedes_wheel(&self) -> bool {
+        let heap_min = self.later.peek();
+        heap_min.is_some_and(|Reverse(key)| key.at() < self.wheel.earliest())
     }
 
-    /// Sorts the next bucket of the wheel, or leaves it to the heap. Stops a wheel whose bucket width no longer fits.
+    /// Moves the timing wheel's next bucket to the sorted list, or to the heap if the bucket is overfull. Stops the wheel if its bucket width wastes
+    /// too much work.
     fn take_bucket(&mut self) {
         self.wheel.drain_next_bucket(|key| self.soon.push(key));
-        while self.soon.len() <= MAX_SORTED / 2 && self.is_heap_due() {
+        while self.soon.len() <= MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
             self.soon.extend(self.later.pop().map(|Reverse(key)| key));
         }
         match self.soon.len() {
             0 => self.wasted += 1,
-            count if count > MAX_SORTED / 2 => {
+            count if count > MAX_SORTED_KEYS / 2 => {
                 self.wasted += count;
                 self.later.extend(self.soon.drain(..).map(Reverse));
             }
@@ -320,11 +328,11 @@ mod tests {
             (2, Class::Normal),
             (1, Class::Normal),
         ];
-        for (name, (at, class)) in schedule.into_iter().enumerate() {
-            queue.schedule(Instant(at), class, name);
+        for (event_id, (at, class)) in schedule.into_iter().enumerate() {
+            queue.schedule(Instant(at), class, event_id);
         }
         let order: Vec<_> = std::iter::from_fn(|| queue.pop())
-            .map(|(_, name)| name)
+            .map(|(_, event_id)| event_id)
             .collect();
         assert_eq!(order, [2, 1, 4, 3, 0]);
     }
@@ -332,12 +340,12 @@ mod tests {
     #[test]
     fn a_large_queue_pops_in_order() {
         let mut queue = Queue::new();
-        let mut state = 1_u64;
-        for name in 0..10_000_u64 {
-            state = state
+        let mut rng_state = 1_u64;
+        for event_id in 0..10_000_u64 {
+            rng_state = rng_state
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1);
-            queue.schedule(Instant(state >> 54), Class::Normal, name);
+            queue.schedule(Instant(rng_state >> 54), Class::Normal, event_id);
         }
         let order: Vec<_> = std::iter::from_fn(|| queue.pop()).collect();
         assert_eq!(order.len(), 10_000);
@@ -347,17 +355,21 @@ mod tests {
     #[test]
     fn interleaved_pushes_and_pops_stay_in_order() {
         let mut queue = Queue::new();
-        let mut state = 1_u64;
+        let mut rng_state = 1_u64;
         let mut now = Instant::ZERO;
-        for name in 0..100_000_u64 {
-            state = state
+        for event_id in 0..100_000_u64 {
+            rng_state = rng_state
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1);
             // Most delays are short and a few are long. The queue grows far beyond the sorted keys, then drains.
-            let reach = if state >> 62 == 0 { 40 } else { 50 };
-            queue.schedule(now + Span(state >> reach), Class::Normal, name);
-            let takes = if name < 50_000 { name % 2 } else { 2 };
-            for _ in 0..takes {
+            let delay_shift = if rng_state >> 62 == 0 { 40 } else { 50 };
+            queue.schedule(
+                now + Span(rng_state >> delay_shift),
+                Class::Normal,
+                event_id,
+            );
+            let pop_count = if event_id < 50_000 { event_id % 2 } else { 2 };
+            for _ in 0..pop_count {
                 if let Some((at, _)) = queue.pop() {
                     assert!(at >= now);
                     now = at;
@@ -373,9 +385,9 @@ mod tests {
 
     #[test]
     fn the_order_is_that_of_a_heap_while_the_density_changes() {
-        let (mut queue, mut model) = (Queue::new(), BinaryHeap::new());
-        let (mut now, mut rebuilds, mut name) = (Instant::ZERO, 0, 0_u64);
-        // The bits of a delay, and the number of pending events: dense, sparse, simultaneous, draining.
+        let (mut queue, mut oracle) = (Queue::new(), BinaryHeap::new());
+        let (mut now, mut rebuilds, mut event_id) = (Instant::ZERO, 0, 0_u64);
+        // Each phase is `(log2 of the maximum delay, pending events)`. The phases cover dense, sparse and simultaneous events, and a draining queue.
         let phases = [
             (20, 3000),
             (36, 600),
@@ -385,25 +397,25 @@ mod tests {
             (24, 0),
             (30, 700),
         ];
-        for (bits, pending) in phases {
+        for (delay_bits, pending_count) in phases {
             for _ in 0..20_000 {
-                while model.len() <= pending {
-                    let at = now + Span(mixed(name) % (1 << bits));
-                    let class = if name % 97 == 0 {
+                while oracle.len() <= pending_count {
+                    let at = now + Span(mixed(event_id) % (1 << delay_bits));
+                    let class = if event_id % 97 == 0 {
                         Class::Fault
                     } else {
                         Class::Normal
                     };
-                    queue.schedule(at, class, name);
-                    model.push(Reverse((at, class, name)));
-                    name += 1;
+                    queue.schedule(at, class, event_id);
+                    oracle.push(Reverse((at, class, event_id)));
+                    event_id += 1;
                 }
-                let wasted = queue.wasted;
-                let Reverse((at, _, expected)) = model.pop().unwrap();
+                let wasted_before = queue.wasted;
+                let Reverse((at, _, expected)) = oracle.pop().unwrap();
                 assert_eq!(queue.next_at(), Some(at));
                 assert_eq!(queue.pop(), Some((at, expected)));
-                assert_eq!(queue.len(), model.len());
-                rebuilds += usize::from(queue.wasted < wasted);
+                assert_eq!(queue.len(), oracle.len());
+                rebuilds += usize::from(queue.wasted < wasted_before);
                 now = at;
             }
         }
@@ -413,9 +425,9 @@ mod tests {
     #[test]
     fn a_reserved_position_decides_among_simultaneous_events() {
         let mut queue = Queue::new();
-        let early = queue.reserve();
+        let reserved_sequence = queue.reserve();
         queue.schedule(Instant(5), Class::Normal, "second");
-        queue.schedule_reserved(Instant(5), early, "first");
+        queue.schedule_reserved(Instant(5), reserved_sequence, "first");
         assert_eq!(queue.pop(), Some((Instant(5), "first")));
     }
 

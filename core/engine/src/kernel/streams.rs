@@ -14,7 +14,7 @@ use netsplit_base::time::{Instant, Span};
 
 use super::network::{backed_off, transmissions};
 
-/// Sequence numbers below this one are for messages that rejoin their stream ahead of its backlog.
+/// The base sequence number of new messages. Lower numbers are reserved for in-flight messages that are reinserted ahead of the backlog.
 const FIRST_SEQUENCE: u64 = 1 << 63;
 
 /// One direction of a connection.
@@ -23,7 +23,7 @@ pub(crate) struct StreamId {
     /// The sending process.
     pub(crate) sender: u32,
     pub(crate) link: u32,
-    /// Tells the connections of a link apart; 0 on a link that has only one.
+    /// The connection's id within its link; 0 if the link has a single connection.
     pub(crate) connection: u64,
 }
 
@@ -35,7 +35,7 @@ pub(crate) struct SegmentId {
 }
 
 impl SegmentId {
-    /// A placeholder id for the messages of a stream whose receiver's host is down. They are in no backlog, and their timer ends the connection.
+    /// A placeholder id for messages sent to a host that is down. Such messages are in no backlog, and the connection closes when their timer expires.
     pub(crate) fn none(stream: StreamId) -> Self {
         Self {
             stream,
@@ -47,34 +47,34 @@ impl SegmentId {
 /// The result of an expired retransmission timer.
 #[derive(PartialEq, Eq, Debug)]
 pub(crate) enum Expiry<M> {
-    /// Transmit the message again. It has been lost this many times.
+    /// The message must be retransmitted. The second field is the number of times it has been lost.
     Retransmit(M, u32),
     /// The message has reached the retransmission limit and is discarded.
     GiveUp,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Status {
-    /// Lost, and retransmitted after its timeout.
+enum SegmentStatus {
+    /// The segment was lost, and will be retransmitted when its timer expires at this time.
     TimesOut(Instant),
-    /// Lost, and retransmitted when an acknowledgement reveals the gap.
+    /// The segment was lost, and will be retransmitted at this time, when an acknowledgement reveals the gap.
     Detected(Instant),
     Arrives(Instant),
 }
 
 struct Segment<M> {
     message: M,
-    status: Status,
+    status: SegmentStatus,
     losses: u32,
     timeouts: u32,
     /// True if the stream gives up at the next timeout.
     is_last_try: bool,
 }
 
-/// The messages of a stream from its first lost one on.
+/// The undelivered messages of a stream: the oldest lost message and all messages behind it.
 struct Backlog<M> {
     segments: SortedMap<u64, Segment<M>>,
-    /// The segments lost since the last transmission that arrives.
+    /// The sequence numbers of the segments lost since the last successful transmission.
     undetected: Vec<u64>,
 }
 
@@ -114,13 +114,13 @@ impl<M: Copy> Streams<M> {
 
     /// The delivery time of a stream's next message, which cannot overtake the previous one.
     #[inline]
-    pub(crate) fn in_order(&mut self, stream: StreamId, arrives: Instant) -> Instant {
-        let last = match stream.connection {
+    pub(crate) fn in_order(&mut self, stream: StreamId, arrival_time: Instant) -> Instant {
+        let last_delivery = match stream.connection {
             0 => &mut self.last_on_link[stream.link as usize],
             _ => self.last_on_connection.entry(stream).or_default(),
         };
-        *last = arrives.max(*last);
-        *last
+        *last_delivery = arrival_time.max(*last_delivery);
+        *last_delivery
     }
 
     /// Appends a message to the backlog. [`Self::lose`] or [`Self::arrive`] must follow.
@@ -133,19 +133,19 @@ impl<M: Copy> Streams<M> {
         self.insert(stream, 0, message)
     }
 
-    fn insert(&mut self, stream: StreamId, base: u64, message: M) -> SegmentId {
+    fn insert(&mut self, stream: StreamId, base_sequence: u64, message: M) -> SegmentId {
         let backlog = self.backlogs.entry(stream).or_insert_with(|| Backlog {
             segments: SortedMap::new(),
             undetected: Vec::new(),
         });
         let segment = Segment {
             message,
-            status: Status::TimesOut(Instant::NEVER),
+            status: SegmentStatus::TimesOut(Instant::NEVER),
             losses: 0,
             timeouts: 0,
             is_last_try: false,
         };
-        let sequence = base + self.created;
+        let sequence = base_sequence + self.created;
         backlog.segments.insert(sequence, segment);
         self.created += 1;
         self.len += 1;
@@ -156,48 +156,48 @@ impl<M: Copy> Streams<M> {
     pub(crate) fn lose(&mut self, id: SegmentId, now: Instant, timeout: Span) -> Option<Instant> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
-        let expires = now + backed_off(timeout, segment.timeouts);
+        let expires_at = now + backed_off(timeout, segment.timeouts);
         segment.is_last_try = transmissions(timeout)
             .nth(segment.timeouts as usize + 1)
             .is_none();
-        segment.status = Status::TimesOut(expires);
+        segment.status = SegmentStatus::TimesOut(expires_at);
         segment.losses += 1;
         backlog.undetected.push(id.sequence);
-        Some(expires)
+        Some(expires_at)
     }
 
-    /// Sets a transmission's arrival time. Returns the lost segments whose timers now expire when it is acknowledged.
+    /// Records that a transmission arrives. Returns the lost segments that its acknowledgement reveals; their retransmission moves up to `acked_at`.
     pub(crate) fn arrive(
         &mut self,
         id: SegmentId,
-        arrives: Instant,
-        acknowledged: Instant,
+        arrival_time: Instant,
+        acked_at: Instant,
     ) -> Vec<SegmentId> {
         let Some(backlog) = self.backlogs.get_mut(&id.stream) else {
             return Vec::new();
         };
         if let Some(segment) = backlog.segments.get_mut(&id.sequence) {
-            segment.status = Status::Arrives(arrives);
+            segment.status = SegmentStatus::Arrives(arrival_time);
         }
-        let mut detected = Vec::new();
+        let mut detected_losses = Vec::new();
         for sequence in backlog.undetected.drain(..) {
-            if let Some(lost) = backlog.segments.get_mut(&sequence)
-                && matches!(lost.status, Status::TimesOut(at) if acknowledged < at)
+            if let Some(lost_segment) = backlog.segments.get_mut(&sequence)
+                && matches!(lost_segment.status, SegmentStatus::TimesOut(at) if acked_at < at)
             {
-                lost.status = Status::Detected(acknowledged);
-                detected.push(SegmentId { sequence, ..id });
+                lost_segment.status = SegmentStatus::Detected(acked_at);
+                detected_losses.push(SegmentId { sequence, ..id });
             }
         }
-        detected
+        detected_losses
     }
 
     /// Handles an expired retransmission timer. Returns `None` if another timer has replaced it.
     pub(crate) fn expire(&mut self, id: SegmentId, now: Instant) -> Option<Expiry<M>> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
-        if segment.status == Status::TimesOut(now) {
+        if segment.status == SegmentStatus::TimesOut(now) {
             segment.timeouts += 1;
-        } else if segment.status != Status::Detected(now) {
+        } else if segment.status != SegmentStatus::Detected(now) {
             return None;
         }
         Some(if segment.is_last_try {
@@ -218,10 +218,10 @@ impl<M: Copy> Streams<M> {
         Some(segment.message)
     }
 
-    /// Takes the first message of a backlog, with its delivery time, unless it is still lost.
+    /// Removes and returns the first message of a backlog with its delivery time; `None` while that message awaits retransmission.
     pub(crate) fn pop(&mut self, stream: StreamId, now: Instant) -> Option<(Instant, M)> {
-        let (&sequence, first) = self.backlogs.get(&stream)?.segments.first_key_value()?;
-        let Status::Arrives(at) = first.status else {
+        let (&sequence, head_segment) = self.backlogs.get(&stream)?.segments.first_key_value()?;
+        let SegmentStatus::Arrives(at) = head_segment.status else {
             return None;
         };
         let message = self.remove(SegmentId { stream, sequence })?;
@@ -233,14 +233,17 @@ impl<M: Copy> Streams<M> {
         self.last_on_connection.remove(&stream);
     }
 
-    /// Takes all backlogs of a process that has crashed.
+    /// Removes and returns all backlogged messages of a crashed process.
     pub(crate) fn forget(&mut self, sender: u32) -> Vec<M> {
-        let first = |sender| StreamId {
+        let first_stream = |sender| StreamId {
             sender,
             ..StreamId::default()
         };
         let mut messages = Vec::new();
-        while let Some((&stream, _)) = self.backlogs.range(first(sender)..first(sender + 1)).next()
+        while let Some((&stream, _)) = self
+            .backlogs
+            .range(first_stream(sender)..first_stream(sender + 1))
+            .next()
             && let Some(backlog) = self.backlogs.remove(&stream)
         {
             messages.extend(
@@ -268,54 +271,66 @@ mod tests {
 
     fn with_lost_message() -> (Streams<char>, SegmentId) {
         let mut streams = Streams::new(1);
-        let lost = streams.push(STREAM, 'a');
-        assert_eq!(streams.lose(lost, Instant(0), TIMEOUT), Some(Instant(200)));
-        (streams, lost)
+        let lost_segment = streams.push(STREAM, 'a');
+        assert_eq!(
+            streams.lose(lost_segment, Instant(0), TIMEOUT),
+            Some(Instant(200))
+        );
+        (streams, lost_segment)
     }
 
     #[test]
     fn later_traffic_repairs_a_loss_and_waits_for_it() {
-        let (mut streams, lost) = with_lost_message();
-        let later = streams.push(STREAM, 'b');
-        assert_eq!(streams.arrive(later, Instant(11), Instant(21)), [lost]);
+        let (mut streams, lost_segment) = with_lost_message();
+        let later_segment = streams.push(STREAM, 'b');
+        assert_eq!(
+            streams.arrive(later_segment, Instant(11), Instant(21)),
+            [lost_segment]
+        );
         assert_eq!(streams.pop(STREAM, Instant(1)), None);
         let now = Instant(21);
-        assert_eq!(streams.expire(lost, now), Some(Expiry::Retransmit('a', 1)));
-        assert_eq!(streams.arrive(lost, Instant(31), Instant(41)), []);
+        assert_eq!(
+            streams.expire(lost_segment, now),
+            Some(Expiry::Retransmit('a', 1))
+        );
+        assert_eq!(streams.arrive(lost_segment, Instant(31), Instant(41)), []);
         assert_eq!(streams.pop(STREAM, now), Some((Instant(31), 'a')));
         assert_eq!(streams.pop(STREAM, now), Some((Instant(31), 'b')));
         assert!(!streams.is_blocked(STREAM));
-        assert_eq!(streams.expire(lost, Instant(200)), None);
+        assert_eq!(streams.expire(lost_segment, Instant(200)), None);
     }
 
     #[test]
     fn without_traffic_the_timeout_doubles_until_the_stream_gives_up() {
         let (mut streams, timeout) = (Streams::new(1), Span::from_millis(200));
-        let lost = streams.push(STREAM, 'a');
-        let mut now = streams.lose(lost, Instant::ZERO, timeout).unwrap();
+        let lost_segment = streams.push(STREAM, 'a');
+        let mut now = streams.lose(lost_segment, Instant::ZERO, timeout).unwrap();
         // As in Linux: 15 retransmissions, of which the last five are 120 s apart.
         for losses in 1..=15 {
-            let expiry = streams.expire(lost, now);
+            let expiry = streams.expire(lost_segment, now);
             assert_eq!(expiry, Some(Expiry::Retransmit('a', losses)));
-            let next = streams.lose(lost, now, timeout).unwrap();
-            assert_eq!(next - now, Span::from_millis(120_000.min(200 << losses)));
-            now = next;
+            let next_expiry = streams.lose(lost_segment, now, timeout).unwrap();
+            assert_eq!(
+                next_expiry - now,
+                Span::from_millis(120_000.min(200 << losses))
+            );
+            now = next_expiry;
         }
         assert_eq!(now, Instant::ZERO + Span::from_millis(924_600));
-        assert_eq!(streams.expire(lost, now), Some(Expiry::GiveUp));
+        assert_eq!(streams.expire(lost_segment, now), Some(Expiry::GiveUp));
     }
 
     #[test]
     fn other_connections_of_the_link_are_independent() {
         let (mut streams, _) = with_lost_message();
-        let other = StreamId {
+        let other_stream = StreamId {
             connection: 1,
             ..STREAM
         };
-        assert!(streams.is_blocked(STREAM) && !streams.is_blocked(other));
+        assert!(streams.is_blocked(STREAM) && !streams.is_blocked(other_stream));
         assert_eq!(streams.in_order(STREAM, Instant(50)), Instant(50));
-        assert_eq!(streams.in_order(other, Instant(20)), Instant(20));
-        assert_eq!(streams.in_order(other, Instant(10)), Instant(20));
+        assert_eq!(streams.in_order(other_stream, Instant(20)), Instant(20));
+        assert_eq!(streams.in_order(other_stream, Instant(10)), Instant(20));
     }
 
     #[test]

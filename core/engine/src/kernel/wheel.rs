@@ -8,21 +8,21 @@ use netsplit_base::time::{Instant, Span};
 use super::queue::Key;
 
 /// Number of buckets.
-const BUCKETS: u64 = 8192;
+const BUCKET_COUNT: u64 = 8192;
 
-/// The end of a bucket's list.
-const END: u32 = u32::MAX;
+/// The sentinel index that ends a bucket's linked list.
+const END_OF_LIST: u32 = u32::MAX;
 
-/// Unsorted buckets of keys. It holds nothing until it is started.
+/// A timing wheel: a ring of unsorted buckets of event keys. It stays empty until [`Self::start`] is called.
 #[derive(Clone, Debug)]
 pub(super) struct Wheel {
     /// The start of the next bucket; [`Instant::NEVER`] while the wheel is stopped.
     from: Instant,
     /// A bucket spans `2^shift` nanoseconds.
     shift: u32,
-    /// By bucket: the slab index of its first event.
+    /// The head of each bucket's linked list, as a slab index.
     heads: Vec<u32>,
-    /// By slab index: the event's key, and the index of the next event in its bucket.
+    /// The linked list nodes, indexed by slab index. Each holds an event's key and the index of the next event in the bucket.
     links: Vec<(Key, u32)>,
     len: usize,
 }
@@ -41,7 +41,7 @@ impl Wheel {
     /// Starts an empty wheel for times later than `after`, with buckets of about that `width`.
     pub(super) fn start(&mut self, after: Instant, width: Span) {
         self.shift = width.0.max(1).ilog2();
-        self.heads.resize(BUCKETS as usize, END);
+        self.heads.resize(BUCKET_COUNT as usize, END_OF_LIST);
         self.advance_past(after);
     }
 
@@ -57,7 +57,7 @@ impl Wheel {
         self.from == Instant::NEVER
     }
 
-    /// All keys in the wheel have this time or a later one.
+    /// A lower bound on the times of all keys in the wheel.
     #[inline]
     pub(super) fn earliest(&self) -> Instant {
         self.from
@@ -70,12 +70,12 @@ impl Wheel {
     /// Adds a key that is not before [`Self::earliest`]. Returns false if it is beyond the last bucket.
     #[inline]
     pub(super) fn insert(&mut self, key: Key) -> bool {
-        if (key.at() - self.from).0 >> self.shift >= BUCKETS {
+        if (key.at() - self.from).0 >> self.shift >= BUCKET_COUNT {
             return false;
         }
         let slot = key.slot();
         if self.links.len() <= slot as usize {
-            self.links.resize(slot as usize + 1, (key, END));
+            self.links.resize(slot as usize + 1, (key, END_OF_LIST));
         }
         let bucket = self.bucket(key.at());
         self.links[slot as usize] = (key, std::mem::replace(&mut self.heads[bucket], slot));
@@ -87,7 +87,7 @@ impl Wheel {
     #[inline]
     pub(super) fn drain_next_bucket(&mut self, mut take: impl FnMut(Key)) {
         let bucket = self.bucket(self.from);
-        let mut slot = std::mem::replace(&mut self.heads[bucket], END);
+        let mut slot = std::mem::replace(&mut self.heads[bucket], END_OF_LIST);
         while let Some(&(key, next)) = self.links.get(slot as usize) {
             take(key);
             self.len -= 1;
@@ -97,7 +97,7 @@ impl Wheel {
     }
 
     fn bucket(&self, at: Instant) -> usize {
-        ((at.0 >> self.shift) % BUCKETS) as usize
+        ((at.0 >> self.shift) % BUCKET_COUNT) as usize
     }
 
     fn advance_past(&mut self, at: Instant) {

@@ -51,19 +51,21 @@ impl<'a> Facts<'a> {
 
     /// Derived data of the run, computed on first use.
     pub fn get<T: Derived>(&self) -> Rc<T> {
-        let known = self.known::<T>();
-        known.unwrap_or_else(|| {
-            // Computed outside the borrow, because it may request other derived values.
-            let computed = Rc::new(T::of(self));
-            let kept: Rc<dyn Any> = computed.clone();
-            self.derived.borrow_mut().push((TypeId::of::<T>(), kept));
-            computed
+        let cached_value = self.known::<T>();
+        cached_value.unwrap_or_else(|| {
+            // Compute without borrowing the cache, because `T::of` may request other derived values.
+            let value = Rc::new(T::of(self));
+            let cache_entry: Rc<dyn Any> = value.clone();
+            self.derived
+                .borrow_mut()
+                .push((TypeId::of::<T>(), cache_entry));
+            value
         })
     }
 
     fn known<T: Derived>(&self) -> Option<Rc<T>> {
-        let derived = self.derived.borrow();
-        let mut entries = derived.iter();
+        let cache = self.derived.borrow();
+        let mut entries = cache.iter();
         let (_, cached) = entries.find(|(id, _)| *id == TypeId::of::<T>())?;
         Rc::clone(cached).downcast().ok()
     }
@@ -92,57 +94,57 @@ impl<'a> Facts<'a> {
     /// The requests that arrived in the measurement window, in arrival order.
     pub fn measured(&self) -> &'a [ClientRequest] {
         let operations = &self.recording.operations;
-        let before = |moment| operations.partition_point(|operation| operation.arrived < moment);
+        let count_before = |time| operations.partition_point(|operation| operation.arrived < time);
         let (from, to) = self.window();
-        &operations[before(from)..before(to)]
+        &operations[count_before(from)..count_before(to)]
     }
 
     /// The protocol events that a node's processes recorded, in time order.
     pub fn observations_of(&self, node: &NodeShape) -> impl Iterator<Item = &'a Observation> {
         let recording = self.recording;
-        let indices = self.get::<ByNode>();
-        let index = self.plan.shape.processes[node.first as usize].node as usize;
-        (0..indices.observations[index].len()).map(move |position| {
-            &recording.observations[indices.observations[index][position] as usize]
+        let indices = self.get::<NodeRecordIndex>();
+        let node_index = self.plan.shape.processes[node.first as usize].node as usize;
+        (0..indices.observations[node_index].len()).map(move |position| {
+            &recording.observations[indices.observations[node_index][position] as usize]
         })
     }
 
     /// Builds one chart line per node, by summing a gauge over the node's processes.
     ///
-    /// `noted` pairs each observation with the gauge's new value at the observing process. Values at time zero count as initial values.
-    pub fn levels(&self, noted: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
-        let (shape, course) = (&self.plan.shape, Course::of(self.recording));
-        let mut known = vec![0; shape.processes.len()];
+    /// `samples` pairs each observation with the gauge's new value at the observing process. Values at time zero count as initial values.
+    pub fn levels(&self, samples: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
+        let (shape, time_axis) = (&self.plan.shape, Course::of(self.recording));
+        let mut last_values = vec![0; shape.processes.len()];
         let mut by_node: SortedMap<u16, (i64, Vec<i64>)> = SortedMap::new();
-        for (seen, number) in noted {
-            let process = seen.process as usize;
-            let (start, bins) = by_node
+        for (observation, value) in samples {
+            let process = observation.process as usize;
+            let (initial_value, bin_deltas) = by_node
                 .entry(shape.processes[process].node)
-                .or_insert_with(|| (0, vec![0; course.bins()]));
-            let more = number - std::mem::replace(&mut known[process], number);
-            if seen.at == Instant::ZERO {
-                *start += more;
+                .or_insert_with(|| (0, vec![0; time_axis.bins()]));
+            let delta = value - std::mem::replace(&mut last_values[process], value);
+            if observation.at == Instant::ZERO {
+                *initial_value += delta;
             } else {
-                bins[course.bin_of(seen.at)] += more;
+                bin_deltas[time_axis.bin_of(observation.at)] += delta;
             }
         }
-        let line = |(node, (start, bins)): (u16, (i64, Vec<i64>))| {
+        let line = |(node, (initial_value, bin_deltas)): (u16, (i64, Vec<i64>))| {
             let label = &shape.topology.nodes[node as usize].label;
-            Line::new(label, levels(start, &bins))
+            Line::new(label, levels(initial_value, &bin_deltas))
         };
         by_node.into_iter().map(line).collect()
     }
 
     /// The calls to a store, in the order in which they began.
     pub fn calls_of(&self, store: usize) -> Vec<&'a StoreCall> {
-        let indices = self.get::<ByNode>();
+        let indices = self.get::<NodeRecordIndex>();
         let call = |position: &u32| &self.recording.store_calls[*position as usize];
         indices.store_calls[store].iter().map(call).collect()
     }
 }
 
-/// For a truncated run, its end minus the highest observed latency: later arrivals may not have had time to complete. Complete runs need no
-/// such bound, because they have a cool-down. A sampled run has already counted those arrivals.
+/// The latest arrival time that can be measured. In a truncated run this is the end minus the highest latency, because later arrivals may not have had
+/// time to complete. Complete runs (which have a cool-down) and sampled runs (which have already counted those arrivals) have no cutoff.
 fn known_until(recording: &Recording) -> Instant {
     if recording.truncated.is_none() || recording.sampled > 0 {
         return Instant::NEVER;
@@ -151,8 +153,8 @@ fn known_until(recording: &Recording) -> Instant {
         .operations
         .iter()
         .filter_map(ClientRequest::latency);
-    let longest = latencies.max().unwrap_or(Span::ZERO);
-    Instant(recording.end.0.saturating_sub(longest.0))
+    let max_latency = latencies.max().unwrap_or(Span::ZERO);
+    Instant(recording.end.0.saturating_sub(max_latency.0))
 }
 
 /// The ratio `part / whole`; `None` if `whole` is 0.
@@ -160,26 +162,26 @@ pub fn share(part: u64, whole: u64) -> Option<f64> {
     (whole > 0).then(|| part as f64 / whole as f64)
 }
 
-/// Indices into the recording by node, so that no store searches the records of others.
-struct ByNode {
+/// Indices of the recording's entries, grouped by node, so that a per-node query need not scan the whole recording.
+struct NodeRecordIndex {
     observations: Vec<Vec<u32>>,
     store_calls: Vec<Vec<u32>>,
 }
 
-impl Derived for ByNode {
+impl Derived for NodeRecordIndex {
     fn of(facts: &Facts<'_>) -> Self {
         let shape = &facts.plan.shape;
-        let mut by = Self {
+        let mut index = Self {
             observations: vec![Vec::new(); shape.traits.len()],
             store_calls: vec![Vec::new(); shape.traits.len()],
         };
         for (position, observation) in facts.recording.observations.iter().enumerate() {
             let node = shape.processes[observation.process as usize].node;
-            by.observations[node as usize].push(position as u32);
+            index.observations[node as usize].push(position as u32);
         }
         for (position, call) in facts.recording.store_calls.iter().enumerate() {
-            by.store_calls[call.store as usize].push(position as u32);
+            index.store_calls[call.store as usize].push(position as u32);
         }
-        by
+        index
     }
 }

@@ -1,4 +1,4 @@
-//! The result of a verdict's check. Its constructors make a pass depend on evidence.
+//! The result of a correctness check. Its constructors report a pass only if at least one case was examined.
 
 use netsplit_base::summary::{Evidence, Holds};
 use netsplit_base::time::Span;
@@ -93,7 +93,7 @@ impl Judgement {
         }
     }
 
-    /// Withholds the pass of a truncated run. A violation in the simulated part still counts.
+    /// Turns a pass into an inconclusive result if the run was truncated. A failure stays a failure.
     #[must_use]
     pub(super) fn unless_truncated(self, facts: &Facts<'_>) -> Self {
         if self.holds != Holds::Yes || facts.recording.truncated.is_none() {

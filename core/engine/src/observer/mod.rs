@@ -1,4 +1,4 @@
-//! The types with which a pattern declares its metrics, verdicts, charts, tables, marks and log text.
+//! The types with which a design pattern declares its metrics, correctness checks, charts, tables, badges and log text.
 //!
 //! Each declaration carries its own functions: when it applies and how it is measured. A pattern collects its declarations in one
 //! [`Observer`], and `netsplit_model::evaluation::all` lists the observers. No other code matches on an id, so every id has an implementation.

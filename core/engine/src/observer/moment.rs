@@ -179,10 +179,10 @@ impl State {
     }
 
     fn remove_in_flight(&mut self, message: (u32, u32, MessageKind, u16)) {
-        let landed = |flight: &FlightState| {
+        let is_same_message = |flight: &FlightState| {
             (flight.link, flight.request, flight.kind, flight.attempt) == message
         };
-        if let Some(index) = self.flights.iter().position(landed) {
+        if let Some(index) = self.flights.iter().position(is_same_message) {
             self.flights.remove(index);
         }
     }

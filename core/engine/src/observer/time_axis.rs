@@ -97,26 +97,26 @@ impl Course {
 
     /// Converts counts per time bin to a rate per second at each sample point. The first rate is NaN, because no time has elapsed.
     pub fn rates(&self, counts: &[u64]) -> Vec<f64> {
-        let rate = |moment| {
+        let rate_at = |moment| {
             let seconds = self.time_before(moment) / 1e9;
             ratio(
                 self.sum(moment, |bin| counts.get(bin).copied().unwrap_or(0)),
                 seconds,
             )
         };
-        self.moments().map(rate).collect()
+        self.moments().map(rate_at).collect()
     }
 
     /// For each sample point, the sum of `parts` divided by the sum of `wholes` over its sliding window; NaN if the divisor is 0. Both
     /// slices hold one count per time bin.
     pub fn shares(&self, parts: &[u64], wholes: &[u64]) -> Vec<f64> {
-        let share = |moment| {
+        let ratio_at = |moment| {
             ratio(
                 self.sum(moment, |bin| parts[bin]),
                 self.sum(moment, |bin| wholes[bin]),
             )
         };
-        self.moments().map(share).collect()
+        self.moments().map(ratio_at).collect()
     }
 
     /// Counts the event times that fall into each bin.
@@ -131,11 +131,13 @@ impl Course {
 
 /// A gauge's value at each sample point, given its initial value and its change in each bin.
 pub fn levels(start: i64, changes: &[i64]) -> Vec<f64> {
-    let sums = changes.iter().scan(start, |sum, change| {
+    let running_totals = changes.iter().scan(start, |sum, change| {
         *sum += change;
         Some(*sum as f64)
     });
-    std::iter::once(start as f64).chain(sums).collect()
+    std::iter::once(start as f64)
+        .chain(running_totals)
+        .collect()
 }
 
 /// `part / whole`, or NaN if `whole` is not positive.
@@ -201,15 +203,18 @@ mod tests {
 
     #[test]
     fn a_window_spans_one_to_five_bins() {
-        let window = |bin| {
+        let window_for_bin = |bin| {
             let recording = Recording {
                 bin,
                 ..Recording::default()
             };
             Course::of(&recording).window()
         };
-        assert_eq!(window(Span::from_millis(10)), Span::from_millis(50));
-        assert_eq!(window(Span::from_millis(500)), Span(SECOND));
-        assert_eq!(window(Span::from_millis(5000)), Span::from_millis(5000));
+        assert_eq!(window_for_bin(Span::from_millis(10)), Span::from_millis(50));
+        assert_eq!(window_for_bin(Span::from_millis(500)), Span(SECOND));
+        assert_eq!(
+            window_for_bin(Span::from_millis(5000)),
+            Span::from_millis(5000)
+        );
     }
 }

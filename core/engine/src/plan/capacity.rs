@@ -12,17 +12,17 @@ impl Capacity {
     /// The capacity of a node; `None` if it has no concurrency limit.
     #[doc(hidden)]
     pub fn of(plan: &Plan, node: usize) -> Option<Self> {
-        let first = plan.shape.topology.nodes[node].concurrency?;
-        let mut limits = vec![(Instant::ZERO, first)];
+        let initial_limit = plan.shape.topology.nodes[node].concurrency?;
+        let mut limits = vec![(Instant::ZERO, initial_limit)];
         if plan.settings.len() > 1 {
             limits.extend(plan.changes.iter().filter_map(|(at, change)| {
                 let Change::Settings(_, settings) = change else {
                     return None;
                 };
-                let slots = plan.settings[*settings as usize].nodes[node].pool.slots;
-                Some((*at, slots?))
+                let limit = plan.settings[*settings as usize].nodes[node].pool.slots;
+                Some((*at, limit?))
             }));
-            limits.dedup_by_key(|(_, slots)| *slots);
+            limits.dedup_by_key(|(_, limit)| *limit);
         }
         Some(Self(limits))
     }
@@ -38,18 +38,18 @@ impl Capacity {
         processes: usize,
         range: (Instant, Instant),
     ) -> Option<f64> {
-        let available = self.available(range) * processes as f64;
-        (available > 0.0).then(|| (slot_area / available).min(1.0))
+        let available_time = self.available(range) * processes as f64;
+        (available_time > 0.0).then(|| (slot_area / available_time).min(1.0))
     }
 
     /// The thread-nanoseconds available to one process in a time range.
     #[doc(hidden)]
     pub fn available(&self, (from, to): (Instant, Instant)) -> f64 {
-        let ends = self.0.iter().skip(1).map(|(at, _)| *at).chain([to]);
-        let areas = self.0.iter().zip(ends).map(|((start, slots), end)| {
-            let time = end.min(to).0.saturating_sub(from.max(*start).0);
-            time as f64 * f64::from(*slots)
+        let end_times = self.0.iter().skip(1).map(|(at, _)| *at).chain([to]);
+        let thread_times = self.0.iter().zip(end_times).map(|((start, limit), end)| {
+            let overlap_nanos = end.min(to).0.saturating_sub(from.max(*start).0);
+            overlap_nanos as f64 * f64::from(*limit)
         });
-        areas.sum()
+        thread_times.sum()
     }
 }

@@ -18,15 +18,15 @@ pub struct CpuSettings {
 
 impl CpuSettings {
     /// The smallest quota and period that Linux accepts.
-    const MINIMUM: Span = Span::from_millis(1);
+    const MIN_DURATION: Span = Span::from_millis(1);
 
     /// Settings with `request` and `limit` in cores.
     pub fn new(cores: u32, request: f64, limit: Option<f64>, period: Span) -> Self {
-        let period = period.max(Self::MINIMUM);
+        let period = period.max(Self::MIN_DURATION);
         Self {
             cores: cores.max(1),
             request,
-            quota: limit.map(|limit| period.scaled(limit).max(Self::MINIMUM)),
+            quota: limit.map(|limit| period.scaled(limit).max(Self::MIN_DURATION)),
             period,
         }
     }
@@ -34,7 +34,7 @@ impl CpuSettings {
     /// The maximum sustained CPU usage that the cores and the quota allow, in cores.
     pub fn capacity(&self) -> f64 {
         let cores = f64::from(self.cores);
-        let limit = |quota: Span| cores.min(quota.0 as f64 / self.period.0 as f64);
-        self.quota.map_or(cores, limit)
+        let usable_cores = |quota: Span| cores.min(quota.0 as f64 / self.period.0 as f64);
+        self.quota.map_or(cores, usable_cores)
     }
 }

@@ -28,9 +28,9 @@ impl DataPath {
         kind: RequestKind,
     ) -> Self {
         let (mut path, mut visited) = (Self::default(), SortedSet::new());
-        // The flag is set behind a node that calls on its own, such as a broker: any handler may run there.
-        let mut next: Vec<_> = routes.into_iter().map(|route| (route, false)).collect();
-        while let Some((route, any_handler)) = next.pop() {
+        // Each entry is `(route, any_handler)`. Any handler may run downstream of a node that initiates its own calls, such as a broker.
+        let mut pending_routes: Vec<_> = routes.into_iter().map(|route| (route, false)).collect();
+        while let Some((route, any_handler)) = pending_routes.pop() {
             let node = shape.routes[route as usize].to;
             if !visited.insert((node, any_handler)) {
                 continue;
@@ -39,27 +39,31 @@ impl DataPath {
             path.caches.extend(traits.is_cache.then_some(node));
             path.backends.extend(traits.keeps_writes.then_some(node));
             path.has_values |= traits.is_store || traits.returns_values;
-            // A call may name any endpoint.
+            // The handler is known only if the scenario has no named endpoints, because a call could target any of them.
             if traits.takes_events && !any_handler && shape.endpoints.is_empty() {
                 let handler = settings.nodes[node as usize].handlers.of(verb, kind);
-                next.extend(Self::routes(handler.ops(), verb).map(|route| (route, false)));
+                pending_routes
+                    .extend(Self::routes(handler.ops(), verb).map(|route| (route, false)));
             } else {
                 let any_handler = any_handler || traits.calls_later;
                 let routes = shape.routes_of[node as usize].iter();
-                next.extend(routes.map(|route| (*route, any_handler)));
+                pending_routes.extend(routes.map(|route| (*route, any_handler)));
             }
         }
         path
     }
 
-    /// The routes that the instructions call. For a read, only those whose responses the handler may return.
+    /// The routes that the instructions call. For a read, asynchronous calls and publishes are excluded, because they cannot affect the response.
     pub(crate) fn routes<'a>(
         ops: impl IntoIterator<Item = &'a Op>,
         verb: Verb,
     ) -> impl Iterator<Item = u16> {
-        let counts =
+        let is_relevant =
             move |op: &&Op| verb.mutates() || !matches!(op, Op::Async(_) | Op::Publish { .. });
-        ops.into_iter().filter(counts).flat_map(Op::routes).copied()
+        ops.into_iter()
+            .filter(is_relevant)
+            .flat_map(Op::routes)
+            .copied()
     }
 
     /// True if the path includes a node whose reads return previously written values, such as a store.

@@ -1,10 +1,10 @@
-//! Targets that are known only when their fault begins: `leader:db` is the leader at that time.
+//! Fault targets that are resolved when the fault starts. For example, `leader:db` selects the leader of `db` at that time.
 
 use super::shape::Shape;
 
 /// A fault target that is resolved when the fault starts, such as `leader:db`.
 ///
-/// The resolved target is recorded, so views need not query the machines. Nothing before the fault depends on it.
+/// The resolved target is stored in the recording, so views need not query the state machines. It has no effect on the run before the fault starts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DynamicTarget {
     /// The fault's `leader:` targets, in the order in which the scenario lists them.
@@ -71,25 +71,25 @@ impl DynamicTarget {
         leader: impl Fn(u16) -> Option<u32>,
     ) -> ResolvedTarget {
         let processes = |target: &LeaderTarget| target.processes(shape, leader(target.store));
-        let selected: Vec<_> = self.leaders.iter().map(processes).collect();
-        let has_no_leader = selected.iter().all(Vec::is_empty);
+        let selected_processes: Vec<_> = self.leaders.iter().map(processes).collect();
+        let has_no_leader = selected_processes.iter().all(Vec::is_empty);
         let (processes, links) = match &self.hits {
-            Hits::Processes => (selected.concat(), Vec::new()),
+            Hits::Processes => (selected_processes.concat(), Vec::new()),
             Hits::Links(_) if has_no_leader => (Vec::new(), Vec::new()),
             Hits::Links(sides) => (
                 Vec::new(),
-                links_between(shape, &self.sides_with_leaders(sides, &selected)),
+                links_between(shape, &self.sides_with_leaders(sides, &selected_processes)),
             ),
         };
         ResolvedTarget {
             fault,
-            found: selected,
+            found: selected_processes,
             processes,
             links,
         }
     }
 
-    /// Adds the resolved leader targets to their sides.
+    /// Returns `sides` with each leader target's processes added to the group that the target belongs to.
     fn sides_with_leaders(&self, sides: &Sides, selected: &[Vec<u32>]) -> Sides {
         let mut sides = sides.clone();
         for (target, processes) in self.leaders.iter().zip(selected) {
@@ -114,7 +114,7 @@ impl LeaderTarget {
         let with_followers = |leader: u32| {
             let count = self.beside.saturating_add(1).min(node.replicas);
             let leader_index = leader - node.first;
-            (0..count).map(move |step| node.first + (leader_index + step) % node.replicas)
+            (0..count).map(move |offset| node.first + (leader_index + offset) % node.replicas)
         };
         leader.into_iter().flat_map(with_followers).collect()
     }
@@ -124,23 +124,25 @@ impl LeaderTarget {
 /// fault is one-way.
 #[doc(hidden)]
 pub fn links_between(shape: &Shape, sides: &Sides) -> Vec<u32> {
-    let within =
+    let is_in_group =
         |group: Option<&Vec<bool>>, process: u32| group.map(|group| group[process as usize]);
     let (from, to) = match (&sides.from, &sides.to) {
-        // Without a source group: all links, or the links between the target group and the rest.
+        // With no source group, select the links between the target group and all other processes, or all links if there is no target group either.
         (None, targets) => (targets.as_ref(), None),
         (sources, targets) => (sources.as_ref(), targets.as_ref()),
     };
-    let crosses = |sender: u32, receiver: u32| match (within(from, sender), within(to, receiver)) {
-        (None, _) => true,
-        (Some(inside), None) => inside && within(from, receiver) == Some(false),
-        (Some(inside), Some(reached)) => inside && reached,
-    };
+    let crosses_sides =
+        |sender: u32, receiver: u32| match (is_in_group(from, sender), is_in_group(to, receiver)) {
+            (None, _) => true,
+            (Some(inside), None) => inside && is_in_group(from, receiver) == Some(false),
+            (Some(inside), Some(reached)) => inside && reached,
+        };
     let links = shape.topology.links.iter().enumerate();
     links
         .filter(|(_, link)| !shape.is_in_process(link.route as u16))
         .filter(|(_, link)| {
-            crosses(link.from, link.to) || (!sides.one_way && crosses(link.to, link.from))
+            crosses_sides(link.from, link.to)
+                || (!sides.one_way && crosses_sides(link.to, link.from))
         })
         .map(|(index, _)| index as u32)
         .collect()
@@ -160,9 +162,9 @@ impl ResolvedTarget {
             .iter()
             .flat_map(|target| &target.leaders);
         let mut label = fault.label.clone();
-        for (target, selected) in targets.zip(&self.found) {
+        for (target, processes) in targets.zip(&self.found) {
             let name = |process: &u32| plan.process_label(*process).to_owned();
-            let names: Vec<_> = selected.iter().map(name).collect();
+            let names: Vec<_> = processes.iter().map(name).collect();
             let names = match names.split_first() {
                 Some((leader, [])) => format!("{leader} (leader)"),
                 Some((leader, followers)) => format!("{leader} (leader), {}", followers.join(", ")),
@@ -180,10 +182,10 @@ impl ResolvedTarget {
             .dynamic_target
             .iter()
             .flat_map(|target| &target.leaders);
-        let missing = targets
+        let leaderless_targets = targets
             .zip(&self.found)
             .filter(|(_, selected)| selected.is_empty());
-        missing
+        leaderless_targets
             .map(|(target, _)| {
                 format!(
                     "{}: there was no leader at {}, so the fault on {} had no effect",

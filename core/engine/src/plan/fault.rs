@@ -81,9 +81,9 @@ impl PlannedFault {
 /// A scheduled change: a fault starts or ends, or new settings apply.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
-    /// The fault of that index begins.
+    /// The fault with this index starts.
     Begin(u32),
-    /// The fault of that index ends.
+    /// The fault with this index ends.
     End(u32),
     /// A `set` fault applies new settings: the index of the fault, and the index of the settings.
     Settings(u32, u32),

@@ -22,9 +22,9 @@ pub struct Catalogue {
 impl Catalogue {
     /// The unit of a metric. `id` may name a request type: `p99 of search`.
     pub fn unit_of(&self, id: &str) -> Option<Unit> {
-        let (name, _) = parts(id);
+        let (name, _) = split_metric_id(id);
         let mut metrics = self.metrics.iter();
-        let (_, unit) = metrics.find(|(known, _)| *known == name)?;
+        let (_, unit) = metrics.find(|(metric_id, _)| *metric_id == name)?;
         (name == id || self.of_types.contains(&name)).then_some(*unit)
     }
 
@@ -34,15 +34,15 @@ impl Catalogue {
         let id = if let Some(id) = id_of(name) {
             id.to_owned()
         } else {
-            let (metric, kind) = parts(name);
-            format!("{} of {}", id_of(metric)?, kind?)
+            let (metric, request_type) = split_metric_id(name);
+            format!("{} of {}", id_of(metric)?, request_type?)
         };
         self.unit_of(&id).map(|unit| (id, unit))
     }
 }
 
 /// Splits an id such as `p99 of search` into its metric and optional request type.
-fn parts(id: &str) -> (&str, Option<&str>) {
+fn split_metric_id(id: &str) -> (&str, Option<&str>) {
     match id.split_once(" of ") {
         Some((name, kind)) => (name, Some(kind)),
         None => (id, None),
@@ -92,7 +92,7 @@ impl Goal {
     /// # Errors
     /// A message that says what was expected and what was found.
     pub fn parse(text: &str, catalogue: &Catalogue) -> Result<Self, String> {
-        let Some(sign) = text.find(COMPARISON_SIGNS) else {
+        let Some(operator_start) = text.find(COMPARISON_SIGNS) else {
             let (name, ids) = (text.trim(), catalogue.verdicts.iter().copied());
             let id = result_id(name, ids.clone()).ok_or_else(|| {
                 let problem = unknown_result("verdict", name, ids);
@@ -100,34 +100,34 @@ impl Goal {
             });
             return id.map(|id| Self::Verdict(id.to_owned()));
         };
-        let (name, rest) = text.split_at(sign);
-        let written = rest.trim_start_matches(COMPARISON_SIGNS);
-        let sign = &rest[..rest.len() - written.len()];
-        let (name, written) = (name.trim(), written.trim());
+        let (name, rest) = text.split_at(operator_start);
+        let bound_text = rest.trim_start_matches(COMPARISON_SIGNS);
+        let operator = &rest[..rest.len() - bound_text.len()];
+        let (name, bound_text) = (name.trim(), bound_text.trim());
         // The error rate is the complement of availability.
-        let (metric, _) = parts(name);
-        let failures = result_id(metric, ["error_rate", "failure_rate"].into_iter())
+        let (metric, _) = split_metric_id(name);
+        let error_rate_suffix = result_id(metric, ["error_rate", "failure_rate"].into_iter())
             .map(|_| &name[metric.len()..]);
-        let successes = failures.map(|rest| format!("availability{rest}"));
+        let availability_name = error_rate_suffix.map(|rest| format!("availability{rest}"));
         let (id, unit) = catalogue
-            .metric(successes.as_deref().unwrap_or(name))
+            .metric(availability_name.as_deref().unwrap_or(name))
             .ok_or_else(|| {
                 unknown_result("metric", name, catalogue.metrics.iter().map(|(id, _)| *id))
             })?;
-        let bound = magnitude(written, unit).ok_or_else(|| {
-            let (name, example, input) = (shorten(name), example(unit), shorten(written));
+        let bound = parse_bound(bound_text, unit).ok_or_else(|| {
+            let (name, example, input) = (shorten(name), example(unit), shorten(bound_text));
             format!("expected a threshold for {name} such as {example}, found \"{input}\"")
         })?;
-        let (comparison, is_strict) = comparison(sign, bound, unit).ok_or_else(|| {
+        let (comparison, is_strict) = comparison(operator, bound, unit).ok_or_else(|| {
             let input = shorten(text.trim());
             format!("expected a comparison with <, <=, > or >=, such as \"p99 <= 250ms\", found \"{input}\"")
         })?;
-        let (comparison, bound) = match (failures, comparison) {
+        let (comparison, bound) = match (error_rate_suffix, comparison) {
             (None, _) => (comparison, bound),
             (Some(_), Comparison::AtMost) => (Comparison::AtLeast, complement(bound)),
             (Some(_), Comparison::AtLeast) => (Comparison::AtMost, complement(bound)),
         };
-        // `Comparison` is a released type, so a strict bound is the next number inside it.
+        // `Comparison` has no strict variants and cannot gain any without breaking the API, so a strict bound moves to the adjacent `f64`.
         let bound = match comparison {
             _ if !is_strict => bound,
             Comparison::AtMost => bound.next_down(),
@@ -141,11 +141,11 @@ impl Goal {
     }
 }
 
-/// The comparison that a sign stands for, and whether it is strict. Equality is accepted only at an end of the metric's range.
-fn comparison(sign: &str, bound: f64, unit: Unit) -> Option<(Comparison, bool)> {
-    match (sign, bound) {
-        ("<" | "<=" | "≤", _) | ("=" | "==", 0.0) => Some((Comparison::AtMost, sign == "<")),
-        (">" | ">=" | "≥", _) => Some((Comparison::AtLeast, sign == ">")),
+/// Parses a comparison operator into `(comparison, is_strict)`. Equality is accepted only for a bound of 0 or 100%.
+fn comparison(operator: &str, bound: f64, unit: Unit) -> Option<(Comparison, bool)> {
+    match (operator, bound) {
+        ("<" | "<=" | "≤", _) | ("=" | "==", 0.0) => Some((Comparison::AtMost, operator == "<")),
+        (">" | ">=" | "≥", _) => Some((Comparison::AtLeast, operator == ">")),
         ("=" | "==", 1.0) if unit == Unit::Share => Some((Comparison::AtLeast, false)),
         _ => None,
     }
@@ -156,18 +156,18 @@ fn complement(ratio: f64) -> f64 {
     (1e12 - (ratio * 1e12).round()) / 1e12
 }
 
-/// The error for an unknown metric or verdict. Its hint may be an alias.
+/// Builds the error message for an unknown metric or verdict. Aliases are also candidates for the suggestion.
 fn unknown_result<'a>(noun: &str, name: &str, ids: impl Iterator<Item = &'a str>) -> String {
-    let mut known: Vec<_> = ids.collect();
+    let mut known_names: Vec<_> = ids.collect();
     for (alias, id) in result_names() {
-        if alias != id && known.contains(&id) {
-            known.push(alias);
+        if alias != id && known_names.contains(&id) {
+            known_names.push(alias);
         }
     }
-    NameSource::Metrics.unknown(noun, name, known)
+    NameSource::Metrics.unknown(noun, name, known_names)
 }
 
-/// A threshold as it is written for a metric of this unit.
+/// An example threshold for a metric with this unit, for error messages.
 fn example(unit: Unit) -> &'static str {
     match unit {
         Unit::Share => "99.9%",
@@ -187,20 +187,20 @@ pub fn check_type<'a>(
     id: &str,
     mut types: impl Iterator<Item = &'a str> + Clone,
 ) -> Result<(), String> {
-    let (_, Some(kind)) = parts(id) else {
+    let (_, Some(request_type)) = split_metric_id(id) else {
         return Ok(());
     };
-    let known = types.clone();
-    if types.any(|name| name == kind) {
+    let known_types = types.clone();
+    if types.any(|name| name == request_type) {
         return Ok(());
     }
-    Err(unknown("request type", kind, known))
+    Err(unknown("request type", request_type, known_types))
 }
 
 /// Parses a bound, with or without a unit, into the metric's base unit. Negative bounds parse too, so that a notice can report them.
-fn magnitude(text: &str, unit: Unit) -> Option<f64> {
+fn parse_bound(text: &str, unit: Unit) -> Option<f64> {
     if let Some(size) = text.strip_prefix('-').filter(|size| !size.starts_with('-')) {
-        return magnitude(size, unit).map(|size| -size);
+        return parse_bound(size, unit).map(|size| -size);
     }
     let with_unit = match unit {
         Unit::Share => text.parse::<Share>().ok().map(|share| share.0),

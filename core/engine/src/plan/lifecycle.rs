@@ -1,4 +1,4 @@
-//! Lifecycle settings that the released [`NodeSettings`](super::NodeSettings) has no field for.
+//! Lifecycle settings. They are separate from [`NodeSettings`](super::NodeSettings), because adding fields to it would break the public API.
 
 use netsplit_base::time::Span;
 
@@ -48,11 +48,11 @@ impl Settings {
 
     /// Changes the lifecycle settings of a node.
     pub fn edit_lifecycle(&mut self, node: u16, edit: impl FnOnce(&mut LifecycleSettings)) {
-        let nodes = self.nodes.len();
+        let node_count = self.nodes.len();
         PlanOptions::edit(self, |options| {
             options
                 .lifecycles
-                .resize(nodes, LifecycleSettings::default());
+                .resize(node_count, LifecycleSettings::default());
             edit(&mut options.lifecycles[usize::from(node)]);
         });
     }

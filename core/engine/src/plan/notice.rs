@@ -117,8 +117,8 @@ impl Notice {
             return None;
         };
         let unit = catalogue.unit_of(id)?;
-        let (low, high) = range(unit, duration);
-        let (verb, side, end) = match comparison {
+        let (low, high) = metric_range(unit, duration);
+        let (verb, side, limit) = match comparison {
             Comparison::AtLeast if *bound > high => ("fails", "above", high),
             Comparison::AtLeast if *bound <= low => ("passes", "below", low),
             Comparison::AtMost if *bound < low => ("fails", "below", low),
@@ -126,8 +126,9 @@ impl Notice {
             Comparison::AtLeast | Comparison::AtMost => return None,
         };
         let want = shorten(want);
-        let end = unit.print(end);
-        let problem = format!("the SLO \"{want}\" always {verb}: {id} is never {side} {end}");
+        let limit_text = unit.print(limit);
+        let problem =
+            format!("the SLO \"{want}\" always {verb}: {id} is never {side} {limit_text}");
         Some(Self::new(
             path,
             problem,
@@ -136,8 +137,8 @@ impl Notice {
     }
 }
 
-/// The values that a metric of this unit can have in a run.
-fn range(unit: Unit, duration: Span) -> (f64, f64) {
+/// The minimum and maximum value that a metric with this unit can have in a run.
+fn metric_range(unit: Unit, duration: Span) -> (f64, f64) {
     match unit {
         Unit::Share => (0.0, 1.0),
         Unit::Seconds => (0.0, duration.as_secs()),

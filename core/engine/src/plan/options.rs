@@ -1,6 +1,6 @@
-//! The settings that the released plan types have no field for.
+//! Plan settings that cannot be added to the public plan types without breaking the API.
 //!
-//! `Plan` and `Settings` are exhaustive, so the options travel in a private field that the `Handlers` of all nodes share.
+//! `Plan` and `Settings` are exhaustive structs, so the options are stored in a private field of `Handlers` and shared by all nodes.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -10,28 +10,28 @@ use netsplit_base::time::Instant;
 
 use super::{Change, LifecycleSettings, Notice, Plan, Settings};
 
-/// The settings of a plan that have no field in its released types.
+/// Additional settings of a plan, kept outside its public types for API compatibility.
 #[derive(Clone, Debug, Default)]
 pub struct PlanOptions {
     /// The lifecycle of each node, by index.
     pub lifecycles: Vec<LifecycleSettings>,
     /// The options of each route, by index.
     pub routes: Vec<RouteOptions>,
-    /// The rollouts that restart one instance at a time, by their index in the scenario.
+    /// The scenario indices of the rollouts that restart one instance at a time.
     pub serial_rollouts: Vec<u32>,
-    /// The guesses that the results depend on.
+    /// Warnings about guessed inputs that the results depend on.
     pub assumptions: Assumptions,
     /// The source document, unless the scenario is a lab. It distinguishes explicit values from defaults.
     pub document: Option<Arc<dyn Any + Send + Sync>>,
     /// True if the scenario is a lab.
     pub is_lab: bool,
-    /// The ids of the metrics that the scenario's tiles and steps show.
+    /// The ids of the metrics that the scenario displays in its dashboard tiles and guided steps.
     pub shown_metrics: Vec<String>,
     /// The notice of the first enabled fault whose target has no instance.
     pub missing_target: Option<Notice>,
 }
 
-/// The settings of a route that `RouteSettings` has no field for.
+/// Additional settings of a route (caller-to-callee edge), kept outside `RouteSettings` for API compatibility.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "independent settings")]
 pub struct RouteOptions {
@@ -39,9 +39,9 @@ pub struct RouteOptions {
     pub holds_connection: bool,
     /// True if reads prefer the callee's followers to its primary.
     pub reads_from_followers: bool,
-    /// True if a backoff that outlasts the deadline runs until the deadline.
+    /// True if a call whose retry backoff would exceed its deadline waits until the deadline before failing.
     pub waits_for_deadline: bool,
-    /// True if a health check that marks a process down resets the attempts in flight to it.
+    /// True if in-flight attempts to a process are reset when a health check marks that process down.
     pub shuts_down_sessions: bool,
 }
 
@@ -79,11 +79,11 @@ impl PlanOptions {
         crate::deprecated::extensions::with_markers(options.unwrap_or_default(), settings, route)
     }
 
-    /// Makes these the options of `settings`.
+    /// Stores these options in `settings`, replacing any previous options.
     pub fn store(self, settings: &mut Settings) {
-        let shared = Arc::new(self);
+        let shared_options = Arc::new(self);
         for node in &mut settings.nodes {
-            node.handlers.options = Some(Arc::clone(&shared));
+            node.handlers.options = Some(Arc::clone(&shared_options));
         }
     }
 
@@ -107,12 +107,12 @@ impl PlanOptions {
 #[derive(Debug)]
 pub struct Timetable<'a> {
     plan: &'a Plan,
-    /// The start time and index of each later version, in order.
+    /// The settings changes, as `(start time, index into the plan's settings)`, in time order.
     changes: Vec<(Instant, u32)>,
 }
 
 impl<'a> Timetable<'a> {
-    /// The timetable of a plan.
+    /// Indexes the settings changes of a plan by time.
     pub fn new(plan: &'a Plan) -> Self {
         let changes = plan.changes.iter().filter_map(|(at, change)| match change {
             Change::Settings(_, index) => Some((*at, *index)),
@@ -127,9 +127,11 @@ impl<'a> Timetable<'a> {
     /// The settings in effect at an instant.
     #[inline]
     pub fn at(&self, at: Instant) -> &'a Settings {
-        let before = self.changes.partition_point(|(start, _)| *start <= at);
-        let latest = before.checked_sub(1).map_or(0, |last| self.changes[last].1);
-        &self.plan.settings[latest as usize]
+        let applied_count = self.changes.partition_point(|(start, _)| *start <= at);
+        let version = applied_count
+            .checked_sub(1)
+            .map_or(0, |last| self.changes[last].1);
+        &self.plan.settings[version as usize]
     }
 }
 

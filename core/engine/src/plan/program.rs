@@ -137,7 +137,7 @@ pub struct Failures {
     pub passing: Vec<(Outcome, f64)>,
 }
 
-/// The HTTP statuses that have an outcome of their own.
+/// The HTTP status codes that map to a dedicated [`Outcome`].
 pub const STATUSES: [(&str, Outcome); 10] = [
     ("400", Outcome::BadRequest),
     ("401", Outcome::Unauthorized),
@@ -247,13 +247,13 @@ impl Op {
 ///                             4  end of the subtask
 /// ```
 ///
-/// An instruction's index keys its random draws, so appending steps does not change the draws of earlier ones.
+/// An instruction's random numbers derive from its index, so appending steps does not change the random numbers of earlier steps.
 #[derive(Clone, Debug, Default)]
 pub struct Program {
     ops: Vec<Op>,
     /// Each instruction's jump target on failure; with `None`, the handler fails.
     handlers: Vec<Option<u16>>,
-    /// The `try` blocks whose alternative gives a degraded response.
+    /// The instruction ranges of the `try` blocks whose fallback gives a degraded response.
     tried: Vec<Range<u16>>,
     /// The execution counts of each instruction; empty if all have the default.
     usage: Vec<Usage>,
@@ -318,9 +318,9 @@ impl Program {
     /// The fallback path of the instruction at index `index`, if it has one.
     pub fn on_failure(&self, index: u16) -> Option<Alternative> {
         let next = self.handlers.get(index as usize).copied().flatten()?;
-        let mut tried = self.tried.iter();
+        let mut try_blocks = self.tried.iter();
         // A `try` block's fallback starts after the block and the jump that skips the fallback.
-        let is_partial = tried.any(|tried| tried.contains(&index) && tried.end + 1 == next);
+        let is_partial = try_blocks.any(|block| block.contains(&index) && block.end + 1 == next);
         Some(Alternative { next, is_partial })
     }
 
@@ -389,17 +389,17 @@ pub struct Handlers {
     types: BTreeMap<RequestKind, Program>,
     /// The read and write handlers of each endpoint, by id.
     endpoints: BTreeMap<u16, [Program; 2]>,
-    /// Request types that run their own program at every endpoint, because the node rejects them.
+    /// The request types that the node rejects. They run their type's handler instead of any endpoint handler.
     rejected: Vec<RequestKind>,
     pub(super) options: Option<std::sync::Arc<super::options::PlanOptions>>,
     pub(crate) extensions: super::Extensions,
 }
 
 impl Handlers {
-    /// Creates the default handlers by calling `of` for each operation (read, write and so on).
-    pub fn each(of: impl FnMut(Verb) -> Program) -> Self {
+    /// Creates the default handlers by calling `handler_for` for each operation (read, write and so on).
+    pub fn each(handler_for: impl FnMut(Verb) -> Program) -> Self {
         Self {
-            verbs: Verb::ALL.map(of),
+            verbs: Verb::ALL.map(handler_for),
             background: Vec::new(),
             types: BTreeMap::new(),
             endpoints: BTreeMap::new(),
@@ -453,11 +453,13 @@ impl Handlers {
 
     /// The programs that calls to an endpoint may run, and the background programs.
     pub(crate) fn all_at(&self, endpoint: u16) -> impl Iterator<Item = &Program> {
-        let named = self.endpoints.get(&endpoint);
-        let others = self.verbs.iter().chain(self.types.values());
-        let others = others.filter(move |_| named.is_none());
-        let named = named.into_iter().flatten();
-        named.chain(others).chain(&self.background)
+        let endpoint_handlers = self.endpoints.get(&endpoint);
+        let default_handlers = self.verbs.iter().chain(self.types.values());
+        let default_handlers = default_handlers.filter(move |_| endpoint_handlers.is_none());
+        let endpoint_handlers = endpoint_handlers.into_iter().flatten();
+        endpoint_handlers
+            .chain(default_handlers)
+            .chain(&self.background)
     }
 
     /// The handler that each named API endpoint runs for the operation `verb`.

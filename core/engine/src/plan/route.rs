@@ -169,21 +169,23 @@ impl FromIterator<Outcome> for Outcomes {
 }
 
 impl RouteSettings {
-    /// Picks a process of the callee by the route's load-balancing algorithm, and counts a request to it.
+    /// Picks a callee instance with the route's load-balancing algorithm, and increments that instance's request count.
     #[inline]
     pub(crate) fn balance(
         &self,
         balancer: &mut LoadBalancer,
         key: u32,
         draw: Draw,
-        avoid: &[u32],
+        excluded: &[u32],
     ) -> u32 {
         match &self.selection {
-            None => balancer.spread(self.policy, draw, avoid),
-            Some(Selection::Weighted(weights)) => balancer.spread_by_weight(weights, draw, avoid),
-            Some(Selection::ConsistentHash) => balancer.spread_by_key(key, avoid),
+            None => balancer.spread(self.policy, draw, excluded),
+            Some(Selection::Weighted(weights)) => {
+                balancer.spread_by_weight(weights, draw, excluded)
+            }
+            Some(Selection::ConsistentHash) => balancer.spread_by_key(key, excluded),
             Some(Selection::BoundedHash(percent)) => {
-                balancer.spread_by_key_bounded(key, *percent, avoid)
+                balancer.spread_by_key_bounded(key, *percent, excluded)
             }
         }
     }
@@ -198,7 +200,7 @@ impl RouteSettings {
             && self.health_check.is_none()
     }
 
-    /// True if an operation goes to the callee's leader, where it has one.
+    /// True if this operation must go to the leader of a callee that has a leader.
     #[inline]
     pub(crate) fn needs_leader(&self, verb: Verb) -> bool {
         !self.spreads_reads || verb.mutates()
@@ -217,7 +219,7 @@ impl RouteSettings {
     /// The settings of the call's admission control policy (gate) whose settings type is `G`, if there is one.
     pub fn gate_as<G: 'static>(&self) -> Option<&G> {
         let gates = self.gates.iter().flatten();
-        let mut matching = gates.filter_map(|gate| gate.as_any().downcast_ref());
-        matching.next()
+        let mut matching_settings = gates.filter_map(|gate| gate.as_any().downcast_ref());
+        matching_settings.next()
     }
 }

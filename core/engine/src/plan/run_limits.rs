@@ -1,4 +1,4 @@
-//! Resource limits of a run. They belong to the machine that runs a scenario, so no file or link stores them.
+//! Resource limits of a run. They depend on the computer that runs the scenario, so scenario files and shared URLs do not store them.
 
 use netsplit_base::params::Bytes;
 
@@ -12,7 +12,7 @@ pub struct RunLimits {
     pub events: u64,
 }
 
-/// Limits that suit a browser tab.
+/// The default limits are sized for a browser tab.
 impl Default for RunLimits {
     fn default() -> Self {
         Self {

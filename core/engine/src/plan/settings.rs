@@ -146,7 +146,7 @@ pub enum Load {
 }
 
 impl Settings {
-    /// The machine that runs the transactions sent to a node: its own, or that of a router's first shard.
+    /// The settings of the database that runs the transactions sent to `node`: the node itself, or its first shard if the node is a router.
     pub(crate) fn database(&self, shape: &Shape, node: u16) -> Option<&dyn MachineSettings> {
         let routes = &shape.routes_of[node as usize];
         let mut callees = routes.iter().map(|route| shape.routes[*route as usize].to);
@@ -180,45 +180,44 @@ impl Settings {
     /// Estimates the numbers of client requests and simulation events in a fault-free run that lasts until `end`.
     #[doc(hidden)]
     pub fn expected(&self, shape: &Shape, end: Instant) -> Expected {
-        let mut known = SortedMap::new();
-        let mut expected = Expected::default();
+        let mut memo = SortedMap::new();
+        let mut estimate = Expected::default();
         for (node, route) in self.nodes.iter().zip(&shape.client_routes) {
             let (Some(workload), Some(route)) = (&node.workload, route) else {
                 continue;
             };
             let requests = workload.expected_requests(end);
-            expected.requests += requests;
-            expected.events +=
-                requests * (1.0 + self.events_of_call(shape, (*route, 0), &mut known));
+            estimate.requests += requests;
+            estimate.events +=
+                requests * (1.0 + self.events_of_call(shape, (*route, 0), &mut memo));
         }
-        expected
+        estimate
     }
 
     /// Estimates the events of one call to an endpoint: two messages, its work and its nested calls.
     ///
-    /// Results are memoised in `known`, because the number of paths can grow exponentially.
+    /// Results are cached in `memo`, because the number of paths can grow exponentially.
     fn events_of_call(
         &self,
         shape: &Shape,
         (route, endpoint): (u16, u16),
-        known: &mut SortedMap<(u16, u16), f64>,
+        memo: &mut SortedMap<(u16, u16), f64>,
     ) -> f64 {
-        if let Some(events) = known.get(&(route, endpoint)) {
+        if let Some(events) = memo.get(&(route, endpoint)) {
             return *events;
         }
-        // The placeholder ends the recursion if events form a cycle.
-        known.insert((route, endpoint), 0.0);
-        let to = shape.routes[route as usize].to as usize;
-        let (node, is_service) = (&self.nodes[to], shape.traits[to].takes_events);
-        let forwarded = if is_service { 0 } else { endpoint };
+        // This placeholder ends the recursion if the call graph has a cycle.
+        memo.insert((route, endpoint), 0.0);
+        let callee = shape.routes[route as usize].to as usize;
+        let (node, is_service) = (&self.nodes[callee], shape.traits[callee].takes_events);
+        let forwarded_endpoint = if is_service { 0 } else { endpoint };
         let machine = node.machine.as_ref();
-        let mut inside = 0.0_f64;
+        let mut handler_events = 0.0_f64;
         for program in node.handlers.all_at(endpoint) {
-            let mut events = |op: &Op| {
-                let endpoint = op.endpoint().unwrap_or(forwarded);
+            let mut events_of_op = |op: &Op| {
+                let endpoint = op.endpoint().unwrap_or(forwarded_endpoint);
                 let calls = op.routes().iter();
-                let calls =
-                    calls.map(|route| self.events_of_call(shape, (*route, endpoint), known));
+                let calls = calls.map(|route| self.events_of_call(shape, (*route, endpoint), memo));
                 match op {
                     Op::Work(_) | Op::Timed { .. } => 1.0,
                     Op::Act | Op::Consult(_) => {
@@ -232,11 +231,12 @@ impl Settings {
                 }
             };
             let ops = program.used_ops();
-            inside = inside.max(ops.map(|(op, usage)| usage.mean * events(op)).sum());
+            handler_events =
+                handler_events.max(ops.map(|(op, usage)| usage.mean * events_of_op(op)).sum());
         }
-        let timer = f64::from(u8::from(self.routes[route as usize].timeout.is_some()));
-        let events = 2.0 + inside + timer;
-        known.insert((route, endpoint), events);
+        let timeout_events = f64::from(u8::from(self.routes[route as usize].timeout.is_some()));
+        let events = 2.0 + handler_events + timeout_events;
+        memo.insert((route, endpoint), events);
         events
     }
 }
@@ -245,8 +245,8 @@ impl NodeSettings {
     /// The node's driver settings, or those of its embedded store, if they have type `M`.
     pub fn machine_as<M: 'static>(&self) -> Option<&M> {
         let machine = self.machine.as_ref()?;
-        let outer = machine.as_any().downcast_ref();
-        outer.or_else(|| machine.embedded()?.as_any().downcast_ref())
+        let own_settings = machine.as_any().downcast_ref();
+        own_settings.or_else(|| machine.embedded()?.as_any().downcast_ref())
     }
 
     /// Creates handlers that run `program` for every operation (read, write and so on).

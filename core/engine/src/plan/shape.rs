@@ -1,4 +1,4 @@
-//! Shape of a run: processes on hosts, routes between nodes, links between processes.
+//! The static structure of a run: its processes, the routes between nodes and the links between processes.
 
 use std::ops::Range;
 
@@ -38,8 +38,8 @@ pub struct Shape {
     pub request_types: u8,
     /// Process indices of the failover monitors that span their replicas' zones, in ascending order.
     ///
-    /// Each models a quorum with one member per zone, as Redis Sentinel, etcd and Kafka's controllers are deployed. It fails only when
-    /// a majority of those zones fail.
+    /// Each monitor models a quorum with one member per zone, like a typical deployment of Redis Sentinel, etcd or Kafka controllers. It fails only
+    /// when a majority of the zones fail.
     pub multi_zone_monitors: Vec<u32>,
 }
 
@@ -215,8 +215,8 @@ impl Shape {
 
     /// Looks up a topic's id by its name. An unknown name gives the id after that of the last topic.
     pub fn topic(&self, name: &str) -> RequestKind {
-        let position = self.topics.iter().take_while(|known| *known != name);
-        RequestKind(self.request_types + 1 + position.count() as u8)
+        let earlier_topics = self.topics.iter().take_while(|topic| *topic != name);
+        RequestKind(self.request_types + 1 + earlier_topics.count() as u8)
     }
 
     /// Looks up a topic's name by its id; empty if the id is unknown.

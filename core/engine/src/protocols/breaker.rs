@@ -1,4 +1,4 @@
-//! The gate that runs a [`CircuitBreaker`] on a route.
+//! Runs a [`CircuitBreaker`] as an admission control policy (gate) for outgoing calls.
 
 use std::any::Any;
 
@@ -13,9 +13,9 @@ use crate::plan::Plan;
 use crate::vocabulary::{BreakerState, Cause, Feedback, Outcome};
 
 impl GateSettings for BreakerSettings {
-    fn gate(&self, local: Instant) -> Box<dyn Gate> {
+    fn gate(&self, now: Instant) -> Box<dyn Gate> {
         Box::new(BreakerGate {
-            breaker: CircuitBreaker::new(*self, local),
+            breaker: CircuitBreaker::new(*self, now),
             admitted: Notes::default(),
         })
     }
@@ -85,25 +85,25 @@ impl Gate for BreakerGate {
     }
 
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
-        let admitted = self.admitted.take(ticket);
-        let local = run.local_now();
+        let attempt = self.admitted.take(ticket);
+        let now = run.local_now();
         if outcome == Outcome::Cancelled {
             // The outcome is unknown, so the attempt counts as neither a success nor a failure.
             // The permit is still returned, or a half-open breaker would run out of probes.
-            self.breaker.release(local, admitted.permit);
-            run.told(admitted.number, Feedback::Nothing);
+            self.breaker.release(now, attempt.permit);
+            run.told(attempt.number, Feedback::Nothing);
             return self.record_transitions(run);
         }
         // A redirect comes from a healthy follower, so it must not open the breaker.
-        let success = outcome.is_sound() || outcome == Outcome::NotLeader;
-        if success {
-            self.breaker.success(local, admitted.permit);
+        let is_success = outcome.is_sound() || outcome == Outcome::NotLeader;
+        if is_success {
+            self.breaker.success(now, attempt.permit);
         } else {
-            self.breaker.failure(local, admitted.permit);
+            self.breaker.failure(now, attempt.permit);
         }
         run.told(
-            admitted.number,
-            if success {
+            attempt.number,
+            if is_success {
                 Feedback::Success
             } else {
                 Feedback::Failure

@@ -42,7 +42,7 @@ pub(super) fn outcome_of(reply: &ClientReply<CommandResult>) -> (Outcome, u32) {
     }
 }
 
-/// The key and the value that an entry writes; zeros if it writes none.
+/// The `(key, value)` that a log entry writes; `(0, 0)` for a no-op entry.
 pub(super) fn written_by(payload: &Payload<Command>) -> (u32, u32) {
     match payload {
         Payload::Noop => (0, 0),

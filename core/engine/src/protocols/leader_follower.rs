@@ -15,7 +15,7 @@ use crate::packet::Request;
 use crate::protocols::log_observer::{LogEntry, LogObserver};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName, Verb};
 
-/// A replica or the monitor, and its timers.
+/// One process of a leader-follower store: either a replica or the failover monitor.
 pub(super) struct LeaderFollowerProcess {
     machine: LeaderFollower<TaskId>,
     me: u32,
@@ -63,9 +63,11 @@ impl Protocol for LeaderFollowerProcess {
     fn stop(&mut self, log: &[Record], run: &mut dyn Runtime) {
         self.timers.stop();
         if let LeaderFollower::Replica(replica) = &mut self.machine {
-            let same = replica.restart(log) as u32;
-            let rest = replica.entries()[same as usize..].iter().map(log_entry);
-            self.observer.crashed(same, rest, run);
+            let unchanged_len = replica.restart(log) as u32;
+            let durable_suffix = replica.entries()[unchanged_len as usize..]
+                .iter()
+                .map(log_entry);
+            self.observer.crashed(unchanged_len, durable_suffix, run);
         }
     }
 
@@ -103,7 +105,7 @@ impl Protocol for LeaderFollowerProcess {
         }
     }
 
-    /// A read on a follower may wait for entries to be applied.
+    /// A follower releases the request's thread, because a read may have to wait until log entries are applied.
     fn frees_thread(&self, _: &Request) -> bool {
         self.leads().is_none()
     }
@@ -215,14 +217,14 @@ fn log_entry(entry: &Entry) -> LogEntry {
 }
 
 impl MachineSettings for LeaderFollowerSettings {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
+    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
         Box::new(crate::driver::Replica::new(
-            number,
-            LeaderFollowerProcess::new(number, *self, 1),
+            replica_index,
+            LeaderFollowerProcess::new(replica_index, *self, 1),
         ))
     }
 
-    /// Per follower: the entry, a sync, an acknowledgement and the apply job.
+    /// Counts one sync on the leader, and four events per follower: the entry's message, a sync, an acknowledgement and the apply job.
     fn expected_events(&self) -> f64 {
         1.0 + 4.0 * f64::from(self.replicas - 1)
     }
@@ -264,9 +266,9 @@ impl StrictLeaderFollower {
 }
 
 impl MachineSettings for StrictLeaderFollower {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        let protocol = LeaderFollowerProcess::new(number, self.settings, self.min_in_sync);
-        Box::new(crate::driver::Replica::new(number, protocol))
+    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
+        let protocol = LeaderFollowerProcess::new(replica_index, self.settings, self.min_in_sync);
+        Box::new(crate::driver::Replica::new(replica_index, protocol))
     }
 
     fn expected_events(&self) -> f64 {

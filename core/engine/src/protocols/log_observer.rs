@@ -47,27 +47,27 @@ pub(super) struct LogObserver {
 }
 
 impl LogObserver {
-    /// Observes the role and term if they have changed.
+    /// Records the role and term if they have changed.
     pub(super) fn role(&mut self, role: ReplicaRole, term: u32, run: &mut dyn Runtime) {
         if self.role.replace((role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }
     }
 
-    /// Truncates the observed log after an index.
+    /// Records that the log entries after index `after` were removed, if there were any.
     pub(super) fn truncated(&mut self, after: u32, run: &mut dyn Runtime) {
         if std::mem::replace(&mut self.length, after) > after {
             run.observe(Observed::Truncated { after });
         }
     }
 
-    /// Observes an appended entry.
+    /// Records that an entry was appended to the log.
     pub(super) fn appended(&mut self, entry: LogEntry, run: &mut dyn Runtime) {
         self.length += 1;
         run.observe(entry.appended(self.length));
     }
 
-    /// Observes a snapshot installation if the snapshot extends past the log.
+    /// Records a snapshot installation if the snapshot extends past the end of the log.
     pub(super) fn installed_snapshot(&mut self, index: u32, term: u32, run: &mut dyn Runtime) {
         if self.length < index {
             self.length = index;
@@ -75,23 +75,25 @@ impl LogObserver {
         }
     }
 
-    /// Observes the applied index if it has changed.
+    /// Records the applied index if it has changed.
     pub(super) fn applied(&mut self, index: u32, run: &mut dyn Runtime) {
         if std::mem::replace(&mut self.applied, index) != index {
             run.observe(Observed::Applied { index });
         }
     }
 
-    /// Observes a crash: the durable log is unchanged up to `same`, and continues with `rest`.
+    /// Records a crash. The surviving log consists of the first `unchanged_len` entries, followed by `durable_suffix`.
     pub(super) fn crashed(
         &mut self,
-        same: u32,
-        rest: impl Iterator<Item = LogEntry>,
+        unchanged_len: u32,
+        durable_suffix: impl Iterator<Item = LogEntry>,
         run: &mut dyn Runtime,
     ) {
-        run.observe(Observed::Crashed { after: same });
-        let mut length = same;
-        for entry in rest {
+        run.observe(Observed::Crashed {
+            after: unchanged_len,
+        });
+        let mut length = unchanged_len;
+        for entry in durable_suffix {
             length += 1;
             run.observe(entry.appended(length));
         }

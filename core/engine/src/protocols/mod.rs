@@ -1,7 +1,7 @@
 //! Adapters that run the state machines of `netsplit-machines` in a simulation: replication and consensus protocols, sagas and the circuit breaker.
 //!
-//! Each implements [`MachineSettings`](crate::driver::MachineSettings) or [`GateSettings`](crate::gate::GateSettings) for the machine's own
-//! parameters, so a plan holds those parameters as they are.
+//! Each adapter implements [`MachineSettings`](crate::driver::MachineSettings) or [`GateSettings`](crate::gate::GateSettings) directly on the state
+//! machine's parameter type, so a plan stores the parameters without conversion.
 
 mod breaker;
 mod commands;

@@ -13,7 +13,7 @@ use crate::driver::{Effect, Incoming, Job, MachineSettings, Protocol, Runtime, T
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
-/// A replica, and its timers.
+/// One replica of a multi-leader store, with its timer state.
 pub(super) struct MultiLeaderReplica {
     machine: MultiLeader<TaskId>,
     me: u32,
@@ -26,10 +26,10 @@ pub(super) struct MultiLeaderReplica {
     received: SortedSet<Dot>,
 }
 
-/// The anti-entropy timer. Timers of delayed writes are numbered by the process's incarnation.
+/// The id of the anti-entropy timer. Delayed-write timers use the id `incarnation + 1`, so they never collide with it.
 const ANTI_ENTROPY_TIMER: u32 = 0;
 
-/// The timer that rejects waiting reads.
+/// The id of the timer that rejects reads that have waited too long.
 const READ_TIMEOUT_TIMER: u32 = u32::MAX;
 
 impl MultiLeaderReplica {
@@ -52,7 +52,7 @@ impl Protocol for MultiLeaderReplica {
     type Reply = Reply;
     type Input = Input<TaskId>;
 
-    /// Replays the log without observing its writes again.
+    /// Replays the log without recording its writes as new observations.
     fn recover(&mut self, incarnation: u32, log: &[Write], outputs: &mut Vec<Effect<Self>>) {
         self.incarnation = incarnation;
         self.received = log.iter().map(|write| write.dot).collect();
@@ -94,16 +94,20 @@ impl Protocol for MultiLeaderReplica {
     fn incoming(&mut self, message: Message, run: &dyn Runtime) -> Incoming<Message> {
         match message {
             Message::Writes(writes) if run.job_threads(Job::Apply) > 0 => {
-                let new = writes
+                let unseen_writes = writes
                     .iter()
                     .filter(|write| self.received.insert(write.dot));
-                Incoming::Writes(new.map(|write| Message::Writes([*write].into())).collect())
+                Incoming::Writes(
+                    unseen_writes
+                        .map(|write| Message::Writes([*write].into()))
+                        .collect(),
+                )
             }
             Message::Writes(_) | Message::Digest(_) => Incoming::Free(message),
         }
     }
 
-    /// A read may wait for a write from another replica.
+    /// A read releases its thread, because it may have to wait for a write from another replica.
     fn frees_thread(&self, request: &Request) -> bool {
         !request.verb.mutates()
     }
@@ -184,11 +188,11 @@ impl Protocol for MultiLeaderReplica {
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         for change in self.machine.changes() {
-            run.observe(observed(&change));
+            run.observe(to_observation(&change));
         }
     }
 
-    /// Observes a local write when it is accepted, which fixes its causal dependencies.
+    /// Records a local write at the moment it is accepted, because that moment determines its causal dependencies.
     fn observe_record(&mut self, write: &Write, run: &mut dyn Runtime) {
         if write.dot.replica == self.me {
             run.observe(Observed::Written {
@@ -208,7 +212,7 @@ impl Protocol for MultiLeaderReplica {
 }
 
 /// Converts a change to an observation. Replica indices fit a byte: a store has at most nine.
-fn observed(change: &Change) -> Observed {
+fn to_observation(change: &Change) -> Observed {
     match *change {
         Change::Merged(write, counts) => Observed::Merged {
             key: write.key,
@@ -232,11 +236,14 @@ fn observed(change: &Change) -> Observed {
 }
 
 impl MachineSettings for MultiLeaderSettings {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Replica::new(number, MultiLeaderReplica::new(number, *self)))
+    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(
+            replica_index,
+            MultiLeaderReplica::new(replica_index, *self),
+        ))
     }
 
-    /// A sync and perhaps a timer, plus a message, an apply job and a sync per other replica.
+    /// Counts a local sync and a timer, and three events for each other replica: a message, an apply job and a sync.
     fn expected_events(&self) -> f64 {
         2.0 + 3.0 * f64::from(self.replicas - 1)
     }

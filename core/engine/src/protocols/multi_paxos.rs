@@ -18,7 +18,7 @@ use crate::protocols::commands::{command_of, outcome_of, written_by};
 use crate::protocols::log_observer::{LogEntry, LogObserver, shared};
 use crate::vocabulary::{MessageKind, Outcome, ReplicaRole, ReportName};
 
-/// A replica of the group, and its timers.
+/// One replica of a Multi-Paxos group, with its timers.
 pub(super) struct MultiPaxosReplica {
     replica: MultiPaxos<Command, KeyValue, TaskId>,
     parameters: Parameters,
@@ -66,18 +66,18 @@ impl MultiPaxosReplica {
         self.observer.role(role, term, run);
     }
 
-    /// Observes rewritten entries. Unchanged ones are skipped; the log is observed again from the first difference.
+    /// Records that `count` log entries were written after index `after`. The log is recorded again from the first entry that differs.
     fn observe_entries(&mut self, after: usize, count: usize, run: &mut dyn Runtime) {
         let end = after + count;
-        let written = self.replica.log()[..end].iter().skip(after);
-        let written: Vec<_> = written.map(|slot| self.entry(slot)).collect();
-        let known = self.log.get(after..).unwrap_or_default();
-        let same = after + shared(known.iter(), written.iter()) as usize;
-        if same < end {
-            let replaced = after..end.min(self.log.len());
-            self.log.splice(replaced, written);
-            self.observer.truncated(same as u32, run);
-            for entry in &self.log[same..] {
+        let written_slots = self.replica.log()[..end].iter().skip(after);
+        let new_entries: Vec<_> = written_slots.map(|slot| self.entry(slot)).collect();
+        let old_entries = self.log.get(after..).unwrap_or_default();
+        let unchanged_len = after + shared(old_entries.iter(), new_entries.iter()) as usize;
+        if unchanged_len < end {
+            let replaced_range = after..end.min(self.log.len());
+            self.log.splice(replaced_range, new_entries);
+            self.observer.truncated(unchanged_len as u32, run);
+            for entry in &self.log[unchanged_len..] {
                 self.observer.appended(*entry, run);
             }
         }
@@ -101,14 +101,15 @@ impl Protocol for MultiPaxosReplica {
 
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
         self.timers.stop();
-        let unchanged = self.replica.crash(log) as usize;
-        let kept = self.replica.log()[unchanged..].iter();
-        let kept: Vec<_> = kept.map(|slot| self.entry(slot)).collect();
-        let same = shared(self.log[unchanged..].iter(), kept.iter());
-        let rest = kept.iter().skip(same as usize).copied();
-        self.observer.crashed(unchanged as u32 + same, rest, run);
-        self.log.truncate(unchanged);
-        self.log.extend(kept);
+        let unchanged_len = self.replica.crash(log) as usize;
+        let durable_slots = self.replica.log()[unchanged_len..].iter();
+        let durable_entries: Vec<_> = durable_slots.map(|slot| self.entry(slot)).collect();
+        let matching_len = shared(self.log[unchanged_len..].iter(), durable_entries.iter());
+        let differing_entries = durable_entries.iter().skip(matching_len as usize).copied();
+        self.observer
+            .crashed(unchanged_len as u32 + matching_len, differing_entries, run);
+        self.log.truncate(unchanged_len);
+        self.log.extend(durable_entries);
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
@@ -137,15 +138,17 @@ impl Protocol for MultiPaxosReplica {
         }
     }
 
-    /// Applying takes time on followers only if a read can observe it.
+    /// Limits how far a follower applies its log. The apply lag is modelled only if followers serve reads.
     fn limit_apply(&mut self, entries: u64, outputs: &mut Vec<Effect<Self>>) {
         if self.parameters.follower_reads {
             self.replica.limit_apply(entries, outputs);
         }
     }
 
-    fn synced(&mut self, _: u64, new: u64) -> Self::Input {
-        Input::Persisted { records: new }
+    fn synced(&mut self, _: u64, new_records: u64) -> Self::Input {
+        Input::Persisted {
+            records: new_records,
+        }
     }
 
     fn setting(&mut self, timer: Timer) -> TimerKey {
@@ -172,8 +175,8 @@ impl Protocol for MultiPaxosReplica {
     }
 
     fn leads(&self) -> Option<u64> {
-        let leads = self.replica.role() == Role::Leader;
-        leads.then(|| self.term(self.replica.promised()).into())
+        let is_leader = self.replica.role() == Role::Leader;
+        is_leader.then(|| self.term(self.replica.promised()).into())
     }
 
     fn outcome(reply: &Self::Reply) -> (Outcome, u32) {
@@ -189,7 +192,7 @@ impl Protocol for MultiPaxosReplica {
         }
     }
 
-    /// A new leader is observed later, with its first record, which holds the entries that it adopts.
+    /// Records a follower's or candidate's role. A new leader's role is recorded later, after the log entries that it adopts.
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         if self.replica.role() != Role::Leader {
             self.observe_role(run);
@@ -215,11 +218,14 @@ impl Protocol for MultiPaxosReplica {
 }
 
 impl MachineSettings for Parameters {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Replica::new(number, MultiPaxosReplica::new(number, *self)))
+    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(
+            replica_index,
+            MultiPaxosReplica::new(replica_index, *self),
+        ))
     }
 
-    /// A local sync, plus a request, a sync and a response for each other replica.
+    /// Estimates three events per replica: a request, a disk sync and a response.
     fn expected_events(&self) -> f64 {
         3.0 * f64::from(self.replicas)
     }

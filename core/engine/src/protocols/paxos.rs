@@ -17,12 +17,12 @@ use crate::vocabulary::{
     BallotId, DecreeChange, DecreeValue, MessageKind, Observed, Outcome, ReportName,
 };
 
-/// An acceptor that also proposes, or a non-voting proposer. The latter are numbered after the acceptors.
+/// A Paxos process: an acceptor that also proposes, or a non-voting proposer. Non-voting proposers are numbered after the acceptors.
 pub(super) struct PaxosProcess {
     paxos: Paxos<Command, KeyValue, TaskId>,
     me: u32,
     parameters: Parameters,
-    /// The timer's generation; earlier ones are stale.
+    /// The current generation of the ballot timer. Expiries of earlier generations are ignored.
     timer: u32,
     /// Number of records observed so far.
     observed: usize,
@@ -45,7 +45,7 @@ impl Protocol for PaxosProcess {
     type Record = Record<Command>;
     type Timer = Timer;
     type Reply = ClientReply<CommandResult>;
-    /// `None` for a completed sync, which only releases held messages.
+    /// The input is `None` for a completed disk sync, which only releases held messages.
     type Input = Option<Input<Command, u32, TaskId>>;
 
     fn recover(&mut self, _: u32, log: &[Self::Record], _: &mut Vec<Effect<Self>>) {
@@ -56,10 +56,10 @@ impl Protocol for PaxosProcess {
 
     fn step(&mut self, _: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
         if let Some(input) = input {
-            let undecided = self.paxos.next();
+            let first_undecided = self.paxos.next();
             self.paxos.step(input, outputs);
             debug_assert!(
-                self.paxos.next() >= undecided,
+                self.paxos.next() >= first_undecided,
                 "a chosen value was forgotten"
             );
         }
@@ -170,19 +170,25 @@ fn ballot_id(ballot: Ballot) -> BallotId {
 }
 
 fn value_of(value: &Proposal<Command>) -> DecreeValue {
-    let written = value.commands.iter().map(|payload| written_by(payload).1);
+    let written_values = value.commands.iter().map(|payload| written_by(payload).1);
     DecreeValue {
         proposed: ballot_id(value.ballot),
-        writes: written.into_iter().find(|value| *value > 0).unwrap_or(0),
+        writes: written_values
+            .into_iter()
+            .find(|value| *value > 0)
+            .unwrap_or(0),
     }
 }
 
 impl MachineSettings for Parameters {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Replica::new(number, PaxosProcess::new(number, *self)))
+    fn driver(&self, process_index: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(Replica::new(
+            process_index,
+            PaxosProcess::new(process_index, *self),
+        ))
     }
 
-    /// Two round trips and two syncs per acceptor, plus a decision message and a sync per process.
+    /// Counts two round trips and two syncs per acceptor, plus a decision message and a sync per process.
     fn expected_events(&self) -> f64 {
         6.0 * f64::from(self.acceptors) + 2.0 * f64::from(self.processes)
     }

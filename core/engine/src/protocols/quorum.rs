@@ -20,10 +20,10 @@ use crate::packet::Request;
 use crate::plan::Plan;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
-/// Number of timer kinds. A timer's number is `incarnation * KINDS + kind`.
+/// The number of timer kinds. A timer's id is `incarnation * TIMER_KINDS + kind`.
 const TIMER_KINDS: u32 = 4;
 
-/// A replica, a spare or a pure coordinator. Spares and pure coordinators are numbered after the replicas.
+/// One process of a quorum store: a replica, a spare or a dedicated coordinator. Replicas have the lowest indices.
 pub(super) struct QuorumReplica {
     quorum: Quorum<TaskId>,
     me: u32,
@@ -33,29 +33,29 @@ pub(super) struct QuorumReplica {
     variants: QuorumVariants,
     /// Number of durable records observed so far, across restarts.
     observed: usize,
-    checkpoint: Checkpoint<Slot, Record>,
+    checkpoint: Checkpoint<RecordKey, Record>,
 }
 
-/// The key of a record, and for a hint the replica that it is kept for.
-type Slot = (Option<u32>, u32);
+/// Identifies a stored record by `(intended replica, data key)`. The replica is set only for a hinted write.
+type RecordKey = (Option<u32>, u32);
 
-/// Keeps the newest version in each slot, and drops the hints that were handed over.
-fn apply(records: &mut BTreeMap<Slot, Record>, record: Record) {
+/// Merges a record into a checkpoint, keeping the newest version of each key and dropping hints that were handed off.
+fn compact_record(records: &mut BTreeMap<RecordKey, Record>, record: Record) {
     let version = |record: &Record| match *record {
         Record::Copy { copy, .. } | Record::Hint { copy, .. } => Some(copy),
         Record::HandedOver { .. } => None,
     };
-    let slot = match record {
+    let record_key = match record {
         Record::Copy { key, .. } => (None, key),
         Record::Hint { home, key, .. } | Record::HandedOver { home, key } => (Some(home), key),
     };
     match version(&record) {
         None => {
-            records.remove(&slot);
+            records.remove(&record_key);
         }
         // Writes may arrive out of order, so the version decides, not the position in the log.
-        new if records.get(&slot).and_then(version) < new => {
-            records.insert(slot, record);
+        new if records.get(&record_key).and_then(version) < new => {
+            records.insert(record_key, record);
         }
         Some(_) => {}
     }
@@ -82,12 +82,12 @@ impl Protocol for QuorumReplica {
     type Reply = QuorumReply;
     type Input = Input<TaskId>;
 
-    fn recover(&mut self, life: u32, log: &[Record], outputs: &mut Vec<Effect<Self>>) {
-        self.life = life;
-        let log = self.checkpoint.compact(log, apply);
+    fn recover(&mut self, incarnation: u32, log: &[Record], outputs: &mut Vec<Effect<Self>>) {
+        self.life = incarnation;
+        let log = self.checkpoint.compact(log, compact_record);
         // Round ids include the incarnation, so a late response from before the crash cannot count towards a new quorum.
         self.quorum =
-            Quorum::recover(self.settings, self.me, life, &log).with_variants(self.variants);
+            Quorum::recover(self.settings, self.me, incarnation, &log).with_variants(self.variants);
         self.quorum.start(outputs);
     }
 
@@ -120,7 +120,7 @@ impl Protocol for QuorumReplica {
         Input::Received { from, message }
     }
 
-    /// Every member does the work of a request, including the coordinator if it is a replica.
+    /// Each replica read or write costs a thread pool job, even on the coordinator's own replica.
     fn incoming(&mut self, message: QuorumMessage, _: &dyn Runtime) -> Incoming<QuorumMessage> {
         match message {
             QuorumMessage::Read { .. } => Incoming::Request(Job::Read, message),
@@ -133,7 +133,7 @@ impl Protocol for QuorumReplica {
         }
     }
 
-    /// Coordinators that kept their threads could starve the replica jobs that their quorums wait for.
+    /// A coordinator always releases its thread. Otherwise it could starve the replica jobs that its quorum is waiting for.
     fn frees_thread(&self, _: &Request) -> bool {
         true
     }
@@ -142,7 +142,7 @@ impl Protocol for QuorumReplica {
         Input::Synced { records }
     }
 
-    /// Timers need no generation: none is reset, and the state machine ignores those of finished operations.
+    /// Encodes a timer as a key. No generation is needed, because timers are never reset and the state machine ignores timers of finished operations.
     fn setting(&mut self, timer: Timer) -> TimerKey {
         let (kind, round) = match timer {
             Timer::GiveUp(round) => (0, round),
@@ -205,7 +205,7 @@ impl Protocol for QuorumReplica {
         None
     }
 
-    /// Applies new settings from the next operation on.
+    /// Applies new settings, which take effect with the next operation.
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<QuorumSettings>() {
             self.settings = *settings;
@@ -236,12 +236,12 @@ impl Protocol for QuorumReplica {
         if (replicas..replicas + spares).contains(&self.me) {
             return run.report(&[(ReportName::Hints, self.quorum.hints())]);
         }
-        let parts = [
+        let report_values = [
             (ReportName::Keys, self.quorum.keys()),
             (ReportName::UnderWay, self.quorum.under_way()),
             (ReportName::Hints, self.quorum.hints()),
         ];
-        run.report(&parts[..2 + usize::from(self.variants.coordinator_hints)]);
+        run.report(&report_values[..2 + usize::from(self.variants.coordinator_hints)]);
     }
 
     fn observe_durable(&mut self, log: &[Record], run: &mut dyn Runtime) {
@@ -276,9 +276,9 @@ fn observed(record: &Record) -> Observed {
 }
 
 impl MachineSettings for QuorumSettings {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        let protocol = QuorumReplica::new(number, *self, QuorumVariants::default());
-        Box::new(Replica::new(number, protocol))
+    fn driver(&self, process_index: u32, _: u32) -> Box<dyn Driver> {
+        let protocol = QuorumReplica::new(process_index, *self, QuorumVariants::default());
+        Box::new(Replica::new(process_index, protocol))
     }
 
     /// An estimate of one sync plus three events per replica.
@@ -301,12 +301,12 @@ impl MachineSettings for QuorumSettings {
     }
 }
 
-/// The settings of a quorum store with its variants. They downcast to [`QuorumSettings`].
+/// The settings of a quorum store, including its protocol variants. They downcast to [`QuorumSettings`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct QuorumStore {
     /// The quorum sizes and timeouts.
     pub settings: QuorumSettings,
-    /// The variants, which are fixed for a run.
+    /// The protocol variants, such as coordinator hints. They cannot change during a run.
     pub variants: QuorumVariants,
 }
 
@@ -314,10 +314,12 @@ impl QuorumStore {
     /// The initial settings of a node, if it is a quorum store.
     pub fn of(plan: &Plan, node: usize) -> Option<Self> {
         let machine = plan.settings[0].nodes.get(node)?.machine.as_deref()?;
-        let extended = (machine as &dyn Any).downcast_ref::<Self>();
+        let store_with_variants = (machine as &dyn Any).downcast_ref::<Self>();
         Some(Self {
             settings: *machine.as_any().downcast_ref()?,
-            variants: extended.map(|store| store.variants).unwrap_or_default(),
+            variants: store_with_variants
+                .map(|store| store.variants)
+                .unwrap_or_default(),
         })
     }
 
@@ -332,16 +334,16 @@ impl QuorumStore {
         self.variants.ring(&self.settings)
     }
 
-    /// False for a hint on a coordinator, which no read can return.
+    /// True if a read can return the stored record. Only hints kept on a coordinator are unreadable.
     pub fn is_readable(&self, record: &Observed) -> bool {
         !self.variants.coordinator_hints || !matches!(record, Observed::Hinted { .. })
     }
 }
 
 impl MachineSettings for QuorumStore {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        let protocol = QuorumReplica::new(number, self.settings, self.variants);
-        Box::new(Replica::new(number, protocol))
+    fn driver(&self, process_index: u32, _: u32) -> Box<dyn Driver> {
+        let protocol = QuorumReplica::new(process_index, self.settings, self.variants);
+        Box::new(Replica::new(process_index, protocol))
     }
 
     fn expected_events(&self) -> f64 {

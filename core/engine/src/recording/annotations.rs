@@ -1,4 +1,5 @@
-//! Details of followed requests that their [steps](super::Step) do not carry. They are not part of the digest.
+//! Extra details, beyond their [steps](super::Step), of the requests selected for detailed tracing. They are excluded from the recording's digest
+//! (hash).
 
 use netsplit_base::luck::Seed;
 use netsplit_base::time::Instant;
@@ -16,7 +17,7 @@ pub enum Annotation {
     Received(TaskId, Verb, Payload),
     /// A task (request in progress) responded with this outcome and value.
     Responded(TaskId, Outcome, u32),
-    /// A write was not executed, because its idempotency key was known.
+    /// A write was skipped because the node had already seen its idempotency key.
     Deduplicated(TaskId),
     /// CPU throttling of the process with this index started (true) or ended (false).
     Throttled(u32, bool),

@@ -49,10 +49,10 @@ pub struct Told {
 }
 
 impl Guarded {
-    /// The record as it was before `moment`, without a later result.
-    pub(super) fn as_known_before(self, moment: Instant) -> Self {
+    /// Returns the record as it was just before `cutoff`, omitting any result that arrived later.
+    pub(super) fn as_known_before(self, cutoff: Instant) -> Self {
         Self {
-            told: self.told.filter(|told| told.at < moment),
+            told: self.told.filter(|result| result.at < cutoff),
             ..self
         }
     }

@@ -37,17 +37,17 @@ impl Recorder {
         busy: u64,
         capacity: f64,
     ) {
-        let add = |usage: &mut CpuUsage, time: Span| {
+        let add_usage = |usage: &mut CpuUsage, time: Span| {
             usage.used = usage.used + time * busy;
             usage.available = usage.available + time.scaled(capacity);
         };
         let series = self.recording.cpus.entry(node).or_default();
-        add(
+        add_usage(
             &mut series.window,
             Span(overlap_nanos(self.window, from, to)),
         );
         for (index, from, to) in self.bins.parts(from, to) {
-            add(series.bin(index), to - from);
+            add_usage(series.bin(index), to - from);
         }
     }
 
@@ -61,15 +61,15 @@ impl Recorder {
         if !active && !throttled {
             return;
         }
-        let add = |usage: &mut CpuUsage| {
+        let count_period = |usage: &mut CpuUsage| {
             usage.periods += u64::from(active);
             usage.throttled += u64::from(throttled);
         };
-        let (index, is_measured) = (self.bins.at(now), self.is_in_window(now));
+        let (bin_index, is_measured) = (self.bins.at(now), self.is_in_window(now));
         let series = self.recording.cpus.entry(node).or_default();
-        add(series.bin(index));
+        count_period(series.bin(bin_index));
         if is_measured {
-            add(&mut series.window);
+            count_period(&mut series.window);
         }
     }
 }

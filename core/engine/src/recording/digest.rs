@@ -1,4 +1,4 @@
-//! A digest of a recording, equal on every platform.
+//! A hash of a recording that is identical on every platform.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -21,12 +21,12 @@ impl Digest {
 
 /// A cheaper hash for long lists: one rotation and one multiplication per word. Each step is a bijection of the state, so lists that
 /// differ in one word never collide.
-struct Fold(u64);
+struct ListHasher(u64);
 
 impl Digest {
     /// Adds a list of values.
     pub(super) fn add_all<T: Hash>(&mut self, values: impl IntoIterator<Item = T>) {
-        let mut fold = Fold(GOLDEN_RATIO);
+        let mut fold = ListHasher(GOLDEN_RATIO);
         for value in values {
             value.hash(&mut fold);
         }
@@ -86,9 +86,9 @@ macro_rules! hasher {
 }
 
 hasher!(Digest, mix);
-hasher!(Fold, fold);
+hasher!(ListHasher, fold);
 
-/// 2^64 divided by the golden ratio, an odd number.
+/// An odd multiplier: 2^64 divided by the golden ratio.
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
 #[inline]

@@ -1,16 +1,16 @@
-//! The longest disk stall of each node. It is not part of the digest.
+//! Tracks the longest disk stall of each node. Stalls are excluded from the recording's digest (hash).
 
 use netsplit_base::time::Span;
 
 use super::{Recorder, Recording};
 
-/// A shorter fsync is not a stall.
-const MIN_STALL: Span = Span::from_millis(50);
+/// The minimum fsync duration that counts as a disk stall.
+const STALL_THRESHOLD: Span = Span::from_millis(50);
 
 impl Recorder {
     #[inline]
     pub(crate) fn note_sync(&mut self, node: u16, duration: Span) {
-        if duration >= MIN_STALL {
+        if duration >= STALL_THRESHOLD {
             let stalls = &mut self.recording.unfinished.disk_stalls;
             let node = usize::from(node);
             stalls.resize(stalls.len().max(node + 1), Span::ZERO);

@@ -1,4 +1,4 @@
-//! The trace of a run: what happened, when, in the order in which it happened.
+//! The trace of a run: a chronological list of timestamped events.
 
 use netsplit_base::time::Instant;
 

@@ -1,4 +1,4 @@
-//! The outcomes of failed attempts, which trace entries do not carry. They are not part of the digest.
+//! The outcomes of failed attempts, which trace entries omit. They are excluded from the recording's digest (hash).
 
 use netsplit_base::time::Instant;
 
@@ -50,6 +50,6 @@ impl Recorder {
 /// The traced failures from `from` up to and including `to`, in time order.
 pub fn traced_failures(recording: &Recording, from: Instant, to: Instant) -> &[TracedFailure] {
     let failures = &recording.unfinished.failures;
-    let later = &failures[failures.partition_point(|failure| failure.at < from)..];
-    &later[..later.partition_point(|failure| failure.at <= to)]
+    let failures_since = &failures[failures.partition_point(|failure| failure.at < from)..];
+    &failures_since[..failures_since.partition_point(|failure| failure.at <= to)]
 }

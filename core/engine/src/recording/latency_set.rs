@@ -1,4 +1,4 @@
-//! A set of latencies: every value, or a histogram of fixed size for a sampled run.
+//! A collection of latencies. It stores every value, except in a sampled run, where it keeps a bounded histogram.
 
 use netsplit_base::summary::Histogram;
 use netsplit_base::time::Span;
@@ -6,15 +6,16 @@ use netsplit_base::time::Span;
 use crate::observer::quantile::{nearest_rank, weighted_histogram};
 use crate::observer::quantiles;
 
-/// Each power of two has `1 << PRECISION` buckets, as in an HDR histogram, so a bucket is at most 1.6 % wide.
-const PRECISION: u32 = 6;
+/// Each power of two has `1 << PRECISION_BITS` buckets, as in an HDR histogram, so a bucket is at most 1.6 % wide.
+const PRECISION_BITS: u32 = 6;
 
 /// A set of latencies.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LatencySet {
     is_histogram: bool,
     values: Vec<Span>,
-    /// The highest latency of each bucket, and its count. A quantile is therefore never too low, and a constant latency is exact.
+    /// The `(highest latency, count)` of each bucket. Keeping the highest latency means that quantiles are never underestimated and a constant latency
+    /// is exact.
     buckets: Vec<(Span, u64)>,
     /// The sum of the latencies in `buckets`, in nanoseconds.
     bucket_sum: u128,
@@ -41,8 +42,8 @@ impl LatencySet {
 
     #[inline]
     fn count_in_bucket(&mut self, latency: Span, count: u64) {
-        let shift = (latency.0 | 1 << PRECISION).ilog2() - PRECISION;
-        let index = ((shift as usize) << PRECISION) + (latency.0 >> shift) as usize;
+        let shift = (latency.0 | 1 << PRECISION_BITS).ilog2() - PRECISION_BITS;
+        let index = ((shift as usize) << PRECISION_BITS) + (latency.0 >> shift) as usize;
         if index >= self.buckets.len() {
             self.buckets.resize(index + 1, (Span::ZERO, 0));
         }
@@ -50,7 +51,7 @@ impl LatencySet {
         *bucket = (bucket.0.max(latency), bucket.1 + count);
     }
 
-    /// The latencies of several sets of the same run.
+    /// Combines several latency sets from the same run.
     pub fn merged(sets: &[Self]) -> Self {
         let mut merged = Self::default();
         let count = sets.iter().map(|set| set.values.len()).sum();
@@ -75,7 +76,7 @@ impl LatencySet {
         self.buckets.iter().copied().filter(|(_, count)| *count > 0)
     }
 
-    fn weighted(&self) -> impl Iterator<Item = (Span, u64)> + Clone {
+    fn weighted_latencies(&self) -> impl Iterator<Item = (Span, u64)> + Clone {
         let values = self.values.iter().map(|value| (*value, 1));
         values.chain(self.used_buckets())
     }
@@ -87,9 +88,11 @@ impl LatencySet {
 
     /// The number of latencies above `limit`, and their sum in seconds.
     pub fn above(&self, limit: Span) -> (u64, f64) {
-        let slow = self.weighted().filter(|(latency, _)| *latency > limit);
-        slow.fold((0, 0.0), |(total, sum), (latency, count)| {
-            (total + count, sum + latency.as_secs() * count as f64)
+        let slow_latencies = self
+            .weighted_latencies()
+            .filter(|(latency, _)| *latency > limit);
+        slow_latencies.fold((0, 0.0), |(slow_count, sum), (latency, count)| {
+            (slow_count + count, sum + latency.as_secs() * count as f64)
         })
     }
 
@@ -109,17 +112,17 @@ impl LatencySet {
         }
     }
 
-    fn bucket_quantile(&self, share: f64) -> Option<Span> {
-        let (rank, mut seen) = (nearest_rank(share, self.count()), 0);
+    fn bucket_quantile(&self, fraction: f64) -> Option<Span> {
+        let (rank, mut cumulative_count) = (nearest_rank(fraction, self.count()), 0);
         self.used_buckets().find_map(|(latency, count)| {
-            seen += count;
-            (seen >= rank).then_some(latency)
+            cumulative_count += count;
+            (cumulative_count >= rank).then_some(latency)
         })
     }
 
-    /// The histogram that a summary shows.
+    /// Builds the latency histogram for the run's summary.
     pub fn histogram(&self) -> Histogram {
-        weighted_histogram(self.weighted())
+        weighted_histogram(self.weighted_latencies())
     }
 }
 
@@ -141,9 +144,9 @@ mod tests {
     fn a_histogram_never_understates_a_quantile_and_is_within_two_percent() {
         let cubes: Vec<_> = (0..20_000_u64).map(|index| index.pow(3)).collect();
         let [mut exact, mut histogram] = exact_and_histogram(&cubes);
-        let shares = [0.0, 0.001, 0.5, 0.9, 0.99, 0.999, 1.0];
-        let pairs = exact.quantiles(shares).into_iter();
-        for (exact, estimate) in pairs.zip(histogram.quantiles(shares)) {
+        let fractions = [0.0, 0.001, 0.5, 0.9, 0.99, 0.999, 1.0];
+        let exact_quantiles = exact.quantiles(fractions).into_iter();
+        for (exact, estimate) in exact_quantiles.zip(histogram.quantiles(fractions)) {
             let (exact, estimate) = (exact.unwrap().0, estimate.unwrap().0);
             assert!(
                 (exact..=exact + exact / 64).contains(&estimate),
@@ -156,10 +159,10 @@ mod tests {
 
     #[test]
     fn a_constant_latency_stays_exact_through_a_merge() {
-        let [_, part] = exact_and_histogram(&[10_000_001; 50]);
+        let [_, histogram] = exact_and_histogram(&[10_000_001; 50]);
         let mut merged = LatencySet::default();
-        merged.merge(&part);
-        merged.merge(&part);
+        merged.merge(&histogram);
+        merged.merge(&histogram);
         assert_eq!(merged.quantiles([0.99]), [Some(Span(10_000_001))]);
         assert_eq!(merged.above(Span(10_000_000)).0, 100);
         assert_eq!(merged.above(Span(10_000_001)).0, 0);

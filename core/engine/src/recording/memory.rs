@@ -27,14 +27,14 @@ mod tests {
 
     #[test]
     fn memory_estimates_cover_the_record_sizes() {
-        for (counted, actual) in [
+        for (estimate, actual) in [
             (ENTRY_BYTES, size_of::<Entry>()),
             (OPERATION_BYTES, size_of::<ClientRequest>()),
             (STORE_CALL_BYTES, size_of::<StoreCall>()),
             (OBSERVATION_BYTES, size_of::<Observation>()),
             (BREAKER_CALL_BYTES, size_of::<Guarded>()),
         ] {
-            assert!(actual as u64 <= counted, "{actual}, counted as {counted}");
+            assert!(actual as u64 <= estimate, "{actual}, counted as {estimate}");
         }
     }
 }

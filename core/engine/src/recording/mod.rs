@@ -178,8 +178,9 @@ impl ClientRequest {
 
     /// True if the request succeeded, got a fallback response, or was declined by a business rule.
     pub fn is_success(&self) -> bool {
-        let is_answer = |outcome: Outcome| outcome.is_success() || outcome == Outcome::Declined;
-        self.outcome.is_some_and(is_answer)
+        let counts_as_success =
+            |outcome: Outcome| outcome.is_success() || outcome == Outcome::Declined;
+        self.outcome.is_some_and(counts_as_success)
     }
 
     /// True if the request succeeded without any fallback.
@@ -191,8 +192,8 @@ impl ClientRequest {
 impl Recording {
     /// True if the fault with index `fault` could affect this run: it is not a no-op, and its target did not resolve to nothing.
     pub fn does_something(&self, plan: &Plan, fault: u32) -> bool {
-        let mut resolved = self.resolved_targets.iter();
-        let resolved = resolved.find(|resolved| resolved.fault == fault);
+        let mut targets = self.resolved_targets.iter();
+        let resolved = targets.find(|resolved| resolved.fault == fault);
         plan.faults[fault as usize].does_something()
             && resolved.is_none_or(ResolvedTarget::hits_something)
     }
@@ -211,12 +212,12 @@ impl Recording {
     pub fn digest_before(&self, moment: Instant) -> Digest {
         let mut digest = Digest::default();
         digest.add_all(self.entries.iter().take_while(|entry| entry.at < moment));
-        let arrived = self
+        let arrival_count = self
             .operations
             .partition_point(|operation| operation.arrived < moment);
-        let operations = self.operations[..arrived].iter();
+        let operations = self.operations[..arrival_count].iter();
         digest.add_all(operations.map(|operation| operation.as_known_before(moment)));
-        digest.add_all(self.kinds.iter().take(arrived));
+        digest.add_all(self.kinds.iter().take(arrival_count));
         let calls = self
             .store_calls
             .iter()
@@ -227,21 +228,21 @@ impl Recording {
             .iter()
             .take_while(|observation| observation.at < moment);
         digest.add_all(observations.filter(|observation| !observation.what.is_derived()));
-        let guarded = self
+        let breaker_calls = self
             .guarded
             .iter()
             .take_while(|call| call.asked.at < moment);
-        digest.add_all(guarded.map(|call| call.as_known_before(moment)));
-        let whole = if moment > self.end {
+        digest.add_all(breaker_calls.map(|call| call.as_known_before(moment)));
+        let complete_bins = if moment > self.end {
             usize::MAX
         } else {
             (moment.0 / self.bin.0.max(1)) as usize
         };
         for series in &self.processes {
-            series.digest_bins(whole, &mut digest);
+            series.digest_bins(complete_bins, &mut digest);
         }
         for series in &self.routes {
-            series.digest_bins(whole, &mut digest);
+            series.digest_bins(complete_bins, &mut digest);
         }
         if moment > self.end {
             digest.add(&(self.end, self.truncated, self.events, self.in_flight));
@@ -260,7 +261,7 @@ impl StoreCall {
 
     /// True if the call definitely had no effect: its only attempt was rejected or found an unexpected value.
     pub fn is_untouched(&self) -> bool {
-        let refused = [
+        let rejection_outcomes = [
             Outcome::Rejected,
             Outcome::NotLeader,
             Outcome::BreakerOpen,
@@ -268,12 +269,12 @@ impl StoreCall {
         ];
         let is_refused = self
             .outcome
-            .is_some_and(|outcome| refused.contains(&outcome));
+            .is_some_and(|outcome| rejection_outcomes.contains(&outcome));
         self.is_conflict() || self.attempts == 1 && is_refused
     }
 
-    fn as_known_before(self, moment: Instant) -> Self {
-        if self.completed < moment {
+    fn as_known_before(self, cutoff: Instant) -> Self {
+        if self.completed < cutoff {
             return self;
         }
         Self {
@@ -287,8 +288,8 @@ impl StoreCall {
 }
 
 impl ClientRequest {
-    fn as_known_before(self, moment: Instant) -> Self {
-        if self.completed < moment {
+    fn as_known_before(self, cutoff: Instant) -> Self {
+        if self.completed < cutoff {
             return self;
         }
         Self {

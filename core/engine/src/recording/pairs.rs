@@ -1,4 +1,4 @@
-//! Calls that write two keys, which appear twice in a single-key history.
+//! Splits calls that write two keys into one call per key, for checks of single-key histories.
 
 use netsplit_base::internal::SortedMap;
 
@@ -10,18 +10,18 @@ pub fn with_second_keys<'a>(
     calls: &[&StoreCall],
     observed: impl Iterator<Item = &'a Observation>,
 ) -> Vec<StoreCall> {
-    let seconds = observed.filter_map(|seen| match seen.what {
+    let second_keys = observed.filter_map(|observation| match observation.what {
         Observed::Paired { request, keys, .. } => Some(((request, keys[0]), keys[1])),
         _ => None,
     });
-    let seconds: SortedMap<_, _> = seconds.collect();
-    let mut expanded = Vec::new();
+    let second_keys: SortedMap<_, _> = second_keys.collect();
+    let mut expanded_calls = Vec::new();
     for &&call in calls {
-        let second = seconds
+        let second_key = second_keys
             .get(&(call.request, call.key))
             .filter(|_| call.kind.mutates());
-        expanded.push(call);
-        expanded.extend(second.map(|&key| StoreCall { key, ..call }));
+        expanded_calls.push(call);
+        expanded_calls.extend(second_key.map(|&key| StoreCall { key, ..call }));
     }
-    expanded
+    expanded_calls
 }

@@ -25,35 +25,35 @@ const MAX_PREALLOCATION: u64 = 32_000_000;
 pub struct Recorder {
     pub(super) recording: Recording,
     pub(super) level: Level,
-    /// Number of trace entries dropped.
+    /// The number of trace entries omitted because the level is [`Level::Totals`].
     untraced: u64,
     /// Number of requests sent.
     sent: u32,
     /// The request tracker of a sampled run; `None` otherwise.
     pub(super) sampled: Option<Box<Sampled>>,
-    /// The measured window.
+    /// The start and end of the measurement window.
     pub(super) window: (Instant, Instant),
     /// The current queue length of each node.
-    queues: Vec<Queue>,
+    queues: Vec<NodeQueue>,
     /// The current load of each process.
     loads: Vec<Load>,
     /// The time that probes have spent in each process, in nanoseconds.
     probe_time: Vec<u128>,
-    /// Node of each process.
+    /// The node index of each process.
     nodes: Vec<u16>,
     pub(super) bins: Bins,
     load_gap: Span,
     /// The sequence counter for circuit breaker events.
     turn: u32,
-    /// The last report of each process on each part of its state, and its time.
+    /// The last recorded `(time, value)` of each state value, by process and [`ReportName`].
     reports: Vec<[Option<(Instant, u64)>; ReportName::COUNT]>,
-    /// By request number: true if its steps are recorded.
+    /// Whether each request, by id, is selected for detailed tracing.
     pub(super) followed: Vec<bool>,
 }
 
 /// The total queue length of a node, and the time of its last change.
 #[derive(Clone, Copy, Debug, Default)]
-struct Queue {
+struct NodeQueue {
     since: Instant,
     length: u32,
 }
@@ -73,7 +73,7 @@ struct Load {
 impl Recorder {
     /// Creates a recorder for a run of `plan`, at the given level of detail.
     pub fn new(plan: &Plan, level: Level) -> Self {
-        let (bins, shape) = (plan.bins(), &plan.shape);
+        let (bin_count, shape) = (plan.bins(), &plan.shape);
         let entries = match level {
             Level::Full => plan.expected.events * plan.tracing.share * ENTRIES_PER_EVENT,
             Level::Totals | Level::Sample(_) => 0.0,
@@ -89,10 +89,10 @@ impl Recorder {
                 sampled,
                 operations: Vec::with_capacity(initial_capacity(requests, OPERATION_BYTES)),
                 entries: Vec::with_capacity(initial_capacity(entries, ENTRY_BYTES)),
-                processes: vec![ProcessSeries::new(bins); shape.processes.len()],
+                processes: vec![ProcessSeries::new(bin_count); shape.processes.len()],
                 nodes: vec![NodeTotals::default(); shape.traits.len()],
                 windows: vec![NodeWindow::default(); shape.traits.len()],
-                routes: vec![RouteSeries::new(bins); shape.routes.len()],
+                routes: vec![RouteSeries::new(bin_count); shape.routes.len()],
                 ..Recording::default()
             },
             level,
@@ -101,10 +101,10 @@ impl Recorder {
             sent: 0,
             sampled: (sampled > 0).then(|| Box::new(Sampled::new(plan))),
             window: plan.window,
-            queues: vec![Queue::default(); shape.traits.len()],
+            queues: vec![NodeQueue::default(); shape.traits.len()],
             loads: vec![Load::default(); shape.processes.len()],
             nodes: shape.processes.iter().map(|process| process.node).collect(),
-            bins: Bins::new(plan.bin, bins, plan.window),
+            bins: Bins::new(plan.bin, bin_count, plan.window),
             load_gap: plan.tracing.load_gap,
             turn: 0,
             reports: vec![[None; ReportName::COUNT]; shape.processes.len()],
@@ -189,7 +189,7 @@ impl Recorder {
 
     /// Records the completion of a client request.
     pub fn complete(&mut self, now: Instant, request: u32, outcome: Outcome, value: u32) {
-        let end = |operation: &mut ClientRequest| {
+        let mark_completed = |operation: &mut ClientRequest| {
             operation.completed = now;
             operation.outcome = Some(outcome);
             operation.endings = operation.endings.saturating_add(1);
@@ -199,21 +199,23 @@ impl Recorder {
         };
         let (operations, factor) = (&mut self.recording.operations, self.recording.sampled);
         let Some(sampled) = &mut self.sampled else {
-            return operations.get_mut(request as usize).map_or((), end);
+            return operations
+                .get_mut(request as usize)
+                .map_or((), mark_completed);
         };
-        if let Some(ended) = sampled.complete(request, end)
+        if let Some(completed_request) = sampled.complete(request, mark_completed)
             && request.is_multiple_of(factor)
         {
-            operations[(request / factor) as usize] = ended;
+            operations[(request / factor) as usize] = completed_request;
         }
     }
 
     /// Records the start of a store call. Returns its index, or `None` in a sampled run.
     pub fn call_store(&mut self, call: StoreCall) -> Option<u32> {
-        let number = self.recording.store_calls.len() as u32;
+        let call_index = self.recording.store_calls.len() as u32;
         self.keeps_all().then(|| {
             self.recording.store_calls.push(call);
-            number
+            call_index
         })
     }
 
@@ -221,12 +223,12 @@ impl Recorder {
     pub fn store_answered(
         &mut self,
         now: Instant,
-        number: u32,
+        call_index: u32,
         outcome: Outcome,
         value: u32,
         attempts: u16,
     ) {
-        let call = &mut self.recording.store_calls[number as usize];
+        let call = &mut self.recording.store_calls[call_index as usize];
         (call.completed, call.outcome, call.attempts) = (now, Some(outcome), attempts);
         if call.kind == Verb::Read && outcome.is_success() {
             call.value = value;
@@ -283,24 +285,24 @@ impl Recorder {
 
     /// Records a circuit breaker's admission decision. Returns the index for [`Self::told`].
     pub fn asked(&mut self, decision: Asked) -> u32 {
-        let number = self.recording.guarded.len() as u32;
+        let record_index = self.recording.guarded.len() as u32;
         let turn = self.next_turn();
         if !self.keeps_all() {
-            return number;
+            return record_index;
         }
         self.recording.guarded.push(Guarded {
             asked: decision,
             turn,
             told: None,
         });
-        number
+        record_index
     }
 
     /// Records the result of a call that a circuit breaker admitted. `local` is the time on the caller's clock.
-    pub fn told(&mut self, number: u32, at: Instant, local: Instant, shows: Feedback) {
+    pub fn told(&mut self, record_index: u32, at: Instant, local: Instant, shows: Feedback) {
         let turn = self.next_turn();
-        if let Some(guarded) = self.recording.guarded.get_mut(number as usize) {
-            guarded.told = Some(Told {
+        if let Some(breaker_call) = self.recording.guarded.get_mut(record_index as usize) {
+            breaker_call.told = Some(Told {
                 at,
                 local,
                 turn,
@@ -323,13 +325,15 @@ impl Recorder {
 
     /// Records a driver's state values, skipping those that have not changed.
     pub fn report(&mut self, now: Instant, process: u32, parts: &[(ReportName, u64)]) {
-        let gap = self.load_gap;
+        let min_interval = self.load_gap;
         for (name, value) in parts.iter().copied() {
-            let last = &mut self.reports[process as usize][name as usize];
-            if last.is_some_and(|(last_traced, known)| known == value || now - last_traced < gap) {
+            let last_report = &mut self.reports[process as usize][name as usize];
+            if last_report.is_some_and(|(last_traced, last_value)| {
+                last_value == value || now - last_traced < min_interval
+            }) {
                 continue;
             }
-            *last = Some((now, value));
+            *last_report = Some((now, value));
             self.trace(
                 now,
                 What::Report {
@@ -358,25 +362,29 @@ impl Recorder {
         slots: u32,
     ) {
         let load = &mut self.loads[process as usize];
-        let before = *load;
-        let changed = (before.busy, before.queued) != (busy, queued);
-        if !changed && before.slots == slots {
+        let old_load = *load;
+        let has_changed = (old_load.busy, old_load.queued) != (busy, queued);
+        if !has_changed && old_load.slots == slots {
             return;
         }
-        let is_due = |last_traced| now - last_traced >= self.load_gap;
-        let due = changed && before.last_traced.is_none_or(is_due);
+        let has_interval_passed = |last_traced| now - last_traced >= self.load_gap;
+        let should_trace = has_changed && old_load.last_traced.is_none_or(has_interval_passed);
         *load = Load {
             since: now,
             busy,
             queued,
             slots,
-            last_traced: if due { Some(now) } else { before.last_traced },
+            last_traced: if should_trace {
+                Some(now)
+            } else {
+                old_load.last_traced
+            },
         };
-        self.integrate(now, process, before);
-        if before.queued != queued {
-            self.queue(now, process, before.queued, queued);
+        self.accumulate_load(now, process, old_load);
+        if old_load.queued != queued {
+            self.update_queue_length(now, process, old_load.queued, queued);
         }
-        if due {
+        if should_trace {
             self.trace(
                 now,
                 What::Load {
@@ -397,7 +405,7 @@ impl Recorder {
 
     /// Adds a period of constant load, ending now, to the time series.
     #[inline(always)]
-    fn integrate(&mut self, now: Instant, process: u32, load: Load) {
+    fn accumulate_load(&mut self, now: Instant, process: u32, load: Load) {
         if load.since == now || load.busy + load.queued == 0 {
             return;
         }
@@ -410,7 +418,8 @@ impl Recorder {
         }
     }
 
-    /// Splits a period of load over its bins. Bins partly in the measured window are added to its totals here; whole ones at the end.
+    /// Adds a period of constant load to each time bin that it overlaps. Bins that partly overlap the measurement window update the window totals
+    /// here. [`Self::close`] adds the bins that are fully inside.
     #[cold]
     fn split_over_bins(&mut self, now: Instant, process: u32, load: Load) {
         let node = self.nodes[process as usize];
@@ -419,10 +428,10 @@ impl Recorder {
         for (index, from, to) in self.bins.parts(load.since, now) {
             series.add(index, to - from, load.busy, load.queued, load.slots);
             if !self.bins.measured().contains(&index) {
-                let time = u128::from(overlap_nanos(self.window, from, to));
-                window.busy_area += time * u128::from(load.busy);
-                window.slot_area += time * u128::from(load.slots);
-                window.queue_area += time * u128::from(load.queued);
+                let nanos_in_window = u128::from(overlap_nanos(self.window, from, to));
+                window.busy_area += nanos_in_window * u128::from(load.busy);
+                window.slot_area += nanos_in_window * u128::from(load.slots);
+                window.queue_area += nanos_in_window * u128::from(load.queued);
             }
         }
     }
@@ -432,16 +441,16 @@ impl Recorder {
     }
 
     /// Updates a node's total queue length when the queue of one process changes.
-    fn queue(&mut self, now: Instant, process: u32, before: u32, after: u32) {
+    fn update_queue_length(&mut self, now: Instant, process: u32, old_len: u32, new_len: u32) {
         let node = self.nodes[process as usize] as usize;
-        let Queue { since, length } = self.queues[node];
+        let NodeQueue { since, length } = self.queues[node];
         if overlap_nanos(self.window, since, now) > 0 {
             let window = &mut self.recording.windows[node];
             window.queue_max = window.queue_max.max(length);
         }
-        self.queues[node] = Queue {
+        self.queues[node] = NodeQueue {
             since: now,
-            length: length - before + after,
+            length: length - old_len + new_len,
         };
     }
 
@@ -454,13 +463,14 @@ impl Recorder {
     /// Counts the departure of a request that was admitted at `arrived`.
     #[inline(always)]
     pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
-        let (leaves, arrived_in_window) = (self.is_in_window(now), self.is_in_window(arrived));
+        let (left_in_window, arrived_in_window) =
+            (self.is_in_window(now), self.is_in_window(arrived));
         let index = self.nodes[process as usize] as usize;
         let node = &mut self.recording.nodes[index];
         node.left += 1;
         node.time_inside += u128::from((now - arrived).0);
         let window = &mut self.recording.windows[index];
-        window.left += u64::from(leaves);
+        window.left += u64::from(left_in_window);
         if arrived_in_window {
             window.leave(now - arrived);
         }
@@ -483,12 +493,11 @@ impl Recorder {
         self.probe_time[process as usize] += u128::from((now - arrived).0);
     }
 
-    /// Adds the service time `work` to the total of the process's node. If `waits` is false, the caller has given up, so the time also
-    /// counts as wasted work.
-    pub fn worked(&mut self, process: u32, work: Span, waits: bool) {
+    /// Adds the service time `work` to the total of the process's node. If the caller has given up, it also counts as wasted work.
+    pub fn worked(&mut self, process: u32, work: Span, is_awaited: bool) {
         let node = &mut self.recording.nodes[self.nodes[process as usize] as usize];
         node.worked += u128::from(work.0);
-        node.wasted += if waits { 0 } else { u128::from(work.0) };
+        node.wasted += if is_awaited { 0 } else { u128::from(work.0) };
     }
 
     /// True if the client request has completed, or if the recorder does not hold a request with this id.
@@ -532,11 +541,11 @@ impl Recorder {
     /// The estimated bytes recorded so far. Omitted trace entries count too, so that a run is truncated at the same event with or without
     /// its trace.
     pub fn memory(&self) -> u64 {
-        let tracked = self
+        let tracked_requests = self
             .sampled
             .as_ref()
             .map_or(0, |sampled| sampled.count() as u64);
-        self.recording.memory() + self.untraced * ENTRY_BYTES + tracked * OPERATION_BYTES
+        self.recording.memory() + self.untraced * ENTRY_BYTES + tracked_requests * OPERATION_BYTES
     }
 
     /// Closes the time series at `end` and returns the finished recording.
@@ -548,9 +557,9 @@ impl Recorder {
         truncated: Option<Budget>,
     ) -> Recording {
         for process in 0..self.loads.len() as u32 {
-            self.integrate(end, process, self.loads[process as usize]);
-            // An empty update, so that the final time range is counted.
-            self.queue(end, process, 0, 0);
+            self.accumulate_load(end, process, self.loads[process as usize]);
+            // This no-op update accounts for the time since the queue length last changed.
+            self.update_queue_length(end, process, 0, 0);
             let node = self.nodes[process as usize] as usize;
             let series = &self.recording.processes[process as usize];
             self.recording.nodes[node].area += series.area() - self.probe_time[process as usize];
@@ -580,7 +589,7 @@ pub(super) fn overlap_nanos(window: (Instant, Instant), from: Instant, to: Insta
 }
 
 /// The capacity to preallocate for about `expected` items, to avoid reallocation.
-fn initial_capacity(expected: f64, size: u64) -> usize {
+fn initial_capacity(expected: f64, item_bytes: u64) -> usize {
     const MARGIN: f64 = 1.05;
-    ((expected * MARGIN) as u64).min(MAX_PREALLOCATION / size) as usize
+    ((expected * MARGIN) as u64).min(MAX_PREALLOCATION / item_bytes) as usize
 }

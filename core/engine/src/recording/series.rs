@@ -49,7 +49,7 @@ pub struct RouteSeries {
     pub outcomes: [u64; Outcome::ALL.len()],
 }
 
-/// Outcomes that every digest covers.
+/// The number of leading [`Outcome`] variants whose counts are always hashed, even when zero.
 const ALWAYS_HASHED_OUTCOMES: usize = 12;
 
 /// The counts of attempts that started on a route (caller-to-callee edge) in the measurement window.
@@ -130,7 +130,7 @@ pub struct NodeTotals {
 pub(super) struct Bins {
     width: Span,
     last: usize,
-    /// The measured window.
+    /// The start and end of the measurement window.
     window: (Instant, Instant),
     /// The bins that lie entirely in the measured window.
     measured: Range<usize>,
@@ -144,14 +144,14 @@ impl Bins {
     /// Creates a cursor on the first of `count` bins.
     pub(super) fn new(width: Span, count: usize, window: (Instant, Instant)) -> Self {
         let last = count.saturating_sub(1);
-        let first = window.0.0.div_ceil(width.0).min(last as u64) as usize;
-        // The last bin has no end.
-        let end = (window.1.0 / width.0).min(last as u64) as usize;
+        let first_measured = window.0.0.div_ceil(width.0).min(last as u64) as usize;
+        // The last bin is open-ended, so it never lies entirely within the window.
+        let measured_end = (window.1.0 / width.0).min(last as u64) as usize;
         let mut bins = Self {
             width,
             last,
             window,
-            measured: first..end.max(first),
+            measured: first_measured..measured_end.max(first_measured),
             index: 0,
             from: Instant::ZERO,
             until: Instant::ZERO,
@@ -160,7 +160,7 @@ impl Bins {
         bins
     }
 
-    /// The bin of `now`, which must not decrease between calls.
+    /// Returns the index of the bin that contains `now`. Time must not go backwards between calls.
     #[inline]
     pub(super) fn at(&mut self, now: Instant) -> usize {
         if now >= self.until {
@@ -183,10 +183,10 @@ impl Bins {
     #[cold]
     fn advance_to(&mut self, now: Instant) {
         (self.index, self.until) = self.bin_containing(now);
-        let from = Instant(self.index as u64 * self.width.0);
-        let is_outside = self.until <= self.window.0 || self.window.1 <= from;
-        self.from = if is_outside || self.measured.contains(&self.index) {
-            from
+        let bin_start = Instant(self.index as u64 * self.width.0);
+        let is_outside_window = self.until <= self.window.0 || self.window.1 <= bin_start;
+        self.from = if is_outside_window || self.measured.contains(&self.index) {
+            bin_start
         } else {
             Instant::NEVER
         };
@@ -200,8 +200,8 @@ impl Bins {
     ) -> impl Iterator<Item = (usize, Instant, Instant)> {
         std::iter::from_fn(move || {
             let start = from;
-            let (index, until) = self.bin_containing(start);
-            from = until.min(to);
+            let (index, bin_end) = self.bin_containing(start);
+            from = bin_end.min(to);
             (start < to).then_some((index, start, from))
         })
     }
@@ -226,11 +226,18 @@ impl ProcessSeries {
 
     /// Adds a period of constant load within one bin.
     #[inline]
-    pub(super) fn add(&mut self, index: usize, time: Span, busy: u32, queued: u32, slots: u32) {
+    pub(super) fn add(
+        &mut self,
+        index: usize,
+        duration: Span,
+        busy: u32,
+        queued: u32,
+        busy_threads: u32,
+    ) {
         let bin = &mut self.bins[index];
-        bin.busy_area += time.0 * u64::from(busy);
-        bin.slot_area += time.0 * u64::from(slots);
-        bin.queue_area += time.0 * u64::from(queued);
+        bin.busy_area += duration.0 * u64::from(busy);
+        bin.slot_area += duration.0 * u64::from(busy_threads);
+        bin.queue_area += duration.0 * u64::from(queued);
         bin.queue_max = bin.queue_max.max(queued);
     }
 
@@ -240,8 +247,8 @@ impl ProcessSeries {
         self.bins.iter().map(area).sum()
     }
 
-    pub(super) fn digest_bins(&self, whole: usize, digest: &mut Digest) {
-        let bins = self.bins.iter().take(whole);
+    pub(super) fn digest_bins(&self, complete_bins: usize, digest: &mut Digest) {
+        let bins = self.bins.iter().take(complete_bins);
         digest.add_all(bins.clone().map(|bin| bin.busy_area));
         digest.add_all(bins.clone().map(|bin| bin.queue_area));
         digest.add_all(bins.map(|bin| bin.queue_max));
@@ -270,15 +277,18 @@ impl RouteSeries {
         self.attempts.iter().map(|count| u64::from(*count)).sum()
     }
 
-    pub(super) fn digest_bins(&self, whole: usize, digest: &mut Digest) {
-        digest.add_all(self.attempts.iter().take(whole));
-        digest.add_all(self.failures.iter().take(whole));
-        if whole == usize::MAX {
-            let (first, later) = self.outcomes.split_at(ALWAYS_HASHED_OUTCOMES);
-            digest.add(&(self.originals, first));
+    pub(super) fn digest_bins(&self, complete_bins: usize, digest: &mut Digest) {
+        digest.add_all(self.attempts.iter().take(complete_bins));
+        digest.add_all(self.failures.iter().take(complete_bins));
+        if complete_bins == usize::MAX {
+            let (base_counts, newer_counts) = self.outcomes.split_at(ALWAYS_HASHED_OUTCOMES);
+            digest.add(&(self.originals, base_counts));
             // Newer outcomes are hashed only where they occurred, so that recordings without them keep their digests.
-            let occurred = later.iter().enumerate().filter(|(_, count)| **count > 0);
-            digest.add_all(occurred);
+            let nonzero_counts = newer_counts
+                .iter()
+                .enumerate()
+                .filter(|(_, count)| **count > 0);
+            digest.add_all(nonzero_counts);
         }
     }
 

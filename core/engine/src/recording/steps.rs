@@ -1,5 +1,5 @@
-//! Detailed steps of selected (*followed*) requests, for latency breakdowns. An ordinary run records none; it is repeated with the same
-//! seed to follow the requests of interest.
+//! Detailed traces of selected (*followed*) requests, for latency breakdowns. A normal run records no such traces. To get them, the run is repeated
+//! with the same seed and with the requests of interest selected.
 
 use netsplit_base::time::Instant;
 

@@ -1,6 +1,6 @@
 //! Counts and latencies of all client requests, from which the request metrics are computed.
 //!
-//! A sampled run adds each request as it completes, because it does not keep them. Other runs add theirs afterwards.
+//! A sampled run does not keep its requests, so it counts each request on completion. Other runs are counted from the finished recording.
 
 use netsplit_base::time::{Instant, SECOND, Span};
 
@@ -10,22 +10,22 @@ use crate::observer::{Course, Facts};
 use crate::plan::{Load, Plan};
 use crate::vocabulary::{Outcome, RequestKind};
 
-/// The requests of one type. A request is *measured* if it arrived in the measurement window.
+/// The totals for one request type. A request is *measured* if it arrived in the measurement window.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct TypeTotals {
     /// Latencies of the measured requests that succeeded.
     pub successes: LatencySet,
     /// Latencies of the measured requests that failed.
     pub failures: LatencySet,
-    /// Measured requests that succeeded with a fallback.
+    /// The number of measured requests that succeeded with a fallback response.
     pub fallbacks: u64,
     /// The measured requests that are in flight at the end.
     pub unfinished: Vec<ClientRequest>,
-    /// The requests that completed in each bin, measured or not: all, and the successes.
+    /// The `(completions, successes)` in each time bin, including requests outside the measurement window.
     pub ended: Vec<(u64, u64)>,
 }
 
-/// The measured requests that completed before the first fault. Up to there, the run is identical to the fault-free run.
+/// The totals of the measured requests that completed before the first fault. Until then, the run is identical to a fault-free run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct BeforeFaults {
     /// The number of requests.
@@ -47,13 +47,13 @@ pub struct Second {
     pub successes: u64,
 }
 
-/// All client requests of a run.
+/// Counts and latencies over all client requests of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RequestTotals {
     window: (Instant, Instant),
     bin: Span,
     first_fault: Instant,
-    /// By node: true for a closed-loop client.
+    /// Whether each node, by index, is a closed-loop client.
     is_closed: Vec<bool>,
     /// The totals of each request type, indexed by [`RequestKind`].
     pub types: Vec<TypeTotals>,
@@ -61,18 +61,18 @@ pub struct RequestTotals {
     pub offered: Vec<u64>,
     /// The latencies of the requests that completed in each bin.
     pub latencies: Vec<LatencySet>,
-    /// The measurement window, second by second.
+    /// The request counts for each second of the measurement window.
     pub seconds: Vec<Second>,
     /// The totals before the first fault, which serve as a fault-free baseline.
     pub before_faults: BeforeFaults,
-    /// How long closed-loop users waited for each request, after the warm-up and until the end of the run at most.
+    /// The time that closed-loop users waited for each request, excluding the warm-up and any time after the run.
     pub closed_loop: LatencySet,
-    /// By node: the time at which a client's last request completed.
+    /// The completion time of each client's last request, by node index.
     pub last_completion: Vec<Instant>,
 }
 
 impl RequestTotals {
-    /// Adds up the recorded requests, unless a sampled run has already done so.
+    /// Computes the totals from the recorded requests, or returns the totals that a sampled run has accumulated.
     pub fn of(facts: &Facts<'_>) -> Self {
         let recording = facts.recording;
         if let Some(totals) = &recording.unfinished.totals {
@@ -98,10 +98,10 @@ impl RequestTotals {
         bins: usize,
         is_sampled: bool,
     ) -> Self {
-        let empty = LatencySet::new(is_sampled);
-        let of_type = TypeTotals {
-            successes: empty.clone(),
-            failures: empty.clone(),
+        let empty_set = LatencySet::new(is_sampled);
+        let empty_totals = TypeTotals {
+            successes: empty_set.clone(),
+            failures: empty_set.clone(),
             ended: vec![(0, 0); bins],
             ..TypeTotals::default()
         };
@@ -116,12 +116,12 @@ impl RequestTotals {
             is_closed: loads
                 .map(|load| matches!(load, Some(Load::Closed { .. })))
                 .collect(),
-            types: vec![of_type; plan.request_types.len() + 1],
+            types: vec![empty_totals; plan.request_types.len() + 1],
             offered: vec![0; bins],
-            latencies: vec![empty.clone(); bins],
+            latencies: vec![empty_set.clone(); bins],
             seconds: Vec::new(),
             before_faults: BeforeFaults::default(),
-            closed_loop: empty,
+            closed_loop: empty_set,
             last_completion: vec![Instant::ZERO; nodes.len()],
         }
     }
@@ -136,7 +136,7 @@ impl RequestTotals {
         self.window.0 <= arrived && arrived < self.window.1
     }
 
-    /// Counts an arrival. Arrivals come in time order.
+    /// Counts a request's arrival. Calls must be in time order.
     #[inline]
     pub(super) fn arrive(&mut self, at: Instant) {
         let bin = self.bin_of(at);
@@ -170,8 +170,8 @@ impl RequestTotals {
         self.latencies[bin].push(latency);
         self.last_completion[client] = self.last_completion[client].max(request.completed);
         if self.is_closed[client] && request.arrived < self.window.1 {
-            let waited = request.completed.since(request.arrived.max(self.window.0));
-            self.closed_loop.push(waited);
+            let wait_time = request.completed.since(request.arrived.max(self.window.0));
+            self.closed_loop.push(wait_time);
         }
         if !is_measured {
             return;
@@ -189,10 +189,10 @@ impl RequestTotals {
             type_totals.failures.push(latency);
         }
         if request.completed < self.first_fault {
-            let before = &mut self.before_faults;
-            before.requests += 1;
-            before.failures += u64::from(!is_success);
-            before.slowest = before.slowest.max(latency * u64::from(is_success));
+            let baseline = &mut self.before_faults;
+            baseline.requests += 1;
+            baseline.failures += u64::from(!is_success);
+            baseline.slowest = baseline.slowest.max(latency * u64::from(is_success));
         }
     }
 
@@ -202,8 +202,8 @@ impl RequestTotals {
             self.types[usize::from(kind.0)].unfinished.push(*request);
         }
         if self.is_closed[usize::from(request.client)] && request.arrived < self.window.1 {
-            let waited = end.since(request.arrived.max(self.window.0));
-            self.closed_loop.push(waited);
+            let wait_time = end.since(request.arrived.max(self.window.0));
+            self.closed_loop.push(wait_time);
         }
     }
 
@@ -217,7 +217,7 @@ impl RequestTotals {
     }
 }
 
-/// The interval in which a measured request arrived.
+/// The one-second interval that contains the arrival time of a measured request.
 pub fn second_of(seconds: &mut [Second], arrived: Instant) -> &mut Second {
     &mut seconds[seconds.partition_point(|second| second.end <= arrived)]
 }

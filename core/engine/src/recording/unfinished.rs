@@ -1,4 +1,4 @@
-//! Work that is unfinished when a run ends: verdicts must not mistake a backlog for a violation.
+//! Tracks the work that is unfinished when a run ends, so that correctness checks do not mistake a backlog for a violation.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::luck::Seed;
@@ -9,7 +9,7 @@ use netsplit_base::time::{Instant, Span};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Unfinished {
-    /// See [`Recording::saga_writes`](super::Recording::saga_writes). A recording has no other private state.
+    /// See [`Recording::saga_writes`](super::Recording::saga_writes). Private data lives here because all fields of `Recording` are public.
     pub(crate) saga_writes: Vec<super::SagaWrite>,
     /// See [`Recording::annotations`](super::Recording::annotations).
     pub(crate) annotations: Vec<(Instant, super::Annotation)>,
@@ -19,11 +19,11 @@ pub struct Unfinished {
     pub(crate) disk_stalls: Vec<Span>,
     /// See [`Recording::seed`](super::Recording::seed).
     pub(crate) seed: Option<Seed>,
-    /// Pairs of a client request and a node that has work for it.
+    /// A `(request id, node index)` pair for each node that still has work for a client request.
     work: SortedSet<(u32, u16)>,
     /// Processes that are down or still restoring their state.
     unready: SortedSet<u32>,
-    /// The events in the storage of each process, sorted.
+    /// The sorted `(route, event number)` pairs that each process stores.
     events: SortedMap<u32, Vec<(u16, u32)>>,
     pub(crate) retried_writes: Vec<RetriedWrite>,
     /// See [`stored_commits`].

@@ -1,4 +1,4 @@
-//! The requests of a sampled run. Each is tracked while it is in flight, and then only counted.
+//! Request tracking for a sampled run. A request is kept while it is in flight, then added to the totals and discarded.
 
 use std::collections::VecDeque;
 
@@ -10,11 +10,11 @@ use crate::observer::Course;
 use crate::plan::Plan;
 use crate::vocabulary::RequestKind;
 
-/// Maximum number of requests kept in order behind an incomplete one.
-const MAX_RECENT: usize = 1 << 16;
+/// The maximum length of the `recent` queue. At this length, the oldest in-flight request moves to `stragglers`.
+const MAX_RECENT_REQUESTS: usize = 1 << 16;
 
-/// The number of latest requests whose types are always kept, for messages that outlive their call.
-const MIN_KINDS: usize = 1 << 20;
+/// The minimum number of recent requests whose types are kept, because a message may arrive after its call has ended.
+const MIN_RETAINED_TYPES: usize = 1 << 20;
 
 /// The requests of a sampled run.
 #[derive(Clone, Debug)]
@@ -22,11 +22,11 @@ pub(super) struct Sampled {
     /// The id of the first request in `recent`.
     first: u32,
     recent: VecDeque<ClientRequest>,
-    /// Earlier requests that are still in flight.
+    /// The requests that are older than those in `recent` and still in flight.
     stragglers: SortedMap<u32, ClientRequest>,
     /// The id of the first request in `kinds`.
     first_kind: u32,
-    /// The types of recent requests, because late work still needs them. Empty without request types.
+    /// The types of recent requests, kept for work that outlives its request. Empty if the scenario has no request types.
     kinds: Vec<RequestKind>,
     /// The length at which `kinds` is pruned next.
     max_kinds: usize,
@@ -41,18 +41,18 @@ impl Sampled {
             stragglers: SortedMap::new(),
             first_kind: 0,
             kinds: Vec::new(),
-            max_kinds: 2 * MIN_KINDS,
+            max_kinds: 2 * MIN_RETAINED_TYPES,
             totals: RequestTotals::new(plan, plan.window, plan.bins().max(1), true),
         }
     }
 
     /// Tracks the next request, and forgets those that have completed.
     pub(super) fn add(&mut self, id: u32, request: ClientRequest, kind: RequestKind) {
-        while let Some(front) = self.recent.front()
-            && (front.endings > 0 || self.recent.len() >= MAX_RECENT)
+        while let Some(oldest_request) = self.recent.front()
+            && (oldest_request.endings > 0 || self.recent.len() >= MAX_RECENT_REQUESTS)
         {
-            if front.endings == 0 {
-                self.stragglers.insert(self.first, *front);
+            if oldest_request.endings == 0 {
+                self.stragglers.insert(self.first, *oldest_request);
             }
             self.recent.pop_front();
             self.first += 1;
@@ -86,7 +86,7 @@ impl Sampled {
     pub(super) fn complete(
         &mut self,
         id: u32,
-        end: impl Fn(&mut ClientRequest),
+        mark_completed: impl Fn(&mut ClientRequest),
     ) -> Option<ClientRequest> {
         let mut straggler;
         let request = if let Some(index) = id.checked_sub(self.first) {
@@ -95,7 +95,7 @@ impl Sampled {
             straggler = self.stragglers.remove(&id)?;
             &mut straggler
         };
-        end(request);
+        mark_completed(request);
         let request = *request;
         self.totals.complete(&request, self.kind_of(id));
         Some(request)
@@ -111,13 +111,13 @@ impl Sampled {
     /// Returns the totals at the end of the run.
     pub(super) fn close(self, recording: &Recording) -> RequestTotals {
         let stragglers = self.stragglers.iter().map(|(id, request)| (*id, request));
-        let tracked = stragglers.chain((self.first..).zip(&self.recent));
-        let open = tracked.filter(|(_, request)| request.endings == 0);
-        let open: Vec<_> = open
+        let tracked_requests = stragglers.chain((self.first..).zip(&self.recent));
+        let in_flight = tracked_requests.filter(|(_, request)| request.endings == 0);
+        let in_flight: Vec<_> = in_flight
             .map(|(id, request)| (*request, self.kind_of(id)))
             .collect();
         let mut totals = self.totals;
-        for (request, kind) in open {
+        for (request, kind) in in_flight {
             totals.abandon(&request, kind, recording.end);
         }
         totals.truncate(Course::of(recording).bins());
@@ -132,14 +132,15 @@ impl Recorder {
         sampled.is_some_and(|sampled| sampled.kinds.len() >= sampled.max_kinds)
     }
 
-    /// Forgets the types of old requests, up to the oldest that still has work.
-    pub(crate) fn forget_kinds(&mut self, oldest: u32) {
+    /// Discards the stored types of requests older than `oldest_active`, the oldest request that still has work.
+    pub(crate) fn forget_kinds(&mut self, oldest_active: u32) {
         if let Some(sampled) = &mut self.sampled {
-            let unused = oldest.saturating_sub(sampled.first_kind) as usize;
-            let count = unused.min(sampled.kinds.len().saturating_sub(MIN_KINDS));
-            sampled.kinds.drain(..count);
-            sampled.first_kind += count as u32;
-            sampled.max_kinds = sampled.kinds.len() + MIN_KINDS;
+            let unused_count = oldest_active.saturating_sub(sampled.first_kind) as usize;
+            let drop_count =
+                unused_count.min(sampled.kinds.len().saturating_sub(MIN_RETAINED_TYPES));
+            sampled.kinds.drain(..drop_count);
+            sampled.first_kind += drop_count as u32;
+            sampled.max_kinds = sampled.kinds.len() + MIN_RETAINED_TYPES;
         }
     }
 }

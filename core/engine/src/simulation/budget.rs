@@ -1,4 +1,4 @@
-//! Limits of a run: events, and memory.
+//! Enforces a run's limits on event count and memory.
 //!
 //! Memory is estimated from item counts and fixed sizes, so a run is truncated at the same event on every platform. A test checks that the
 //! sizes are upper bounds.
@@ -25,7 +25,7 @@ const HELD_PACKET_BYTES: u64 = 88;
 const MESSAGE_BYTES: u64 = 1000;
 /// Bytes per call of a saga step, with the history of that step.
 const STEP_CALL_BYTES: u64 = 300;
-/// Bytes per disk record, including the state that it causes.
+/// Bytes per disk record, including the in-memory state built from it.
 const RECORD_BYTES: u64 = 200;
 /// Bytes per session version vector, with its index entry.
 const VERSION_VECTOR_BYTES: u64 = 320;
@@ -39,7 +39,7 @@ impl Simulation {
         self.transport.payload_count()
     }
 
-    /// The exhausted limit, if any. Memory is checked at fixed event counts, to keep runs deterministic.
+    /// Returns the resource limit that the run has exceeded, if any. Memory is checked at fixed event counts, to keep runs deterministic.
     pub(super) fn over_budget(&mut self) -> Option<Budget> {
         if self.events >= self.budget {
             self.truncated = Some(Budget::Events);
@@ -55,19 +55,19 @@ impl Simulation {
         self.truncated
     }
 
-    /// The lowest id of a client request that may still cause work; 0 if stored work or a held message may belong to any.
+    /// The lowest id of a client request that may still cause work. Returns 0 if deferred work or buffered messages make that id unknown.
     #[cold]
     fn oldest_request(&self) -> u32 {
-        let defers = |traits: &Traits| traits.calls_later || traits.takes_events;
-        if self.shape.traits.iter().any(defers)
+        let can_defer_work = |traits: &Traits| traits.calls_later || traits.takes_events;
+        if self.shape.traits.iter().any(can_defer_work)
             || !self.saga_steps.is_empty()
             || self.faults.held_count() + self.transport.held_count() > 0
         {
             return 0;
         }
-        let tasks = self.tasks.values().map(|task| task.request.request);
-        let calls = self.calls.values().map(Call::request);
-        tasks.chain(calls).min().unwrap_or(u32::MAX)
+        let task_requests = self.tasks.values().map(|task| task.request.request);
+        let call_requests = self.calls.values().map(Call::request);
+        task_requests.chain(call_requests).min().unwrap_or(u32::MAX)
     }
 
     #[doc(hidden)]
@@ -102,17 +102,17 @@ mod tests {
     use crate::simulation::state::task::Task;
 
     /// The size of one slot map entry.
-    const fn slot<T>() -> u64 {
+    const fn slot_bytes<T>() -> u64 {
         size_of::<T>() as u64 + 8
     }
 
     #[test]
     fn memory_estimates_cover_the_actual_sizes() {
-        let ticket = size_of::<TaskId>() as u64;
+        let task_id_bytes = size_of::<TaskId>() as u64;
         let queue_key_bytes = 16;
-        for (name, counted, actual) in [
-            ("task", TASK_BYTES, slot::<Task>() + ticket),
-            ("call", CALL_BYTES, slot::<Call>()),
+        for (name, estimate, actual) in [
+            ("task", TASK_BYTES, slot_bytes::<Task>() + task_id_bytes),
+            ("call", CALL_BYTES, slot_bytes::<Call>()),
             (
                 "event",
                 EVENT_BYTES,
@@ -126,10 +126,13 @@ mod tests {
             (
                 "message",
                 MESSAGE_BYTES,
-                slot::<RaftMessage<Command, KeyValue>>(),
+                slot_bytes::<RaftMessage<Command, KeyValue>>(),
             ),
         ] {
-            assert!(actual <= counted, "{name}: {actual}, counted as {counted}");
+            assert!(
+                actual <= estimate,
+                "{name}: {actual}, counted as {estimate}"
+            );
         }
     }
 }

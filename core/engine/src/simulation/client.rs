@@ -40,7 +40,7 @@ impl Simulation {
 
     /// Schedules the next request of an open loop.
     fn schedule_arrival(&mut self, client: u16, ordinal: u32) {
-        let gap = self.clients.next_gap(client);
+        let arrival_gap = self.clients.next_gap(client);
         let Some(WorkloadSettings {
             load: Load::Open { curve, poisson, .. },
             ..
@@ -48,8 +48,8 @@ impl Simulation {
         else {
             return;
         };
-        let at = curve.after(self.now, if *poisson { gap } else { 1.0 });
-        self.schedule(at, Event::Arrival { client, ordinal });
+        let arrival_time = curve.after(self.now, if *poisson { arrival_gap } else { 1.0 });
+        self.schedule(arrival_time, Event::Arrival { client, ordinal });
     }
 
     /// Sends an open-loop request and schedules the next arrival.
@@ -71,9 +71,9 @@ impl Simulation {
         else {
             return;
         };
-        let at = self.now + think.sample(draw);
+        let send_time = self.now + think.sample(draw);
         self.schedule(
-            at,
+            send_time,
             Event::Thought {
                 client,
                 user,
@@ -96,16 +96,16 @@ impl Simulation {
         let (kind, verb, keys) = match &workload.mix {
             MixSettings::Plain { reads, keys } => {
                 let is_read = |draw: Draw| draw.chance(*reads);
-                let chosen = if is_read(draw(Purpose::Operation)) {
+                let chosen_verb = if is_read(draw(Purpose::Operation)) {
                     Verb::Read
                 } else {
                     Verb::Write
                 };
-                (RequestKind::default(), chosen, keys)
+                (RequestKind::default(), chosen_verb, keys)
             }
             MixSettings::Types(types) => {
-                let chosen = TypeSettings::choose(types, draw(Purpose::Operation));
-                (chosen.kind, chosen.verb, &chosen.keys)
+                let request_type = TypeSettings::choose(types, draw(Purpose::Operation));
+                (request_type.kind, request_type.verb, &request_type.keys)
             }
         };
         let verb = workload.load.verb(ordinal).unwrap_or(verb);
@@ -154,9 +154,13 @@ impl Simulation {
 
     /// Completes a client request.
     pub(super) fn complete(&mut self, context: CallContext, outcome: Outcome, value: u32) {
-        // To a client, all writes of a request are one write.
-        let is_data = self.calls.writes.has_later_writes() && outcome.is_success();
-        let value = if is_data { first_value(value) } else { value };
+        // A client sees all writes of one request as a single write, so their values map to the first write's value.
+        let needs_first_value = self.calls.writes.has_later_writes() && outcome.is_success();
+        let value = if needs_first_value {
+            first_value(value)
+        } else {
+            value
+        };
         let (client, user, arrived) = self.recorder.sender_of(context.request);
         self.recorder
             .complete(self.now, context.request, outcome, value);
@@ -177,33 +181,33 @@ impl Simulation {
         self.recorder.left(self.now, process, arrived);
         self.count_open(client, -1);
         if let Some(ordinal) = self.clients.complete((client, user), &context, outcome)
-            && self.sends_another(client, ordinal)
+            && self.has_more_requests(client, ordinal)
         {
             self.schedule_after_think_time(client, user, ordinal);
         }
     }
 
-    /// True if a user who has sent this number of requests sends another.
-    fn sends_another(&self, client: u16, sent: u32) -> bool {
+    /// True if a closed-loop user who has sent `sent_count` requests should send another.
+    fn has_more_requests(&self, client: u16, sent_count: u32) -> bool {
         let load = self.workload(client).map(|workload| &workload.load);
         match load {
-            Some(Load::Closed { requests, .. }) => requests.is_none_or(|limit| sent < limit),
+            Some(Load::Closed { requests, .. }) => requests.is_none_or(|limit| sent_count < limit),
             Some(Load::Open { .. }) | None => false,
         }
     }
 
     fn count_open(&mut self, client: u16, change: i32) {
-        let open = self.clients.count_open(client, change);
+        let in_flight = self.clients.count_open(client, change);
         let process = self.shape.topology.nodes[client as usize].first;
-        self.recorder.load(self.now, process, open, 0);
+        self.recorder.load(self.now, process, in_flight, 0);
     }
 }
 
 impl TypeSettings {
     /// Draws a request type.
     fn choose(types: &[Self], draw: Draw) -> &Self {
-        let share = draw.uniform();
-        let position = types.partition_point(|request_type| request_type.up_to <= share);
+        let uniform = draw.uniform();
+        let position = types.partition_point(|request_type| request_type.up_to <= uniform);
         // Rounding may leave the last cumulative weight slightly below one.
         &types[position.min(types.len() - 1)]
     }

@@ -1,4 +1,4 @@
-//! The connections that a process has accepted: their limit and their cost.
+//! The server side of connections: connection limits and the work of accepting a connection.
 //!
 //! A host that goes down closes nothing, so its outgoing connections still count against its callees' limits. Its incoming connections are
 //! reset when it comes back.
@@ -10,9 +10,9 @@ use crate::packet::{CallId, Packet, Request};
 use crate::vocabulary::{ConnectionChange, MessageKind, Observed, Outcome, ReportName};
 
 impl Simulation {
-    /// Handles one round trip of a handshake at a process that serves.
+    /// Handles one round trip of a connection handshake at the callee.
     pub(super) fn accept_connection(&mut self, request: &Request) {
-        // A caller that has given up resets the connection. Its close message may have arrived first.
+        // Ignore the handshake if the caller has given up. The caller resets the connection, and its close message may already have arrived.
         if !self.calls.awaits(request) {
             return;
         }
@@ -28,15 +28,15 @@ impl Simulation {
         }
         let node = self.processes[process].node;
         let route = &self.settings.routes[self.route_of(request.link) as usize];
-        let is_last = request.attempt >= route.connect_round_trips;
-        if is_last && self.settings.nodes[node as usize].accepts.is_some() {
+        let is_last_round_trip = request.attempt >= route.connect_round_trips;
+        if is_last_round_trip && self.settings.nodes[node as usize].accepts.is_some() {
             self.queue_handshake(*request);
         } else {
             self.send(request.response(Outcome::Success, 0));
         }
     }
 
-    /// True for a round trip that the kernel answers, even for a paused process. TLS and `connections.work` need the process.
+    /// True for a TCP handshake, which the host's kernel answers even if the process is paused. TLS and `connections.work` require the process to run.
     pub(super) fn is_tcp_handshake(&self, packet: &Packet) -> bool {
         packet.kind == MessageKind::Connect && packet.attempt == 1 && {
             let node = self.processes[self.receiver(packet.link)].node;
@@ -48,8 +48,10 @@ impl Simulation {
     pub(super) fn accepts(&mut self, call: CallId, link: u32) -> bool {
         let process = self.receiver(link);
         let node = self.processes[process].node;
-        let max = self.settings.nodes[node as usize].accepts;
-        let has_room = self.processes[process].connections.accept(call, link, max);
+        let max_connections = self.settings.nodes[node as usize].accepts;
+        let has_room = self.processes[process]
+            .connections
+            .accept(call, link, max_connections);
         self.record_connection_change(
             process,
             if has_room {
@@ -61,7 +63,7 @@ impl Simulation {
         has_room
     }
 
-    /// Handles a close from the peer: the caller on a request link, the callee on a response link.
+    /// Handles a close message. It comes from the caller if `link` carries requests, and from the callee if `link` carries responses.
     pub(super) fn close_connection(&mut self, process: u32, link: u32, call: CallId) {
         self.transport.close(link, call);
         if !link.is_multiple_of(2) {
@@ -78,27 +80,27 @@ impl Simulation {
         if connections.open() == 0 {
             return;
         }
-        let closed = connections.crash(host_is_up);
+        let closed_connections = connections.crash(host_is_up);
         self.record_connection_change(process, ConnectionChange::Closed);
-        self.close_all(closed);
+        self.close_all(closed_connections);
     }
 
     /// Resets the connections that were lost in a host failure, once the process is back.
     pub(super) fn close_lost_connections(&mut self, process: u32) {
-        let lost = self.processes[process].connections.take_lost();
-        self.close_all(lost);
+        let lost_connections = self.processes[process].connections.take_lost();
+        self.close_all(lost_connections);
     }
 
-    fn close_all(&mut self, accepted: SortedMap<CallId, u32>) {
-        for (call, link) in accepted {
+    fn close_all(&mut self, connections: SortedMap<CallId, u32>) {
+        for (call, link) in connections {
             self.send_close(link ^ 1, call);
         }
     }
 
     fn record_connection_change(&mut self, process: u32, change: ConnectionChange) {
         let open = self.processes[process].connections.open();
-        let what = Observed::Connections { open, change };
-        self.recorder.observe(self.now, process, what);
+        let observation = Observed::Connections { open, change };
+        self.recorder.observe(self.now, process, observation);
         let report = (ReportName::Connections, u64::from(open));
         self.recorder.report(self.now, process, &[report]);
     }

@@ -1,4 +1,4 @@
-//! Passes faults, timers and metrics to the controllers (`state::controller`) and executes their effects.
+//! Passes faults, timers and metrics to the deployment controllers (`state::controller`) and executes their effects.
 
 use std::sync::Arc;
 
@@ -28,12 +28,16 @@ pub(super) fn start(run: &mut Simulation) {
     }
 }
 
-/// The controller and its input, for a fault that scales a service or releases a version of it.
+/// Converts a scaling or release fault to `(controller index, controller input)`; `None` for any other fault.
 pub(super) fn input_of(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)> {
     (0..)
         .zip(&plan.deployments)
         .find_map(|(index, deployment)| {
-            if let Some((_, replicas)) = deployment.scales.iter().find(|(by, _)| *by == fault) {
+            if let Some((_, replicas)) = deployment
+                .scales
+                .iter()
+                .find(|(trigger, _)| *trigger == fault)
+            {
                 return Some((index, Input::Scale(*replicas)));
             }
             let (version, release) = (1..)
@@ -56,8 +60,8 @@ pub(super) fn adopt(run: &mut Simulation, fault: u32, rollout: Rollout, target: 
     let mut processes = run.plan.settings[0].without_monitors(&run.shape, target);
     processes.retain(|process| run.processes.replica(*process).is_live());
     let mut controller = Controller::new(&processes, None);
-    let serial = &PlanOptions::of(&run.plan.settings[0]).serial_rollouts;
-    if serial.contains(&run.plan.faults[fault as usize].origin) && processes.len() > 1 {
+    let serial_rollouts = &PlanOptions::of(&run.plan.settings[0]).serial_rollouts;
+    if serial_rollouts.contains(&run.plan.faults[fault as usize].origin) && processes.len() > 1 {
         controller.restart_serially();
     }
     let index = run.deployments.add(controller, &run.plan);
@@ -79,14 +83,14 @@ pub(super) fn wake(run: &mut Simulation, event: DeploymentEvent) {
         DeploymentEvent::Controller(index, timer) => match timer {
             ControllerTimer::Reconcile => step(run, index, Input::Reconcile),
             ControllerTimer::Analyse(version) => step(run, index, Input::Analyse(version)),
-            ControllerTimer::Autoscale => sample(run, index),
+            ControllerTimer::Autoscale => sample_autoscaler_metric(run, index),
         },
     }
 }
 
 /// Runs one step of a controller.
 pub(super) fn step(run: &mut Simulation, index: u32, input: Input<'_>) {
-    let first = run.deployments.effects.len();
+    let first_effect = run.deployments.effects.len();
     let mut context = Context {
         now: run.now,
         replicas: &run.processes.replicas,
@@ -94,10 +98,10 @@ pub(super) fn step(run: &mut Simulation, index: u32, input: Input<'_>) {
         effects: &mut run.deployments.effects,
     };
     run.deployments.controllers[index as usize].step(input, &mut context);
-    for position in first..run.deployments.effects.len() {
+    for position in first_effect..run.deployments.effects.len() {
         execute(run, index, run.deployments.effects[position]);
     }
-    run.deployments.effects.truncate(first);
+    run.deployments.effects.truncate(first_effect);
 }
 
 fn execute(run: &mut Simulation, index: u32, effect: Effect) {
@@ -114,21 +118,21 @@ fn execute(run: &mut Simulation, index: u32, effect: Effect) {
         Effect::Schedule(wait, timer) => schedule(run, index, wait, timer),
         Effect::Observe(change) => {
             let node = run.plan.deployments[index as usize].node;
-            let first = run.shape.topology.nodes[node as usize].first;
+            let first_process = run.shape.topology.nodes[node as usize].first;
             run.recorder
-                .observe(run.now, first, Observed::Deployment(change));
+                .observe(run.now, first_process, Observed::Deployment(change));
         }
         Effect::Retire => run.deployments.retire(index),
     }
 }
 
-fn schedule(run: &mut Simulation, index: u32, wait: Span, timer: ControllerTimer) {
+fn schedule(run: &mut Simulation, index: u32, delay: Span, timer: ControllerTimer) {
     let event = DeploymentEvent::Controller(index, timer);
-    run.schedule(run.now + wait, Event::Deployment(event));
+    run.schedule(run.now + delay, Event::Deployment(event));
 }
 
 /// Measures the metric of an autoscaler, and schedules the next sample.
-fn sample(run: &mut Simulation, index: u32) {
+fn sample_autoscaler_metric(run: &mut Simulation, index: u32) {
     let plan = Arc::clone(&run.plan);
     let deployment = &plan.deployments[index as usize];
     let Some(period) = deployment.autoscale.map(|settings| settings.period) else {
@@ -153,15 +157,16 @@ fn sample(run: &mut Simulation, index: u32) {
 }
 
 impl Simulation {
-    /// Counts a finished attempt for the analysis of a rollout. The caller's view includes timeouts and refused connections.
+    /// Counts a finished attempt towards a rollout's error-rate analysis. Outcomes are taken at the caller, so they include timeouts and refused
+    /// connections.
     #[inline(never)]
     pub(super) fn record_for_analysis(&mut self, route: u16, callee: u32, outcome: Outcome) {
         let node = self.shape.routes[route as usize].to;
         let process = self.shape.topology.nodes[node as usize].first + callee;
-        if let Some(&owner) = self.deployments.watchers(process).first()
+        if let Some(&controller) = self.deployments.watchers(process).first()
             && let Some(version) = self.processes.replica(process).serving_version()
         {
-            self.deployments.controllers[owner as usize].record(version, !outcome.is_sound());
+            self.deployments.controllers[controller as usize].record(version, !outcome.is_sound());
         }
     }
 }

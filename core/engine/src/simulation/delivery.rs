@@ -25,13 +25,17 @@ impl Simulation {
         self.shape.topology.links[link as usize].route as u16
     }
 
-    /// True if this draw key is in the trace sample.
+    /// Decides whether trace sampling selects the request or message with this random key.
     pub(super) fn is_traced(&self, entity: Entity, key: DrawKey) -> bool {
-        let share = self.plan.tracing.share;
-        share >= 1.0 || self.luck.draw(entity, Purpose::Sample, key).chance(share)
+        let sample_rate = self.plan.tracing.share;
+        sample_rate >= 1.0
+            || self
+                .luck
+                .draw(entity, Purpose::Sample, key)
+                .chance(sample_rate)
     }
 
-    /// Sends a packet, for the first time or again.
+    /// Sends or retransmits a packet.
     pub(super) fn send(&mut self, packet: Packet) {
         if self.faults.find_link(packet.link).is_none() {
             return self.receive_probe_response(packet);
@@ -44,7 +48,8 @@ impl Simulation {
         self.send_on(self.stream_of(&packet), packet);
     }
 
-    /// A batch of events takes one round trip: its first delivery and its last response. True for the messages in between.
+    /// True if the packet is part of an event batch, but is neither its first request nor its last response. Only those two messages pay for the
+    /// batch's single round trip.
     #[inline(never)]
     fn is_inside_batch(&self, packet: &Packet) -> bool {
         let (Body::Request { call, .. } | Body::Response { call, .. }) = packet.body else {
@@ -59,7 +64,9 @@ impl Simulation {
             Some(driver.batch_neighbours(call.route, call.context.key, call.context.value))
         });
         let is_request = matches!(packet.body, Body::Request { .. });
-        neighbours.is_some_and(|(earlier, later)| if is_request { earlier } else { later })
+        neighbours.is_some_and(
+            |(has_previous, has_next)| if is_request { has_previous } else { has_next },
+        )
     }
 
     /// Sends a packet on an ordered stream, or else on a connection of its own.
@@ -83,7 +90,7 @@ impl Simulation {
         }
     }
 
-    /// The response to an abandoned attempt has no stream: the caller ignores it.
+    /// The multiplexed stream that carries a call's packet. Returns `None` for an abandoned attempt, whose response the caller ignores.
     #[inline(never)]
     fn stream_of_call(&self, packet: &Packet) -> Option<StreamId> {
         let (Body::Request { call, .. } | Body::Response { call, .. } | Body::Begun { call }) =
@@ -120,7 +127,7 @@ impl Simulation {
         }
     }
 
-    /// A multiplexed connection has stopped retransmitting. If its caller was sending, the pool replaces it.
+    /// Handles a multiplexed connection that has reached its retransmission limit. If the caller was the sender, its pool replaces the connection.
     #[cold]
     fn abort_connection(&mut self, stream: StreamId) {
         if stream.connection != 0 && stream.link.is_multiple_of(2) {
@@ -135,10 +142,10 @@ impl Simulation {
         let stream = self
             .stream_of(&packet)
             .filter(|stream| stream.connection != 0);
-        let at = self.now + RETRANSMISSION_LIMIT;
-        if let Some(stream) = stream.filter(|_| at < Instant::ZERO + self.plan.duration) {
+        let give_up_at = self.now + RETRANSMISSION_LIMIT;
+        if let Some(stream) = stream.filter(|_| give_up_at < Instant::ZERO + self.plan.duration) {
             let id = SegmentId::none(stream);
-            self.schedule(at, TimerOwner::Segment(id).into());
+            self.schedule(give_up_at, TimerOwner::Segment(id).into());
         }
         let out = Output::new(self.now, &mut self.queue, &mut self.recorder);
         self.transport.drop_permanently(packet, &self.settings, out);

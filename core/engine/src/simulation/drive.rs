@@ -28,12 +28,12 @@ impl Simulation {
     pub(super) fn drive(
         &mut self,
         process: u32,
-        act: impl FnOnce(&mut dyn Driver, &mut Context<'_>),
+        action: impl FnOnce(&mut dyn Driver, &mut Context<'_>),
     ) {
         let Some(mut driver) = self.processes.take_driver(process) else {
             return;
         };
-        act(&mut *driver, &mut Context { run: self, process });
+        action(&mut *driver, &mut Context { run: self, process });
         self.processes.put_driver(process, driver);
     }
 
@@ -48,11 +48,11 @@ impl Simulation {
 
     /// Restores a process's driver from its disk.
     pub(super) fn recover_driver(&mut self, process: u32) {
-        let life = self
+        let incarnation = self
             .processes
             .machine(process)
             .map_or(0, |machine| machine.life);
-        self.drive(process, |driver, run| driver.recover(life, run));
+        self.drive(process, |driver, run| driver.recover(incarnation, run));
     }
 
     /// Crashes a process's driver and starts a new incarnation.
@@ -64,12 +64,12 @@ impl Simulation {
     }
 
     /// Completes a disk sync, unless the process has crashed since it began.
-    pub(super) fn synced(&mut self, process: u32, life: u32) {
+    pub(super) fn synced(&mut self, process: u32, incarnation: u32) {
         // A stale completion would mark the records of the new incarnation as durable too early.
         if self
             .processes
             .machine(process)
-            .is_some_and(|machine| machine.life == life)
+            .is_some_and(|machine| machine.life == incarnation)
         {
             self.drive(process, |driver, run| driver.synced(run));
         }
@@ -90,7 +90,7 @@ impl Simulation {
         self.drive(process, |driver, run| driver.act(task, request, run));
     }
 
-    /// Forwards a request to other nodes on behalf of the driver.
+    /// Passes a request to the driver, which forwards it to other nodes.
     pub(super) fn pass_on(&mut self, process: u32, task: TaskId, reach: Reach, request: &Request) {
         self.drive(process, |driver, run| {
             driver.pass_on(task, reach, request, run);
@@ -154,24 +154,24 @@ impl Runtime for Context<'_> {
         });
     }
 
-    fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter) {
+    fn converse(&mut self, conversation: u64, address: Way, kind: MessageKind, letter: Letter) {
         let shape = &self.run.shape;
-        let callee = shape.routes[way.route as usize].to as usize;
+        let callee = shape.routes[address.route as usize].to as usize;
         let sender = shape.processes[self.process as usize].replica;
-        let (first, last) = match (shape.traits[callee].is_store, way.back) {
+        let (first_replica, last_replica) = match (shape.traits[callee].is_store, address.back) {
             (false, _) => (0, 0),
             (true, true) => (sender, sender),
             (true, false) => (0, shape.topology.nodes[callee].members() - 1),
         };
-        for replica in first..=last {
+        for replica in first_replica..=last_replica {
             let transport = &mut self.run.transport;
-            let letter = if replica == last {
+            let letter = if replica == last_replica {
                 Some(letter)
             } else {
                 transport.payloads().copy(letter)
             };
             let packet = letter.and_then(|letter| {
-                transport.conversation_packet(conversation, (way, replica), kind, letter)
+                transport.conversation_packet(conversation, (address, replica), kind, letter)
             });
             if let Some(packet) = packet {
                 self.run.send(packet);
@@ -294,10 +294,10 @@ impl Runtime for Context<'_> {
         let fraction = self
             .draw(Purpose::Timer, DrawKey::ordinal(timer_ordinal))
             .uniform();
-        let wait = min + (max - min).scaled(fraction);
+        let delay = min + (max - min).scaled(fraction);
         let process = self.process;
         self.run
-            .schedule_locally(process, wait, Event::Timer { process, key });
+            .schedule_locally(process, delay, Event::Timer { process, key });
     }
 
     fn wake_after(&mut self, span: Span, key: TimerKey) {
@@ -317,8 +317,9 @@ impl Runtime for Context<'_> {
         if let Some(fsync) = &self.run.settings.nodes[node as usize].fsync {
             let duration = fsync.sample(draw);
             self.run.recorder.note_sync(node, duration);
-            let at = self.run.now + duration;
-            self.run.schedule(at, Event::Synced { process, life });
+            let completes_at = self.run.now + duration;
+            self.run
+                .schedule(completes_at, Event::Synced { process, life });
         }
     }
 
@@ -380,8 +381,8 @@ impl Runtime for Context<'_> {
 
     fn note_deduplicated(&mut self, task: TaskId) {
         if self.run.recorder.follows_any() {
-            let deduplicated = Annotation::Deduplicated(task);
-            self.run.recorder.annotate(self.run.now, deduplicated);
+            let annotation = Annotation::Deduplicated(task);
+            self.run.recorder.annotate(self.run.now, annotation);
         }
     }
 
@@ -400,15 +401,15 @@ impl Runtime for Context<'_> {
     }
 
     fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
-        let first = self.process - self.run.shape.processes[self.process as usize].replica;
-        let entity = self.run.shape.processes[first as usize].entity;
+        let first_process = self.process - self.run.shape.processes[self.process as usize].replica;
+        let entity = self.run.shape.processes[first_process as usize].entity;
         self.run.initial_rng.draw(entity, purpose, key)
     }
 
     fn callee_draw(&self, route: u16, purpose: Purpose, key: DrawKey) -> Draw {
         let shape = &self.run.shape;
-        let first = shape.topology.nodes[shape.routes[route as usize].to as usize].first;
-        let entity = shape.processes[first as usize].entity;
+        let first_process = shape.topology.nodes[shape.routes[route as usize].to as usize].first;
+        let entity = shape.processes[first_process as usize].entity;
         self.run.initial_rng.draw(entity, purpose, key)
     }
 

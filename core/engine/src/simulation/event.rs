@@ -8,7 +8,7 @@ use crate::vocabulary::{CrashCause, Outcome};
 
 /// A scheduled simulation event. It is kept small, because it is copied in and out of the queue.
 ///
-/// The tag takes four bytes, so that a packet follows it without padding and no field shares a word with it.
+/// The enum tag takes four bytes, so that a packet follows the tag without padding and no field shares its word.
 #[derive(Clone, Copy, Debug)]
 #[repr(u32)]
 pub enum Event {
@@ -120,7 +120,7 @@ pub enum Event {
         /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
-    /// A startup probe is due.
+    /// A process's next startup probe runs.
     Probe {
         /// Index of the process, among all processes of the simulation.
         process: u32,
@@ -150,7 +150,7 @@ pub enum Event {
     },
     /// The deadline of a task (request in progress) expires, possibly while the task is running on a CPU.
     CpuDeadline(TaskId),
-    /// An active health check is due. The second field is its sequence number, from 0.
+    /// An active health check is sent. The second field is its sequence number, from 0.
     HealthCheck(HealthCheck, u32),
     /// A readiness or liveness probe starts, reaches its process, passes or fails.
     Kubelet(ProbeId, ProbeStage),
@@ -186,7 +186,7 @@ impl From<TimerOwner> for Event {
     }
 }
 
-/// The timeouts or the hedge delays of one route.
+/// Identifies one route's list of attempt timeouts or of hedge delays.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RouteTimers {
     pub(super) route: u16,
@@ -218,9 +218,9 @@ impl AttemptTimer {
 pub struct HealthCheck {
     pub(super) process: u32,
     pub(super) route: u16,
-    /// The replica of the callee.
+    /// The index of the checked replica within the callee.
     pub(super) callee: u32,
-    /// Number of starts and stops of the caller.
+    /// The caller's count of starts and stops at scheduling time, to detect a stale event.
     pub(super) starts: u32,
 }
 

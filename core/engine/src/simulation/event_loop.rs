@@ -94,8 +94,8 @@ impl Simulation {
 
     /// Simulates up to the time `moment`, then derives all further random numbers from `seed`.
     ///
-    /// Earlier draws stand even if they take effect later: the arrival of a message in flight, the end of work in progress, a running
-    /// timer, or a client's next request.
+    /// Random values that were already drawn stay in effect, such as the arrival of a message in flight, the end of work in progress, a running timer,
+    /// or a client's next request.
     #[doc(alias = "reseed")]
     #[must_use]
     pub fn with_luck_from(mut self, moment: Instant, seed: Seed) -> Self {
@@ -118,8 +118,8 @@ impl Simulation {
     /// Simulates up to `events` more events, and reports whether the run has ended.
     pub fn advance(&mut self, events: u32) -> Progress {
         for _ in 0..events {
-            let is_over = self.over_budget().is_some();
-            if is_over || self.queue.next_at().is_none_or(|next| next > self.end) {
+            let is_over_budget = self.over_budget().is_some();
+            if is_over_budget || self.queue.next_at().is_none_or(|next| next > self.end) {
                 return Progress::Ended;
             }
             if let Some((at, event)) = self.queue.pop() {
@@ -279,13 +279,13 @@ impl Simulation {
     /// Holds an event for a paused process. Returns false if the event can be handled now.
     #[cold]
     fn hold(&mut self, event: Event) -> bool {
-        let paused = self.process_of(&event).filter(|&process| {
+        let paused_process = self.process_of(&event).filter(|&process| {
             self.faults.process(process).stands_still() || self.is_throttled(process)
         });
-        if let Some(process) = paused {
+        if let Some(process) = paused_process {
             self.faults.hold(process, event);
         }
-        paused.is_some()
+        paused_process.is_some()
     }
 
     fn handle_first_timer(&mut self, TimerList(owner): TimerList) {
@@ -326,7 +326,7 @@ impl Simulation {
     #[inline]
     pub(super) fn process_of(&self, event: &Event) -> Option<u32> {
         match event {
-            // The host's kernel answers these even while the process is paused.
+            // The host's kernel answers TCP checks and handshakes even while the process is paused.
             Event::Deliver(packet)
                 if self.is_tcp_check(packet) || self.is_tcp_handshake(packet) =>
             {
@@ -387,10 +387,10 @@ impl Simulation {
     /// Records the load of a process after it changed.
     pub(super) fn note_load(&mut self, process: u32) {
         let state = &self.processes[process];
-        let working = state.machine.as_ref().map_or(0, |machine| machine.working);
-        let (slots, queued, parked) = self.tasks.load(process);
-        let busy = slots + parked + working;
+        let driver_operations = state.machine.as_ref().map_or(0, |machine| machine.working);
+        let (busy_threads, queued, parked) = self.tasks.load(process);
+        let busy = busy_threads + parked + driver_operations;
         self.recorder
-            .load_with_slots(self.now, process, busy, queued, slots);
+            .load_with_slots(self.now, process, busy, queued, busy_threads);
     }
 }

@@ -36,15 +36,15 @@ impl Simulation {
             return controllers::step(self, index, input);
         }
         let targets = self.resolve_targets(fault);
-        let planned = &self.plan.faults[fault as usize];
-        if let Some(turns) = planned.turns {
-            match turns {
+        let planned_fault = &self.plan.faults[fault as usize];
+        if let Some(schedule) = planned_fault.turns {
+            match schedule {
                 Turns::Outages(_) => self.begin_outages(fault, &targets.processes),
                 Turns::Rollout(settings) => {
                     controllers::adopt(self, fault, settings, &targets.processes);
                 }
             }
-        } else if let Some(effect) = planned.effect {
+        } else if let Some(effect) = planned_fault.effect {
             self.faults.apply(fault, effect, &targets);
             self.recompute_conditions(&targets.processes, &targets.links);
             if effect == Effect::Flush {
@@ -97,20 +97,20 @@ impl Simulation {
     /// Resolves the targets of a starting fault. Leader targets depend on the current leader.
     fn resolve_targets(&mut self, fault: u32) -> Targets {
         let plan = Arc::clone(&self.plan);
-        let planned = &plan.faults[fault as usize];
+        let planned_fault = &plan.faults[fault as usize];
         let mut targets = Targets {
-            processes: planned.processes.clone(),
-            links: planned.links.clone(),
+            processes: planned_fault.processes.clone(),
+            links: planned_fault.links.clone(),
         };
-        if let Some(target) = &planned.dynamic_target {
-            let leader = |store: u16| {
+        if let Some(target) = &planned_fault.dynamic_target {
+            let leader_of = |store: u16| {
                 let replicas = self.shape.topology.nodes[store as usize].processes();
                 self.processes.leader(replicas, &self.faults)
             };
-            let resolved = target.resolve(&self.shape, fault, leader);
-            targets.processes.extend(&resolved.processes);
-            targets.links.extend(&resolved.links);
-            self.recorder.resolve_target(resolved);
+            let resolved_target = target.resolve(&self.shape, fault, leader_of);
+            targets.processes.extend(&resolved_target.processes);
+            targets.links.extend(&resolved_target.links);
+            self.recorder.resolve_target(resolved_target);
         }
         targets
     }
@@ -127,9 +127,9 @@ impl Simulation {
 
     /// Recomputes the conditions of processes and links, and applies the differences.
     pub(super) fn recompute_conditions(&mut self, processes: &[u32], links: &[u32]) {
-        let renewed = self.faults.recompute_processes(processes);
-        let healed = self.faults.recompute_links(links);
-        for (process, old, new) in renewed {
+        let condition_changes = self.faults.recompute_processes(processes);
+        let healed_links = self.faults.recompute_links(links);
+        for (process, old, new) in condition_changes {
             let replica = self.processes.replica(process);
             let node = &self.settings.nodes[self.processes[process].node as usize];
             let status = replica.status(&new, node);
@@ -140,7 +140,7 @@ impl Simulation {
         }
         let mut out = Output::new(self.now, &mut self.queue, &mut self.recorder);
         self.transport
-            .release_held(&healed, &self.settings, &mut out);
+            .release_held(&healed_links, &self.settings, &mut out);
     }
 
     fn change_process(&mut self, process: u32, old: ProcessCondition, new: ProcessCondition) {
@@ -158,10 +158,10 @@ impl Simulation {
             (true, true) | (false, false) => {}
         }
         if (old.clock_offset, old.clock_rate) != (new.clock_offset, new.clock_rate) {
-            let jump = new.clock_offset.saturating_sub(old.clock_offset);
+            let clock_step = new.clock_offset.saturating_sub(old.clock_offset);
             self.processes[process]
                 .wall_clock
-                .adjust(self.now, jump, new.clock_rate);
+                .adjust(self.now, clock_step, new.clock_rate);
         }
         if old.clock_rate != new.clock_rate {
             self.change_rate(process, new.clock_rate);
@@ -190,7 +190,7 @@ impl Simulation {
         self.crash_driver(process);
         self.drop_connections_of(process, host_is_up);
         replicas::step(self, process, Input::Exited);
-        // This comes last, because the steps above may send packets, and a dead process retransmits nothing.
+        // Drop the buffered packets last, because the steps above may send more, and a crashed process must not retransmit them.
         self.transport.forget_held_by(process);
     }
 }

@@ -1,13 +1,13 @@
-//! Records which event scheduled which, so that a wait can be followed back through disks, messages and timers.
+//! Records the cause of each simulation event, so that a delay can be traced back through disk syncs, messages and timers.
 //!
-//! It observes the event queue from outside the event loop, so an ordinary run pays nothing for it.
+//! The event queue is observed from outside the event loop, so a normal run has no overhead.
 
 use netsplit_base::time::Instant;
 
 use super::event::{TimerList, TimerOwner};
 use super::{Event, Progress, Simulation};
 
-/// Later events are not recorded, which bounds the memory at 80 MB.
+/// The maximum number of events to record, which bounds memory use at 80 MB.
 const MAX_EVENTS: usize = 2_000_000;
 
 /// The activity that an event completes.
@@ -27,7 +27,7 @@ pub enum Trigger {
     Other,
 }
 
-/// An activity, from the event that scheduled it to its own event.
+/// A timed activity, such as a disk sync. It starts when an event is scheduled and ends when that event is handled.
 #[derive(Clone, Copy, Debug)]
 pub struct Activity {
     /// The kind of activity.
@@ -41,11 +41,11 @@ pub struct Activity {
 }
 
 #[derive(Debug)]
-struct Handled {
+struct HandledEvent {
     at: Instant,
     /// The event's position in the order of scheduling.
     sequence: u64,
-    /// The position of the first event that this event scheduled.
+    /// The sequence number of the first event that this event scheduled.
     first_child: u64,
     trigger: Trigger,
     /// The process that handled the event; `u32::MAX` if none.
@@ -56,52 +56,55 @@ struct Handled {
 
 /// The events of a run in the order of handling.
 #[derive(Debug, Default)]
-pub struct Lineage(Vec<Handled>);
+pub struct Lineage(Vec<HandledEvent>);
 
 impl Lineage {
-    /// Like [`Simulation::advance`]. It must drive the simulation from its first event.
+    /// Like [`Simulation::advance`], but records each event's cause. Use it for the whole run, starting with the first event.
     pub fn advance(&mut self, run: &mut Simulation, events: u32) -> Progress {
         // Without drivers, the recorded steps already explain every wait.
         if run.settings.nodes.iter().all(|node| node.machine.is_none()) {
             return run.advance(events);
         }
-        for done in 0..events {
-            let next = run.queue.peek().filter(|_| self.0.len() < MAX_EVENTS);
-            let Some((sequence, event)) = next else {
-                return run.advance(events - done);
+        for handled_count in 0..events {
+            let next_event = run.queue.peek().filter(|_| self.0.len() < MAX_EVENTS);
+            let Some((sequence, event)) = next_event else {
+                return run.advance(events - handled_count);
             };
-            let (first_child, records) = (run.queue.scheduled(), run.recorder.records());
+            let (first_child, records_before) = (run.queue.scheduled(), run.recorder.records());
             let process = run.process_of(&event).unwrap_or(u32::MAX);
             if run.advance(1) == Progress::Ended {
                 return Progress::Ended;
             }
-            self.0.push(Handled {
+            self.0.push(HandledEvent {
                 at: run.now,
                 sequence,
                 first_child,
                 trigger: trigger(&event),
                 process,
-                has_record: run.recorder.records() > records,
+                has_record: run.recorder.records() > records_before,
             });
         }
         Progress::Running
     }
 
-    /// The gapless chain of activities that made a process act at an instant, latest first. It is empty if that event is unknown.
+    /// The unbroken chain of activities that led `process` to act at time `at`, latest first. Empty if no such event was recorded.
     pub fn chain(&self, process: u32, at: Instant) -> impl Iterator<Item = Activity> + '_ {
-        let first = self.0.partition_point(|event| event.at < at);
-        let mut simultaneous = self.0[first..].iter().take_while(|event| event.at == at);
-        let mut next = simultaneous.find(|event| event.process == process && event.has_record);
+        let start_index = self.0.partition_point(|event| event.at < at);
+        let mut events_at_instant = self.0[start_index..]
+            .iter()
+            .take_while(|event| event.at == at);
+        let mut next_event =
+            events_at_instant.find(|event| event.process == process && event.has_record);
         std::iter::from_fn(move || {
-            let event = next?;
-            let later = self
+            let event = next_event?;
+            let after_parent = self
                 .0
                 .partition_point(|other| other.first_child <= event.sequence);
-            next = self.0[..later].last();
+            next_event = self.0[..after_parent].last();
             Some(Activity {
                 trigger: event.trigger,
                 process: (event.process != u32::MAX).then_some(event.process),
-                from: next.map_or(Instant::ZERO, |parent| parent.at),
+                from: next_event.map_or(Instant::ZERO, |parent| parent.at),
                 to: event.at,
             })
         })

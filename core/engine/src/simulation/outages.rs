@@ -5,7 +5,7 @@
 //! up -------------> down -----------> up ...      up for MTTF / (MTTF + MTTR) of the time
 //! ```
 //!
-//! Each duration is drawn by process and failure count, so the outage schedule is independent of everything else in the run.
+//! Each duration's random number depends only on the process and its failure count, so nothing else in the run affects the outage schedule.
 
 use netsplit_base::luck::{DrawKey, Luck, Purpose, Seed};
 use netsplit_base::time::Span;
@@ -41,37 +41,40 @@ impl Simulation {
 
     fn schedule_outage(&mut self, outage: Outage) {
         if let Some(Turns::Outages(outages)) = self.plan.faults[outage.fault as usize].turns {
-            let at = self.now + delay(&self.plan, self.luck, outage, outages);
+            let at = self.now + transition_delay(&self.plan, self.luck, outage, outages);
             self.queue.schedule(at, Class::Fault, Event::Outage(outage));
         }
     }
 }
 
-/// The time from a process's previous failure or repair to this one.
-fn delay(plan: &Plan, luck: Luck, outage: Outage, outages: Outages) -> Span {
+/// Samples the time from a process's previous failure or repair until the transition `outage`.
+fn transition_delay(plan: &Plan, rng: Luck, outage: Outage, outages: Outages) -> Span {
     let entity = plan.shape.processes[outage.process as usize].entity;
     let key = DrawKey::ordinal(u64::from(outages.place) << 32 | u64::from(outage.number));
-    outage.after(outages, luck.draw(entity, Purpose::Outage, key).uniform())
+    outage.after(outages, rng.draw(entity, Purpose::Outage, key).uniform())
 }
 
-/// The seconds of the measurement window for which the `outages` of a fault take its fixed targets down, summed over the targets.
+/// The total downtime, in seconds, that a fault's random outages cause within the measurement window. It is summed over the fault's fixed targets.
 pub fn measured_downtime(plan: &Plan, seed: Seed, fault: u32, outages: Outages) -> f64 {
-    let (planned, luck) = (&plan.faults[fault as usize], Luck::new(seed));
-    let (end, mut seconds) = (planned.to.min(plan.window.1), 0.0);
-    for &process in &planned.processes {
-        let (mut now, mut number) = (planned.from, 0);
+    let (planned_fault, rng) = (&plan.faults[fault as usize], Luck::new(seed));
+    let (end, mut downtime_secs) = (planned_fault.to.min(plan.window.1), 0.0);
+    for &process in &planned_fault.processes {
+        let (mut now, mut number) = (planned_fault.from, 0);
         while now < end {
             let outage = Outage {
                 fault,
                 process,
                 number,
             };
-            let next = now + delay(plan, luck, outage, outages);
+            let next_transition = now + transition_delay(plan, rng, outage, outages);
             if !outage.is_failure() {
-                seconds += next.min(end).since(now.max(plan.window.0)).as_secs();
+                downtime_secs += next_transition
+                    .min(end)
+                    .since(now.max(plan.window.0))
+                    .as_secs();
             }
-            (now, number) = (next, number + 1);
+            (now, number) = (next_transition, number + 1);
         }
     }
-    seconds
+    downtime_secs
 }

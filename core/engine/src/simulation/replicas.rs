@@ -13,7 +13,7 @@ use crate::kernel::Class;
 use crate::packet::Packet;
 use crate::vocabulary::CrashCause;
 
-/// Takes the absent replicas down before the run begins.
+/// Marks the replicas that do not exist yet as down, before the run begins.
 pub(super) fn remove_absent(run: &mut Simulation) {
     let plan = Arc::clone(&run.plan);
     for process in plan.absent_processes() {
@@ -22,7 +22,7 @@ pub(super) fn remove_absent(run: &mut Simulation) {
             run.apply_to_cpu(process, &condition);
         }
         run.set_listed(process, Unlisted::Absent, false);
-        // In its first incarnation, a driver assumes that it was already running before the run began.
+        // Skip incarnation 0, in which a driver assumes that it was already running before the run began.
         if let Some(machine) = run.processes.machine(process) {
             machine.life = 1;
         }
@@ -51,7 +51,7 @@ pub(super) fn probe_startup(run: &mut Simulation, process: u32, starts: u32) {
 pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
     let (running, queued, parked) = run.tasks.load(process);
     let process_plan = run.shape.processes[process as usize];
-    let first = run.replica_effects.len();
+    let first_effect = run.replica_effects.len();
     let mut context = Context {
         now: run.now,
         node: &run.settings.nodes[process_plan.node as usize],
@@ -67,10 +67,10 @@ pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
         effects: &mut run.replica_effects,
     };
     run.processes.replicas[process as usize].step(input, &mut context);
-    for index in first..run.replica_effects.len() {
+    for index in first_effect..run.replica_effects.len() {
         execute(run, process, run.replica_effects[index]);
     }
-    run.replica_effects.truncate(first);
+    run.replica_effects.truncate(first_effect);
 }
 
 fn execute(run: &mut Simulation, process: u32, effect: Effect) {
@@ -121,9 +121,9 @@ fn execute(run: &mut Simulation, process: u32, effect: Effect) {
 
 fn launch(run: &mut Simulation, process: u32) {
     let deployment = run.plan.deployment_of(run.processes[process].node);
-    let index = run.processes.replica(process).version().checked_sub(1);
+    let release_index = run.processes.replica(process).version().checked_sub(1);
     let release = deployment
-        .zip(index)
+        .zip(release_index)
         .map(|(deployment, index)| &deployment.releases[index as usize]);
     run.faults.add_process(process, release);
     run.recompute_conditions(&[process], &[]);
@@ -145,7 +145,7 @@ impl Simulation {
         self.queue.schedule(self.now, Class::Fault, crash);
     }
 
-    /// Takes the response to an HTTP probe. The result is an event, so that a process is never killed while it finishes a task.
+    /// Handles the response to an HTTP probe. The result is deferred to an event, so that a process is never killed in the middle of finishing a task.
     #[cold]
     pub(super) fn receive_probe_response(&mut self, packet: Packet) {
         if let Some(result) = ProbeId::result(&packet, &self.processes.replicas) {

@@ -1,4 +1,4 @@
-//! The state of a run, composed of its parts.
+//! The [`Simulation`] struct, which holds all state of a run in progress.
 
 use std::sync::Arc;
 
@@ -45,16 +45,16 @@ pub struct Simulation {
     pub(super) deployments: Deployments,
     pub(super) tasks: Tasks,
     pub(super) processes: Processes,
-    /// The effects that are being executed. A nested step appends its own, and removes them when it is done.
+    /// A stack of the replica lifecycle effects being executed. A nested step pushes its effects and pops them when it finishes.
     pub(super) replica_effects: Vec<replica::Effect>,
-    /// Sequence numbers of events, if a consumer uses them.
+    /// The sequence numbers of published events, for consumers that restore event order.
     pub(super) sequences: Sequences,
     pub(super) saga_steps: SagaSteps,
     pub(super) recorder: Recorder,
     pub(super) end: Instant,
     pub(super) events: u64,
     pub(super) budget: u64,
-    /// The number of events at which memory is counted next.
+    /// The event count at which memory use is next checked.
     pub(super) next_memory_check: u64,
     pub(super) truncated: Option<Budget>,
 }

@@ -5,22 +5,22 @@
 pub struct BallotId(pub u32);
 
 impl BallotId {
-    /// Bits of the proposer: a store has 18 processes at most.
-    const BITS: u32 = 5;
+    /// The number of bits for the proposer's index. Five suffice, because a store has at most 18 processes.
+    const PROPOSER_BITS: u32 = 5;
 
     /// Creates a proposer's ballot for a round.
     pub const fn new(round: u32, proposer: u32) -> Self {
-        Self(round << Self::BITS | proposer & ((1 << Self::BITS) - 1))
+        Self(round << Self::PROPOSER_BITS | proposer & ((1 << Self::PROPOSER_BITS) - 1))
     }
 
     /// The ballot's round, from 1; 0 means that there is no ballot.
     pub const fn round(self) -> u32 {
-        self.0 >> Self::BITS
+        self.0 >> Self::PROPOSER_BITS
     }
 
     /// Index of the proposer within its node, from 0.
     pub const fn proposer(self) -> u32 {
-        self.0 & ((1 << Self::BITS) - 1)
+        self.0 & ((1 << Self::PROPOSER_BITS) - 1)
     }
 }
 

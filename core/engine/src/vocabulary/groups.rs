@@ -40,9 +40,9 @@ impl GroupMembers {
         let Self {
             members, outgoing, ..
         } = self;
-        let has_new = 2 * (members & replicas).count_ones() > members.count_ones();
-        let has_old = 2 * (outgoing & replicas).count_ones() > outgoing.count_ones();
-        has_new && (has_old || outgoing == 0)
+        let has_new_majority = 2 * (members & replicas).count_ones() > members.count_ones();
+        let has_old_majority = 2 * (outgoing & replicas).count_ones() > outgoing.count_ones();
+        has_new_majority && (has_old_majority || outgoing == 0)
     }
 
     /// Packs the three bit sets into one `u64`, so that a driver can report the membership as a single state value.
@@ -61,25 +61,25 @@ impl GroupMembers {
 
     /// Formats the membership: `1 2 3`, `1 2 3 and 1 2 4` during joint consensus, or `1 2 3, 4 is a learner`.
     pub fn says(self) -> String {
-        let mut says = list(self.members);
+        let mut description = format_replicas(self.members);
         if self.outgoing != 0 {
-            says = format!("{} and {says}", list(self.outgoing));
+            description = format!("{} and {description}", format_replicas(self.outgoing));
         }
         if self.learners != 0 {
-            let learners = list(self.learners);
+            let learners = format_replicas(self.learners);
             let role = if learners.contains(' ') {
                 "are learners"
             } else {
                 "is a learner"
             };
-            says = format!("{says}, {learners} {role}");
+            description = format!("{description}, {learners} {role}");
         }
-        says
+        description
     }
 }
 
 /// Formats a bit mask as a list of replica numbers, counted from 1.
-fn list(replicas: u16) -> String {
+fn format_replicas(replicas: u16) -> String {
     let indices = (0..u16::BITS).filter(|replica| replicas >> replica & 1 == 1);
     let numbers: Vec<_> = indices.map(|replica| (replica + 1).to_string()).collect();
     numbers.join(" ")
@@ -91,22 +91,22 @@ mod tests {
 
     #[test]
     fn members_are_described_by_their_numbers() {
-        let three = GroupMembers::first(3);
+        let three_members = GroupMembers::first(3);
         let joint = GroupMembers {
             members: 0b1011,
             outgoing: 0b111,
-            ..three
+            ..three_members
         };
         let with_learners = GroupMembers {
             learners: 0b1_1000,
-            ..three
+            ..three_members
         };
-        let says = [three, joint, with_learners].map(GroupMembers::says);
+        let descriptions = [three_members, joint, with_learners].map(GroupMembers::says);
         assert_eq!(
-            says,
+            descriptions,
             ["1 2 3", "1 2 3 and 1 2 4", "1 2 3, 4 5 are learners"]
         );
-        for members in [three, joint, with_learners] {
+        for members in [three_members, joint, with_learners] {
             assert_eq!(GroupMembers::unpacked(members.packed()), members);
         }
     }

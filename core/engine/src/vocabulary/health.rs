@@ -5,7 +5,7 @@ words! {
     pub enum HealthChange {
         /// A caller's health checks took an instance out of load balancing.
         MarkedDown = "is marked down",
-        /// A caller's health checks put an instance back.
+        /// A caller's health checks returned an instance to load balancing.
         MarkedUp = "is marked up",
         /// A replica passed its readiness probe.
         Ready = "passes its readiness probe and receives traffic",

@@ -15,7 +15,7 @@ words! {
         Rejected = "rejected",
         /// The connection was refused or reset, because the process was down.
         Refused = "refused",
-        /// No answer within the timeout, or no time left before the deadline.
+        /// No response arrived within the timeout, or the deadline had already passed.
         Timeout = "timeout",
         /// The process is not the leader, and did nothing.
         NotLeader = "not leader",
@@ -23,11 +23,11 @@ words! {
         Deposed = "deposed",
         /// The caller's breaker was open: nothing was sent.
         BreakerOpen = "breaker open",
-        /// Too few replicas have answered in time: a write may have taken effect or not.
+        /// Too few replicas responded in time. A write may or may not have taken effect.
         Unavailable = "unavailable",
         /// The saga failed, and its completed steps were compensated.
         Compensated = "compensated",
-        /// A compare-and-set found another value than the expected one, and nothing was written.
+        /// A compare-and-set did not find the expected value, so nothing was written.
         Conflict = "conflict",
         /// The caller's bulkhead had no permit in time: nothing was sent.
         BulkheadFull = "bulkhead full",

@@ -1,4 +1,4 @@
-//! The state values that processes report for the inspector.
+//! The state values that processes report for the UI's inspector panel.
 
 use netsplit_base::unit::Unit;
 
@@ -9,13 +9,13 @@ words! {
     pub enum ReportName {
         /// Keys that a store has in memory.
         Keys = "keys",
-        /// Writes that the disk does not have yet.
+        /// The number of writes that are not yet durable.
         Unsynced = "unsynced writes",
         /// The role of a replica in its term: the number of its [`ReplicaRole`].
         Role = "role",
         /// The latest term that a replica has seen.
         Term = "term",
-        /// The replica that this one voted for in its current term, from 1; 0 if it has not voted.
+        /// The 1-based number of the candidate that a replica voted for in its current term; 0 if it has not voted.
         Vote = "voted for",
         /// Entries in a replica's log.
         LogLength = "log",
@@ -25,7 +25,7 @@ words! {
         UnderWay = "operations in flight",
         /// Sagas in progress at an orchestrator.
         Sagas = "sagas in progress",
-        /// Total balance of all accounts of a participant, in dollars: the bits of a signed number.
+        /// The total balance of a participant's accounts, in dollars, as an `i64` cast to `u64`.
         Balance = "total balance",
         /// Open transactions at a database or coordinator.
         Transactions = "open transactions",
@@ -65,7 +65,7 @@ words! {
         Snapshot = "snapshot up to entry",
         /// Hinted writes that a process holds for unreachable replicas.
         Hints = "hinted writes",
-        /// Events that wait for one with a lower sequence number.
+        /// The number of events that are buffered until an earlier event arrives.
         Buffered = "buffered out-of-order events",
         /// The version that a replica runs, from 1.
         Version = "version",

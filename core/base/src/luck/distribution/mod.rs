@@ -11,14 +11,14 @@ pub use sampler::Sampler;
 use crate::time::{SECOND, Span};
 use text::{next_depth, parse_error};
 
-/// Upper limit of parameters and of samples.
+/// The maximum duration of a distribution parameter or a sample.
 const MAX_DURATION: Span = Span(3600 * SECOND);
 
 /// The maximum total number of mixture components, or of points in a quantile list.
 const MAX_COMPONENTS: usize = 32;
 
-/// Tolerance of the sum of weights: the resolution of ten decimals of a percentage.
-const TOLERANCE: f64 = 1e-9;
+/// How far the sum of a mixture's weights may differ from 1.
+const WEIGHT_SUM_TOLERANCE: f64 = 1e-9;
 
 /// Smallest and largest probability that a draw can have.
 const PROBABILITY_RANGE: (f64, f64) = (f64::EPSILON / 2.0, 1.0 - f64::EPSILON / 2.0);
@@ -96,10 +96,10 @@ impl Distribution {
     /// Returns a message that says what was expected and what was found.
     pub fn check(&self) -> Result<(), String> {
         self.check_at_depth(0)?;
-        let parts = self.parts();
-        if parts > MAX_COMPONENTS {
+        let component_count = self.parts();
+        if component_count > MAX_COMPONENTS {
             return Err(format!(
-                "expected a distribution with at most {MAX_COMPONENTS} components or quantiles, found {parts}"
+                "expected a distribution with at most {MAX_COMPONENTS} components or quantiles, found {component_count}"
             ));
         }
         Ok(())
@@ -130,41 +130,44 @@ impl Distribution {
             .quantile(p.clamp(PROBABILITY_RANGE.0, PROBABILITY_RANGE.1))
     }
 
-    fn check_at_depth(&self, level: u32) -> Result<(), String> {
-        if let Some(rule) = self.violated_constraint() {
-            return Err(parse_error(&self.to_string(), rule));
+    fn check_at_depth(&self, depth: u32) -> Result<(), String> {
+        if let Some(constraint) = self.violated_constraint() {
+            return Err(parse_error(&self.to_string(), constraint));
         }
         match self {
             Self::Mixture(parts) => {
-                let level = next_depth(level)?;
+                let child_depth = next_depth(depth)?;
                 parts
                     .iter()
-                    .try_for_each(|(_, part)| part.check_at_depth(level))
+                    .try_for_each(|(_, part)| part.check_at_depth(child_depth))
             }
-            Self::Shifted { rest, .. } => rest.check_at_depth(level),
+            Self::Shifted { rest, .. } => rest.check_at_depth(depth),
             _ => Ok(()),
         }
     }
 
     /// The constraint that the parameters violate, if any. Mixture components are not checked.
     fn violated_constraint(&self) -> Option<&'static str> {
-        let (holds, rule) = match self {
+        let (is_satisfied, constraint) = match self {
             Self::Constant(value) => (*value <= MAX_DURATION, "a time of at most 1h"),
             Self::Uniform { low, high } => (
                 low <= high && *high <= MAX_DURATION,
                 "a minimum no greater than the maximum, both at most 1h",
             ),
-            Self::Exponential { mean } => (positive(*mean), "a mean above zero and at most 1h"),
+            Self::Exponential { mean } => (
+                is_positive_in_range(*mean),
+                "a mean above zero and at most 1h",
+            ),
             Self::Normal { mean, sd } => (
-                positive(*mean) && positive(*sd),
+                is_positive_in_range(*mean) && is_positive_in_range(*sd),
                 "a mean and a standard deviation above zero and at most 1h",
             ),
             Self::Lognormal { p50, p99 } => (
-                positive(*p50) && p50 < p99 && *p99 <= MAX_DURATION,
+                is_positive_in_range(*p50) && p50 < p99 && *p99 <= MAX_DURATION,
                 "a p50 above zero and a larger p99 of at most 1h",
             ),
             Self::Pareto { minimum, alpha } => (
-                positive(*minimum) && (0.1..=100.0).contains(alpha),
+                is_positive_in_range(*minimum) && (0.1..=100.0).contains(alpha),
                 "a minimum above zero and at most 1h, and an exponent from 0.1 to 100",
             ),
             Self::Mixture(parts) => (
@@ -177,11 +180,11 @@ impl Distribution {
                 "a time of at most 1h plus a distribution such as exp(5ms)",
             ),
             Self::Quantiles(points) => (
-                is_ascending(points),
+                is_valid_quantile_list(points),
                 "percentages that increase from 0% to 100%, with non-decreasing times of at most 1h",
             ),
         };
-        (!holds).then_some(rule)
+        (!is_satisfied).then_some(constraint)
     }
 
     /// The total number of mixture components or quantile points, which bounds the work per sample.
@@ -195,21 +198,23 @@ impl Distribution {
     }
 }
 
-fn positive(span: Span) -> bool {
+fn is_positive_in_range(span: Span) -> bool {
     span > Span::ZERO && span <= MAX_DURATION
 }
 
-fn weights_sum_to_one(parts: &[(f64, Distribution)]) -> bool {
-    let total: f64 = parts.iter().map(|(share, _)| share).sum();
-    parts.iter().all(|(share, _)| *share > 0.0) && (total - 1.0).abs() <= TOLERANCE
+fn weights_sum_to_one(components: &[(f64, Distribution)]) -> bool {
+    let total: f64 = components.iter().map(|(weight, _)| weight).sum();
+    components.iter().all(|(weight, _)| *weight > 0.0)
+        && (total - 1.0).abs() <= WEIGHT_SUM_TOLERANCE
 }
 
-fn is_ascending(points: &[(f64, Span)]) -> bool {
+fn is_valid_quantile_list(points: &[(f64, Span)]) -> bool {
     let (Some(first), Some(last)) = (points.first(), points.last()) else {
         return false;
     };
-    let ends = (first.0, last.0) == (0.0, 1.0) && last.1 <= MAX_DURATION;
-    ends && points
-        .windows(2)
-        .all(|pair| pair[0].0 < pair[1].0 && pair[0].1 <= pair[1].1)
+    let has_valid_ends = (first.0, last.0) == (0.0, 1.0) && last.1 <= MAX_DURATION;
+    has_valid_ends
+        && points
+            .windows(2)
+            .all(|pair| pair[0].0 < pair[1].0 && pair[0].1 <= pair[1].1)
 }

@@ -31,7 +31,7 @@ impl Primitive {
             Self::Exponential { mean } => -mean * ln(1.0 - u),
             Self::Normal { mean, sd } => (mean + sd * normal::quantile(u)).max(0.0),
             Self::Lognormal { median, sigma } => median * libm::exp(sigma * normal::quantile(u)),
-            // The power (1 - u)^(-1/alpha) in two steps is faster than `libm::pow`.
+            // Computing (1 - u)^(-1/alpha) with `exp` and `ln` is faster than `libm::pow`.
             Self::Pareto { minimum, alpha } => minimum * libm::exp(-ln(1.0 - u) / alpha),
             Self::Quantiles(points) => interpolate(points, u),
         }
@@ -53,7 +53,7 @@ impl Primitive {
         }
     }
 
-    /// Mean; `None` if it is infinite.
+    /// Returns the mean, or `None` if it is infinite.
     pub(super) fn mean(&self) -> Option<f64> {
         match self {
             Self::Constant(value) => Some(*value),
@@ -69,7 +69,9 @@ impl Primitive {
             Self::Quantiles(points) => Some(
                 points
                     .windows(2)
-                    .map(|ends| (ends[1].0 - ends[0].0) * (ends[0].1 + ends[1].1) / 2.0)
+                    .map(|segment| {
+                        (segment[1].0 - segment[0].0) * (segment[0].1 + segment[1].1) / 2.0
+                    })
                     .sum(),
             ),
         }
@@ -78,8 +80,11 @@ impl Primitive {
 
 /// The duration at cumulative probability `u`, by linear interpolation.
 fn interpolate(points: &[(f64, f64)], u: f64) -> f64 {
-    let above = points.partition_point(|(p, _)| *p <= u);
-    match (points.get(above.wrapping_sub(1)), points.get(above)) {
+    let upper_index = points.partition_point(|(p, _)| *p <= u);
+    match (
+        points.get(upper_index.wrapping_sub(1)),
+        points.get(upper_index),
+    ) {
         (Some((p, low)), Some((next, high))) => low + (high - low) * ((u - p) / (next - p)),
         (Some((_, end)), None) | (None, Some((_, end))) => *end,
         (None, None) => 0.0,
@@ -88,8 +93,11 @@ fn interpolate(points: &[(f64, f64)], u: f64) -> f64 {
 
 /// The cumulative probability of the duration `x`, by linear interpolation.
 fn interpolate_cdf(points: &[(f64, f64)], x: f64) -> f64 {
-    let above = points.partition_point(|(_, length)| *length <= x);
-    match (points.get(above.wrapping_sub(1)), points.get(above)) {
+    let upper_index = points.partition_point(|(_, duration)| *duration <= x);
+    match (
+        points.get(upper_index.wrapping_sub(1)),
+        points.get(upper_index),
+    ) {
         (Some((p, low)), Some((next, high))) => p + (next - p) * ((x - low) / (high - low)),
         (Some(_), None) => 1.0,
         (None, _) => 0.0,

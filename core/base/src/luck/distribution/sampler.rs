@@ -21,7 +21,7 @@ struct Component {
 #[derive(Clone, Debug)]
 pub struct Sampler {
     parts: Box<[Component]>,
-    /// The value of every sample, if all are the same. Most links have such a latency.
+    /// The value of every sample if the distribution is constant, as the latency of most network links is.
     constant: Option<Span>,
 }
 
@@ -37,9 +37,8 @@ impl Sampler {
         }
         match &*self.parts {
             [only] => only.at(draw.uniform()),
-            parts => {
-                choose(parts, draw.second()).map_or(Span::ZERO, |part| part.at(draw.uniform()))
-            }
+            parts => choose_component(parts, draw.second())
+                .map_or(Span::ZERO, |part| part.at(draw.uniform())),
         }
     }
 
@@ -51,9 +50,9 @@ impl Sampler {
         if let Some(span) = self.constant {
             return span;
         }
-        let score = correlation.sqrt() * normal::quantile(common.uniform())
+        let z_score = correlation.sqrt() * normal::quantile(common.uniform())
             + (1.0 - correlation).sqrt() * normal::quantile(independent.uniform());
-        self.quantile(normal::cdf(score).clamp(f64::EPSILON, 1.0 - f64::EPSILON))
+        self.quantile(normal::cdf(z_score).clamp(f64::EPSILON, 1.0 - f64::EPSILON))
     }
 
     pub(super) fn compile(distribution: &Distribution) -> Self {
@@ -84,10 +83,10 @@ impl Sampler {
         if span >= MAX_DURATION {
             return 1.0;
         }
-        let below = |part: &Component| {
+        let weighted_cdf = |part: &Component| {
             part.share * part.primitive.cdf(span.0 as f64 - part.offset.0 as f64)
         };
-        self.parts.iter().map(below).sum::<f64>().min(1.0)
+        self.parts.iter().map(weighted_cdf).sum::<f64>().min(1.0)
     }
 
     /// Mean in seconds; `None` if it is infinite.
@@ -104,12 +103,12 @@ impl Sampler {
     pub(super) fn quantile(&self, p: f64) -> Span {
         match &*self.parts {
             [only] => only.at(p),
-            _ => self.bisect(p),
+            _ => self.bisect_quantile(p),
         }
     }
 
-    /// The quantile of a mixture has no closed form, but 42 bisections of an hour are exact to the nanosecond.
-    fn bisect(&self, p: f64) -> Span {
+    /// Finds the `p`-quantile of a mixture, which has no closed form. 42 bisections narrow one hour down to a nanosecond.
+    fn bisect_quantile(&self, p: f64) -> Span {
         let (mut low, mut high) = (0, MAX_DURATION.0);
         while low < high {
             let middle = u64::midpoint(low, high);
@@ -131,15 +130,15 @@ impl Component {
     }
 }
 
-/// The component whose range of weights contains `at`; the last one if rounding left the sum below one.
-fn choose(parts: &[Component], at: f64) -> Option<&Component> {
-    parts
+/// Selects the component whose cumulative weight range contains `uniform`. Falls back to the last component if rounding left the total weight below 1.
+fn choose_component(components: &[Component], uniform: f64) -> Option<&Component> {
+    components
         .iter()
-        .find(|part| at < part.cumulative_weight)
-        .or(parts.last())
+        .find(|part| uniform < part.cumulative_weight)
+        .or(components.last())
 }
 
-/// Appends the components of `distribution`. Nested mixtures multiply their weights, so one uniform chooses among all.
+/// Appends the components of `distribution`. The weights of nested mixtures are multiplied, so a single random number can select any component.
 fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Vec<Component>) {
     let nanos = |span: &Span| span.0 as f64;
     let primitive = match distribution {
@@ -165,10 +164,10 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
             return flatten(rest, share, offset + *more, parts);
         }
         Distribution::Mixture(mixed) => {
-            let total: f64 = mixed.iter().map(|(share, _)| share).sum();
-            return mixed
-                .iter()
-                .for_each(|(weight, part)| flatten(part, share * weight / total, offset, parts));
+            let total_weight: f64 = mixed.iter().map(|(share, _)| share).sum();
+            return mixed.iter().for_each(|(weight, part)| {
+                flatten(part, share * weight / total_weight, offset, parts)
+            });
         }
     };
     parts.push(Component {

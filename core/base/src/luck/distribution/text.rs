@@ -12,7 +12,7 @@ const MAX_DEPTH: u32 = 4;
 /// The expected form of a duration, for error messages.
 const DURATION_SYNTAX: &str = "a time such as 250ms, 1.5s or 2min";
 
-/// Name and example of each function.
+/// The name of each distribution function, with an example of its syntax.
 pub(super) const FORMS: [(&str, &str); 7] = [
     ("uniform", "uniform(5ms, 10ms)"),
     ("exp", "exp(5ms)"),
@@ -26,7 +26,7 @@ pub(super) const FORMS: [(&str, &str); 7] = [
 impl FromStr for Distribution {
     type Err = String;
 
-    /// Reads any of the forms of [`Distribution`]; space between words does not matter.
+    /// Parses any syntax that [`Distribution`] lists, ignoring whitespace between tokens.
     ///
     /// # Errors
     ///
@@ -39,15 +39,15 @@ impl FromStr for Distribution {
 }
 
 /// Parses a duration, a function, or a duration plus a function.
-fn read(text: &str, level: u32) -> Result<Distribution, String> {
+fn read(text: &str, depth: u32) -> Result<Distribution, String> {
     let text = text.trim();
-    if !text.starts_with(|first: char| first.is_ascii_digit()) {
-        return read_function(text, level);
+    if !text.starts_with(|character: char| character.is_ascii_digit()) {
+        return parse_function(text, depth);
     }
     let Some((offset, rest)) = text.split_once('+') else {
-        return read_span(text).map(Distribution::Constant);
+        return parse_duration(text).map(Distribution::Constant);
     };
-    let (offset, rest) = (read_span(offset)?, read_function(rest.trim(), level)?);
+    let (offset, rest) = (parse_duration(offset)?, parse_function(rest.trim(), depth)?);
     Ok(Distribution::Shifted {
         offset,
         rest: Box::new(rest),
@@ -55,46 +55,46 @@ fn read(text: &str, level: u32) -> Result<Distribution, String> {
 }
 
 /// Parses a function name with arguments, as in [`FORMS`].
-fn read_function(text: &str, level: u32) -> Result<Distribution, String> {
+fn parse_function(text: &str, depth: u32) -> Result<Distribution, String> {
     let call = text.strip_suffix(')').and_then(|call| call.split_once('('));
-    let (name, inner) = call.ok_or_else(|| parse_error(text, &allowed_forms(text)))?;
-    let arguments = split_arguments(inner);
+    let (name, argument_text) = call.ok_or_else(|| parse_error(text, &expected_syntax(text)))?;
+    let arguments = split_arguments(argument_text);
     Ok(match (name.trim_end(), arguments.as_slice()) {
         ("uniform", [low, high]) => Distribution::Uniform {
-            low: read_span(low)?,
-            high: read_span(high)?,
+            low: parse_duration(low)?,
+            high: parse_duration(high)?,
         },
         ("exp", [mean]) => Distribution::Exponential {
-            mean: read_span(mean)?,
+            mean: parse_duration(mean)?,
         },
         ("normal", [mean, sd]) => Distribution::Normal {
-            mean: read_span(mean)?,
-            sd: read_span(sd)?,
+            mean: parse_duration(mean)?,
+            sd: parse_duration(sd)?,
         },
         ("lognormal", [p50, p99]) => Distribution::Lognormal {
-            p50: read_named("p50", p50)?,
-            p99: read_named("p99", p99)?,
+            p50: parse_named_duration("p50", p50)?,
+            p99: parse_named_duration("p99", p99)?,
         },
         ("pareto", [minimum, alpha]) => Distribution::Pareto {
-            minimum: read_span(minimum)?,
-            alpha: read_number(alpha)?,
+            minimum: parse_duration(minimum)?,
+            alpha: parse_number(alpha)?,
         },
         ("mix", parts) => {
-            let level = next_depth(level)?;
-            Distribution::Mixture(read_pairs(parts, |part| read(part, level))?)
+            let child_depth = next_depth(depth)?;
+            Distribution::Mixture(parse_pairs(parts, |part| read(part, child_depth))?)
         }
-        ("quantiles", points) => Distribution::Quantiles(read_pairs(points, read_span)?),
-        _ => return Err(parse_error(text, &allowed_forms(text))),
+        ("quantiles", points) => Distribution::Quantiles(parse_pairs(points, parse_duration)?),
+        _ => return Err(parse_error(text, &expected_syntax(text))),
     })
 }
 
-/// The example of the function that `text` starts with, or else all examples.
-fn allowed_forms(text: &str) -> String {
-    let named = |name: &str| {
+/// The expected syntax for an error message: an example of the function that `text` names, or examples of all functions if it names none.
+fn expected_syntax(text: &str) -> String {
+    let starts_with_call = |name: &str| {
         text.strip_prefix(name)
             .is_some_and(|rest| rest.trim_start().starts_with('('))
     };
-    match FORMS.iter().find(|(name, _)| named(name)) {
+    match FORMS.iter().find(|(name, _)| starts_with_call(name)) {
         Some((_, form)) => (*form).to_owned(),
         None => format!(
             "a time such as 250ms, {}, or 75ms + exp(5ms)",
@@ -104,9 +104,9 @@ fn allowed_forms(text: &str) -> String {
 }
 
 /// Splits at the commas outside parentheses.
-fn split_arguments(inner: &str) -> Vec<&str> {
+fn split_arguments(argument_text: &str) -> Vec<&str> {
     let mut depth = 0_i64;
-    inner
+    argument_text
         .split(|c| {
             depth += i64::from(c == '(') - i64::from(c == ')');
             c == ',' && depth == 0
@@ -115,20 +115,20 @@ fn split_arguments(inner: &str) -> Vec<&str> {
 }
 
 /// Parses pairs such as `95%: exp(5ms)`.
-fn read_pairs<T>(
+fn parse_pairs<T>(
     pairs: &[&str],
-    read: impl Fn(&str) -> Result<T, String>,
+    parse_value: impl Fn(&str) -> Result<T, String>,
 ) -> Result<Vec<(f64, T)>, String> {
     let pair = |pair: &&str| {
-        let (share, rest) = pair
+        let (percentage, value) = pair
             .split_once(':')
             .ok_or_else(|| parse_error(pair, "a percentage and a value, such as 95%: 5ms"))?;
-        Ok((read_percentage(share)?, read(rest)?))
+        Ok((parse_percentage(percentage)?, parse_value(value)?))
     };
     pairs.iter().map(pair).collect()
 }
 
-fn read_span(text: &str) -> Result<Span, String> {
+fn parse_duration(text: &str) -> Result<Span, String> {
     match text.parse() {
         Ok(span) if span <= MAX_DURATION => Ok(span),
         Ok(_) => Err(parse_error(text, "a time of at most 1h")),
@@ -137,9 +137,9 @@ fn read_span(text: &str) -> Result<Span, String> {
 }
 
 /// Parses a named duration, as in `p50=20ms`.
-fn read_named(name: &str, text: &str) -> Result<Span, String> {
+fn parse_named_duration(name: &str, text: &str) -> Result<Span, String> {
     match text.split_once('=') {
-        Some((label, span)) if label.trim() == name => read_span(span),
+        Some((label, span)) if label.trim() == name => parse_duration(span),
         _ => Err(parse_error(
             text,
             &format!("{name}= and a time, as in lognormal(p50=20ms, p99=90ms)"),
@@ -148,20 +148,20 @@ fn read_named(name: &str, text: &str) -> Result<Span, String> {
 }
 
 /// Parses a finite decimal number without a sign or an exponent.
-fn read_number(text: &str) -> Result<f64, String> {
+fn parse_number(text: &str) -> Result<f64, String> {
     let parse_error = || parse_error(text, "a number such as 1.5");
-    let plain = text.trim().chars().all(|c| c.is_ascii_digit() || c == '.');
-    plain
+    let is_unsigned_decimal = text.trim().chars().all(|c| c.is_ascii_digit() || c == '.');
+    is_unsigned_decimal
         .then(|| text.trim().parse().ok())
         .flatten()
         .ok_or_else(parse_error)
 }
 
 /// Parses a percentage into a fraction.
-fn read_percentage(text: &str) -> Result<f64, String> {
+fn parse_percentage(text: &str) -> Result<f64, String> {
     let parse_error = || parse_error(text, "a percentage such as 95%");
     let number = text.trim().strip_suffix('%').ok_or_else(parse_error)?;
-    read_number(number).map_err(|_| parse_error())?;
+    parse_number(number).map_err(|_| parse_error())?;
     // The exponent shifts the decimal point before rounding; dividing by 100 would not always give the nearest number.
     format!("{}e-2", number.trim())
         .parse()
@@ -174,22 +174,22 @@ struct Percentage(f64);
 impl fmt::Display for Percentage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let digits = self.0.to_string();
-        let (whole, fraction) = digits.split_once('.').unwrap_or((&digits, ""));
+        let (integer_part, fraction) = digits.split_once('.').unwrap_or((&digits, ""));
         let fraction = format!("{fraction:0<2}");
-        let (units, rest) = fraction.split_at(2);
-        let units = format!("{whole}{units}");
+        let (units, decimals) = fraction.split_at(2);
+        let units = format!("{integer_part}{units}");
         let units = units.trim_start_matches('0');
-        let point = if rest.is_empty() { "" } else { "." };
+        let decimal_point = if decimals.is_empty() { "" } else { "." };
         write!(
             f,
-            "{}{point}{rest}%",
+            "{}{decimal_point}{decimals}%",
             if units.is_empty() { "0" } else { units }
         )
     }
 }
 
 impl fmt::Display for Distribution {
-    /// The canonical text, which reads back as an equal distribution.
+    /// Writes the canonical text, which parses back to an equal distribution.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Constant(value) => write!(f, "{value}"),
@@ -211,24 +211,24 @@ fn write_pairs(
     pairs: &[(f64, impl fmt::Display)],
 ) -> fmt::Result {
     write!(f, "{name}(")?;
-    for (index, (share, rest)) in pairs.iter().enumerate() {
-        let comma = if index == 0 { "" } else { ", " };
-        write!(f, "{comma}{}: {rest}", Percentage(*share))?;
+    for (index, (ratio, value)) in pairs.iter().enumerate() {
+        let separator = if index == 0 { "" } else { ", " };
+        write!(f, "{separator}{}: {value}", Percentage(*ratio))?;
     }
     write!(f, ")")
 }
 
 /// Formats a parse error, shortening long input.
-pub(super) fn parse_error(input: &str, allowed: &str) -> String {
-    format!("expected {allowed}, found \"{}\"", shorten(input.trim()))
+pub(super) fn parse_error(input: &str, expected: &str) -> String {
+    format!("expected {expected}, found \"{}\"", shorten(input.trim()))
 }
 
 /// Increments the nesting depth, or fails beyond [`MAX_DEPTH`].
-pub(super) fn next_depth(level: u32) -> Result<u32, String> {
-    if level == MAX_DEPTH {
+pub(super) fn next_depth(depth: u32) -> Result<u32, String> {
+    if depth == MAX_DEPTH {
         return Err(format!(
             "expected `mix(...)` distributions nested at most {MAX_DEPTH} levels deep, found deeper nesting"
         ));
     }
-    Ok(level + 1)
+    Ok(depth + 1)
 }

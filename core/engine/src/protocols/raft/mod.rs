@@ -22,7 +22,7 @@ use crate::protocols::commands::{command_of, outcome_of};
 use crate::protocols::log_observer::LogObserver;
 use crate::vocabulary::{GroupMembers, MessageKind, Outcome, ReportName};
 
-/// A replica of the group, and its timers.
+/// One replica of a Raft group, with its timers.
 pub(super) struct RaftReplica {
     pub(super) raft: Raft<Command, KeyValue, TaskId>,
     timers: Timers<3>,
@@ -37,17 +37,17 @@ pub(super) struct RaftReplica {
 
 impl RaftReplica {
     pub(super) fn new(
-        me: u32,
+        replica_index: u32,
         replicas: u32,
         parameters: Parameters,
         options: RaftOptions,
     ) -> Self {
-        let initial = parameters.members.unwrap_or(Members::first(replicas));
+        let initial_members = parameters.members.unwrap_or(Members::first(replicas));
         let mut ignored_outputs = Vec::new();
         Self {
             raft: Raft::recover(
-                me,
-                initial,
+                replica_index,
+                initial_members,
                 parameters,
                 Durable::default(),
                 &mut ignored_outputs,
@@ -61,7 +61,7 @@ impl RaftReplica {
         }
     }
 
-    /// Applying takes time on followers only if a read can observe it.
+    /// True if followers serve reads. Their apply lag is modelled only in that case.
     fn has_follower_reads(&self) -> bool {
         matches!(self.parameters.read_mode, ReadMode::Any | ReadMode::Causal)
     }
@@ -88,7 +88,7 @@ impl Protocol for RaftReplica {
         if self.options.announce_commits {
             raft = raft.with_commit_announcements();
         }
-        // Only at the first start: after a restart, an immediate election could depose a healthy leader.
+        // The preferred leader calls an immediate election only on its first start. After a restart, that could depose a healthy leader.
         if incarnation == 0 && self.options.first_leader == Some(raft.me()) {
             outputs.push(Output::timer(Timer::Election, Span::ZERO));
         }
@@ -97,16 +97,16 @@ impl Protocol for RaftReplica {
     }
 
     fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
-        let term = self.raft.term();
+        let previous_term = self.raft.term();
         self.raft.step(now, input, outputs);
-        debug_assert!(self.raft.term() >= term, "the term has decreased");
+        debug_assert!(self.raft.term() >= previous_term, "the term has decreased");
     }
 
     fn stop(&mut self, log: &[Self::Record], run: &mut dyn Runtime) {
         // Timers from before the crash are still in the event queue, and must not fire after the restart.
         self.timers.stop();
-        let unchanged = self.raft.crash(log);
-        self.observe_crash(unchanged, run);
+        let unchanged_len = self.raft.crash(log);
+        self.observe_crash(unchanged_len, run);
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
@@ -141,8 +141,10 @@ impl Protocol for RaftReplica {
         }
     }
 
-    fn synced(&mut self, _: u64, new: u64) -> Self::Input {
-        Input::Persisted { records: new }
+    fn synced(&mut self, _: u64, new_records: u64) -> Self::Input {
+        Input::Persisted {
+            records: new_records,
+        }
     }
 
     fn setting(&mut self, timer: Timer) -> TimerKey {
@@ -218,20 +220,20 @@ impl Protocol for RaftReplica {
             (ReportName::LogLength, self.raft.log().last().index),
             (ReportName::CommitIndex, self.raft.commit_index()),
         ]);
-        let snapshot = self.raft.log().start().index;
-        if snapshot > 0 {
-            run.report(&[(ReportName::Snapshot, snapshot)]);
+        let snapshot_index = self.raft.log().start().index;
+        if snapshot_index > 0 {
+            run.report(&[(ReportName::Snapshot, snapshot_index)]);
         }
     }
 }
 
 impl MachineSettings for Parameters {
-    fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(number, processes, *self, RaftOptions::default());
-        Box::new(Replica::new(number, protocol))
+    fn driver(&self, replica_index: u32, processes: u32) -> Box<dyn Driver> {
+        let protocol = RaftReplica::new(replica_index, processes, *self, RaftOptions::default());
+        Box::new(Replica::new(replica_index, protocol))
     }
 
-    /// One sync. The leader's messages are batched, so they add little per request.
+    /// Counts one disk sync and a small allowance for messages, which the leader batches across requests.
     fn expected_events(&self) -> f64 {
         3.0
     }
@@ -256,7 +258,7 @@ impl MachineSettings for Parameters {
     }
 }
 
-/// The settings of a Raft group that [`Parameters`] has no field for.
+/// Raft settings in addition to those in [`Parameters`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct RaftOptions {
     /// Duration of the leader lease, if lease reads are enabled.
@@ -273,10 +275,10 @@ impl RaftOptions {
     /// The options of a node's store; `None` unless Raft replicates it.
     pub fn of(machine: &dyn MachineSettings) -> Option<Self> {
         let store = machine.embedded().unwrap_or(machine);
-        let extended = (store as &dyn Any).downcast_ref::<RaftWithLease>();
+        let settings_with_options = (store as &dyn Any).downcast_ref::<RaftWithLease>();
         let is_raft = store.as_any().is::<Parameters>();
         is_raft.then(|| {
-            extended
+            settings_with_options
                 .map(|settings| settings.options)
                 .unwrap_or_default()
         })
@@ -313,9 +315,9 @@ impl RaftWithLease {
 }
 
 impl MachineSettings for RaftWithLease {
-    fn driver(&self, number: u32, processes: u32) -> Box<dyn Driver> {
-        let protocol = RaftReplica::new(number, processes, self.parameters, self.options);
-        Box::new(Replica::new(number, protocol))
+    fn driver(&self, replica_index: u32, processes: u32) -> Box<dyn Driver> {
+        let protocol = RaftReplica::new(replica_index, processes, self.parameters, self.options);
+        Box::new(Replica::new(replica_index, protocol))
     }
 
     fn expected_events(&self) -> f64 {

@@ -23,36 +23,39 @@ impl RaftReplica {
             }
         }
         if let Some(snapshot) = &record.snapshot {
-            let last = snapshot.last;
-            self.observer
-                .installed_snapshot(last.index as u32, last.term as u32, run);
+            let last_included = snapshot.last;
+            self.observer.installed_snapshot(
+                last_included.index as u32,
+                last_included.term as u32,
+                run,
+            );
         }
     }
 
     /// Observes the log after a crash: its unchanged prefix, and the durable entries that follow.
-    pub(super) fn observe_crash(&mut self, unchanged: u64, run: &mut dyn Runtime) {
+    pub(super) fn observe_crash(&mut self, unchanged_len: u64, run: &mut dyn Runtime) {
         let log = self.raft.log();
-        let rest = (unchanged + 1..).map_while(|index| log.get(index));
+        let durable_suffix = (unchanged_len + 1..).map_while(|index| log.get(index));
         self.observer
-            .crashed(unchanged as u32, rest.map(log_entry), run);
+            .crashed(unchanged_len as u32, durable_suffix.map(log_entry), run);
     }
 
     /// Observes this replica's view of the membership.
     pub(super) fn observe_members(&mut self, run: &mut dyn Runtime) {
         let Configuration { members, outgoing } = self.raft.configuration();
-        let known = GroupMembers {
+        let membership = GroupMembers {
             members: bits(members),
             outgoing: bits(outgoing),
             learners: bits(self.raft.learners()),
         };
-        if std::mem::replace(&mut self.members, known) != known {
-            run.observe(Observed::Configured(known));
-            run.report(&[(ReportName::Group, known.packed())]);
+        if std::mem::replace(&mut self.members, membership) != membership {
+            run.observe(Observed::Configured(membership));
+            run.report(&[(ReportName::Group, membership.packed())]);
         }
     }
 }
 
-/// The members as a bit mask. A store has at most nine replicas.
+/// Converts a member set to a bit mask. Sixteen bits suffice, because a store has at most nine replicas.
 fn bits(members: Members) -> u16 {
     members.bits() as u16
 }

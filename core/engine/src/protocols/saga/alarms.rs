@@ -7,7 +7,7 @@ use crate::driver::TimerKey;
 /// Keyed timers: at most one running timer for each key `K`.
 #[doc(alias = "KeyedTimers")]
 pub struct Alarms<K> {
-    /// The number of this group of timers in its process.
+    /// The timer id shared by all timers in this set. It distinguishes them from the process's other timers.
     timer: u32,
     generation: u32,
     keys_by_generation: SortedMap<u32, K>,
@@ -44,16 +44,16 @@ impl<K: Copy + Ord> Alarms<K> {
 
     /// Cancels the timer for a key, if it is running.
     pub fn cancel(&mut self, key: K) {
-        if let Some(setting) = self.running.remove(&key) {
-            self.keys_by_generation.remove(&setting);
+        if let Some(generation) = self.running.remove(&key) {
+            self.keys_by_generation.remove(&generation);
         }
     }
 
     /// Maps the [`TimerKey`] of an expired timer to the key `K` that it was set for; `None` if the timer was cancelled or replaced.
     pub fn ran_out(&mut self, key: TimerKey) -> Option<K> {
-        let expired = self.keys_by_generation.remove(&key.setting)?;
-        self.running.remove(&expired);
-        Some(expired)
+        let expired_key = self.keys_by_generation.remove(&key.setting)?;
+        self.running.remove(&expired_key);
+        Some(expired_key)
     }
 
     /// Cancels all timers.

@@ -85,7 +85,7 @@ impl StepCall {
     }
 }
 
-/// True if the callee has rejected an action for good, without applying it.
+/// True if the callee has permanently rejected an action without applying it.
 pub(crate) fn is_rejection(outcome: Outcome) -> bool {
     matches!(
         outcome,
@@ -101,16 +101,16 @@ pub(crate) fn is_rejection(outcome: Outcome) -> bool {
 #[derive(Default)]
 pub(super) struct PendingCalls {
     by_number: SortedMap<u32, StepCall>,
-    /// The number of the latest call of each step.
+    /// The id of each step's latest in-flight call.
     latest: SortedMap<Key, u32>,
-    /// Sagas whose timer has expired while a call was within its own timeout.
+    /// The sagas whose command timeout has expired, but that are waiting for a call that has its own timeout.
     pub(super) overdue: SortedSet<u64>,
     /// Number of calls so far, across restarts.
     count: u32,
 }
 
 impl PendingCalls {
-    /// Registers a call and returns its number.
+    /// Registers a call and returns its id.
     pub(super) fn start(&mut self, call: StepCall) -> u32 {
         self.count += 1;
         self.by_number.insert(self.count, call);
@@ -118,9 +118,9 @@ impl PendingCalls {
         self.count
     }
 
-    pub(super) fn finish(&mut self, number: u32) -> Option<StepCall> {
-        let call = self.by_number.remove(&number)?;
-        if self.latest.get(&call.key) == Some(&number) {
+    pub(super) fn finish(&mut self, call_id: u32) -> Option<StepCall> {
+        let call = self.by_number.remove(&call_id)?;
+        if self.latest.get(&call.key) == Some(&call_id) {
             self.latest.remove(&call.key);
         }
         Some(call)
@@ -129,8 +129,8 @@ impl PendingCalls {
     /// The latest call in flight of each step of a saga.
     pub(super) fn of_saga(&self, saga: u64) -> impl Iterator<Item = &StepCall> {
         let key = |step| Key { saga, step };
-        let numbers = self.latest.range(key(0)..=key(u32::MAX));
-        numbers.filter_map(|(_, number)| self.by_number.get(number))
+        let call_ids = self.latest.range(key(0)..=key(u32::MAX));
+        call_ids.filter_map(|(_, call_id)| self.by_number.get(call_id))
     }
 
     pub(super) fn clear(&mut self) {

@@ -52,13 +52,13 @@ impl Sender {
         message: M,
         run: &mut dyn Runtime,
     ) {
-        let way = Way {
+        let address = Way {
             route: self.route,
             back: true,
             caller: self.process,
         };
-        let letter = run.letters().post(message);
-        run.converse(transaction, way, kind, letter);
+        let payload_handle = run.letters().post(message);
+        run.converse(transaction, address, kind, payload_handle);
     }
 }
 
@@ -124,11 +124,11 @@ impl<C> InService<C> {
     ///
     /// When that time has elapsed, the driver's timer with id 0 expires. Its [`TimerKey::setting`] holds the command id to pass to [`Self::finish`].
     pub fn start(&mut self, command: C, packet: &Packet, work: &Sampler, run: &mut dyn Runtime) {
-        let work = run.work(draw_key(packet), work);
+        let service_time = run.work(draw_key(packet), work);
         self.count += 1;
         let setting = self.count;
         self.commands.insert(setting, (run.now(), command));
-        run.wake_after(work, TimerKey { timer: 0, setting });
+        run.wake_after(service_time, TimerKey { timer: 0, setting });
         run.entered();
         run.note_load();
     }
@@ -140,16 +140,16 @@ impl<C> InService<C> {
 
     /// Removes and returns a command whose service time has elapsed; `None` if it has already finished or was lost in a crash.
     pub fn finish(&mut self, number: u32, run: &mut dyn Runtime) -> Option<C> {
-        let (arrived, command) = self.commands.remove(&number)?;
-        run.left(arrived);
+        let (arrival_time, command) = self.commands.remove(&number)?;
+        run.left(arrival_time);
         run.note_load();
         Some(command)
     }
 
     /// Drops all commands.
     pub fn crash(&mut self, run: &mut dyn Runtime) {
-        for (arrived, _) in std::mem::take(&mut self.commands).into_values() {
-            run.left(arrived);
+        for (arrival_time, _) in std::mem::take(&mut self.commands).into_values() {
+            run.left(arrival_time);
         }
         run.note_load();
     }
@@ -158,16 +158,16 @@ impl<C> InService<C> {
     pub fn arrivals(&self) -> Vec<Instant> {
         self.commands
             .values()
-            .map(|(arrived, _)| *arrived)
+            .map(|(arrival_time, _)| *arrival_time)
             .collect()
     }
 }
 
-/// Decides at random whether a participant accepts a transaction's step. `refusals` is the rejection probability. Retries get the same result.
-pub fn accepts(transaction: u64, step: u32, refusals: f64, run: &mut dyn Runtime) -> bool {
+/// Decides at random whether a participant accepts a transaction's step. Retries get the same result.
+pub fn accepts(transaction: u64, step: u32, rejection_rate: f64, run: &mut dyn Runtime) -> bool {
     let Some(conversation) = run.conversation(transaction) else {
         return true;
     };
     let key = DrawKey::leg(conversation.fortune, 0, step as u16);
-    !run.draw(Purpose::Refusal, key).chance(refusals)
+    !run.draw(Purpose::Refusal, key).chance(rejection_rate)
 }

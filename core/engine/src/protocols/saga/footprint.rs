@@ -7,7 +7,7 @@ use super::pairing::{Procedure, changes};
 use crate::plan::{Op, Plan};
 use crate::vocabulary::{RequestKind, Verb};
 
-/// Everything that a call can reach, itself or through any chain of services and load balancers.
+/// The data that a call can modify, directly or through any chain of services and load balancers.
 #[derive(Default)]
 pub struct Footprint {
     /// The write transactions that the call can run.
@@ -19,10 +19,10 @@ pub struct Footprint {
 }
 
 impl Footprint {
-    /// The footprint of a step's action or compensation.
+    /// Finds the data that a saga step's action or compensation can modify.
     pub fn of_call(plan: &Plan, target: CallTarget, kind: RequestKind) -> Self {
         let node = plan.shape.routes[target.route as usize].to;
-        let mut footprint = Self::walk(plan, (node, target.endpoint), Verb::Write, kind);
+        let mut footprint = Self::walk_call_graph(plan, (node, target.endpoint), Verb::Write, kind);
         if let Some(index) = target.transaction {
             footprint.stores.clear();
             footprint.add(plan, Procedure { node, index });
@@ -30,16 +30,21 @@ impl Footprint {
         footprint
     }
 
-    /// The footprint of a subscriber's handler for a topic.
+    /// Finds the data that a subscriber's handler for `topic` can modify.
     pub fn of_event(plan: &Plan, subscriber: u16, topic: RequestKind) -> Self {
-        Self::walk(plan, (subscriber, 0), Verb::Event, topic)
+        Self::walk_call_graph(plan, (subscriber, 0), Verb::Event, topic)
     }
 
-    fn walk(plan: &Plan, start: (u16, u16), first_verb: Verb, kind: RequestKind) -> Self {
+    fn walk_call_graph(
+        plan: &Plan,
+        start: (u16, u16),
+        first_verb: Verb,
+        kind: RequestKind,
+    ) -> Self {
         let callee = |route: u16| plan.shape.routes[route as usize].to;
-        let (mut footprint, mut visited, mut next) =
+        let (mut footprint, mut visited, mut pending_endpoints) =
             (Self::default(), BTreeSet::new(), vec![start]);
-        while let Some((node, endpoint)) = next.pop() {
+        while let Some((node, endpoint)) = pending_endpoints.pop() {
             if !visited.insert((node, endpoint)) {
                 continue;
             }
@@ -50,11 +55,11 @@ impl Footprint {
             } else {
                 Verb::Write
             };
-            let nodes = plan
+            let node_versions = plan
                 .settings
                 .iter()
                 .map(|settings| &settings.nodes[node as usize]);
-            for op in nodes.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
+            for op in node_versions.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
                 if let Op::Transaction { route, number, .. } = *op {
                     footprint.add(
                         plan,
@@ -69,7 +74,8 @@ impl Footprint {
                     let endpoint =
                         op.endpoint()
                             .unwrap_or(if traits.forwards { endpoint } else { 0 });
-                    next.extend(op.routes().iter().map(|route| (callee(*route), endpoint)));
+                    pending_endpoints
+                        .extend(op.routes().iter().map(|route| (callee(*route), endpoint)));
                 }
             }
         }
@@ -83,10 +89,10 @@ impl Footprint {
     }
 }
 
-/// True if a compensating transaction makes the same change as an action's.
+/// True if a compensating transaction repeats the action's change instead of undoing it.
 pub fn repeats(plan: &Plan, compensation: Procedure, action: Procedure) -> bool {
-    let done = changes(plan, action);
+    let action_changes = changes(plan, action);
     compensation.node == action.node
-        && done.iter().any(|(_, delta)| *delta != 0)
-        && done == changes(plan, compensation)
+        && action_changes.iter().any(|(_, delta)| *delta != 0)
+        && action_changes == changes(plan, compensation)
 }

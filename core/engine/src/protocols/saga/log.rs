@@ -1,6 +1,6 @@
 //! The log of a saga orchestrator or a 2PC coordinator: on one disk, or replicated by Raft.
 //!
-//! Gray and Lamport 2006, "Consensus on transaction commit", section 5, compare a replicated coordinator with a commit that needs none.
+//! For background on replicating the coordinator, see Gray and Lamport 2006, "Consensus on transaction commit", section 5.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -81,7 +81,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         cursor: &mut Cursor,
         run: &mut dyn Runtime,
     ) -> Option<LogEvent<P, O>> {
-        let ready = match &mut self.0 {
+        let released_item = match &mut self.0 {
             Storage::Disk { disk, started } => {
                 if let Some(incarnation) = started.take() {
                     let records = disk.durable()[cursor.index as usize..].to_vec();
@@ -99,7 +99,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
                 None => log.next_ready(),
             },
         };
-        match ready {
+        match released_item {
             Some(Waiting::Fact(observation)) => Some(LogEvent::Durable(observation)),
             Some(Waiting::Output(output)) => Some(LogEvent::Ready(output)),
             None => {
@@ -203,7 +203,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
     /// Appends the `Persist` records in `outputs` to the log, and returns the outputs to execute now.
     ///
-    /// The observation `observation`, and any messages and replies that follow a record, are held back until that record is durable.
+    /// The `observation`, and any messages and replies that follow a record, are held back until that record is durable.
     pub fn append(
         &mut self,
         outputs: Vec<Output<M, P, T, R, V>>,
@@ -214,25 +214,25 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
             Storage::Disk { disk, .. } => return part(disk, outputs, |_| observation.take()),
             Storage::Group(log) => log,
         };
-        let (mut immediate, mut after) = (Vec::new(), None);
+        let (mut immediate_outputs, mut awaited_index) = (Vec::new(), None);
         for output in outputs {
             match output {
                 Output::Persist(record) => {
-                    let last = log.append(record, run);
-                    after = Some(last);
+                    let record_index = log.append(record, run);
+                    awaited_index = Some(record_index);
                     if let Some(observation) = observation.take() {
-                        log.wait(last, Waiting::Fact(observation));
+                        log.wait(record_index, Waiting::Fact(observation));
                     }
                 }
                 // A decision is announced only once a majority stores it, so that every later leader repeats it.
-                Output::Send { .. } | Output::Reply { .. } => match after {
+                Output::Send { .. } | Output::Reply { .. } => match awaited_index {
                     Some(last) => log.wait(last, Waiting::Output(output)),
-                    None => immediate.push(output),
+                    None => immediate_outputs.push(output),
                 },
-                Output::SetTimer { .. } | Output::CancelTimer(_) => immediate.push(output),
+                Output::SetTimer { .. } | Output::CancelTimer(_) => immediate_outputs.push(output),
             }
         }
-        immediate
+        immediate_outputs
     }
 }
 
@@ -259,14 +259,13 @@ impl<P> Default for Archive<P> {
 }
 
 impl<P: Clone> Archive<P> {
-    /// Adds the records in `new` to the index. Returns the records to replay: the full history of every transaction that is unfinished
-    /// or has a record in `new`.
-    pub fn catch_up(&mut self, new: Vec<P>, transaction_of: fn(&P) -> u64) -> Vec<P> {
+    /// Adds `new_records` to the index. Returns the records to replay: the full history of every transaction that is unfinished or has a new record.
+    pub fn catch_up(&mut self, new_records: Vec<P>, transaction_of: fn(&P) -> u64) -> Vec<P> {
         if self.cursor.is_rewound {
             self.records.clear();
             self.indices.clear();
         }
-        for record in new {
+        for record in new_records {
             let transaction = transaction_of(&record);
             self.unfinished.insert(transaction);
             self.indices

@@ -34,7 +34,7 @@ enum Timeout {
     Saga(u64),
 }
 
-/// An orchestrator, its disk, and its timers.
+/// The driver of one saga orchestrator process, with its log and timers.
 pub(super) struct OrchestratorDriver {
     settings: OrchestratorSettings,
     /// The upper 32 bits of this orchestrator's saga ids; the lower 32 are the client request.
@@ -44,7 +44,7 @@ pub(super) struct OrchestratorDriver {
     number: u32,
     log: TransactionLog<Record<Command>, SagaOutput>,
     archive: Archive<Record<Command>>,
-    /// Requests that wait for their saga.
+    /// The requests that are waiting for their saga to finish.
     requests: SortedSet<TaskId>,
     calls: PendingCalls,
     /// Steps without a compensation, which count as compensated once the current outputs are handled.
@@ -58,9 +58,11 @@ pub(super) struct OrchestratorDriver {
 fn steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]> {
     let amount = settings.amount;
     let steps = settings.steps.iter().enumerate();
-    let step = |(index, order): (usize, &OrderPlan)| Step {
+    let step = |(index, step_plan): (usize, &OrderPlan)| Step {
         joined: settings.at_once && index > 0,
-        ..order.command(key, amount).at(u32::from(order.route))
+        ..step_plan
+            .command(key, amount)
+            .at(u32::from(step_plan.route))
     };
     steps.map(step).collect()
 }
@@ -85,7 +87,7 @@ impl OrchestratorDriver {
         }
     }
 
-    /// The saga id for a client request. A retry gets the same saga by any path.
+    /// Derives the saga id from the client request, so that a retry joins the same saga regardless of its call path.
     fn saga_id(&self, request: u32) -> u64 {
         u64::from(self.id_prefix) << 32 | u64::from(request)
     }
@@ -123,9 +125,9 @@ impl OrchestratorDriver {
     /// Passes an input for a saga to the state machine and executes its outputs.
     fn step(&mut self, saga: u64, input: Input<Command, TaskId>, run: &mut dyn Runtime) {
         debug_assert!(self.log.redirect().is_none(), "a follower advances a saga");
-        let before = self.machine.state(saga);
+        let old_state = self.machine.state(saga);
         let mut outputs = Vec::new();
-        if before.phase.is_none()
+        if old_state.phase.is_none()
             && let Some(records) = self.archive.get(saga)
         {
             // A retry of a finished saga must get the logged outcome, and must not run the steps again.
@@ -135,16 +137,19 @@ impl OrchestratorDriver {
         }
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut outputs);
-        let after = self.machine.state(saga);
-        let has_new_phase = before.phase != after.phase;
+        let new_state = self.machine.state(saga);
+        let has_new_phase = old_state.phase != new_state.phase;
         if has_new_phase {
-            self.track_phase(saga, after.phase);
+            self.track_phase(saga, new_state.phase);
         }
-        let observed = |change| Observed::Saga { saga, change };
-        let phase_change = after.phase.filter(|_| has_new_phase).map(SagaChange::Phase);
-        self.execute_outputs(outputs, phase_change.map(observed), run);
-        if !before.given_up && after.given_up {
-            run.observe(observed(SagaChange::GivenUp));
+        let to_observation = |change| Observed::Saga { saga, change };
+        let phase_change = new_state
+            .phase
+            .filter(|_| has_new_phase)
+            .map(SagaChange::Phase);
+        self.execute_outputs(outputs, phase_change.map(to_observation), run);
+        if !old_state.given_up && new_state.given_up {
+            run.observe(to_observation(SagaChange::GivenUp));
         }
     }
 
@@ -183,24 +188,24 @@ impl OrchestratorDriver {
         }
     }
 
-    fn send_command(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
-        let (key, saga) = (order.key(), order.key().saga);
+    fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
+        let (key, saga) = (command.key(), command.key().saga);
         self.unanswered.end(key, Outcome::Timeout, run);
-        let (forward, kind) = match order {
+        let (is_action, kind) = match command {
             Order::Act { .. } => (true, MessageKind::Act),
             Order::Compensate { .. } => (false, MessageKind::Compensate),
         };
         let attempt = run
             .conversation(saga)
-            .map(|saga| saga.count_order(order.key().step, forward));
+            .map(|saga| saga.count_order(command.key().step, is_action));
         self.unanswered.start(key, route, attempt == Some(1), run);
-        let way = Way {
+        let address = Way {
             route,
             back: false,
             caller: self.number,
         };
-        let letter = run.letters().post(order);
-        run.converse(saga, way, kind, letter);
+        let payload_handle = run.letters().post(command);
+        run.converse(saga, address, kind, payload_handle);
     }
 
     fn report(&self, run: &mut dyn Runtime) {
@@ -220,9 +225,11 @@ impl OrchestratorDriver {
             (true, Some(target)) => target,
             (true, None) => return self.skipped.push_back(key),
         };
-        // Only a compensation without a timeout of its own is repeated while a call is in flight.
-        let is_same = |call: &StepCall| (call.key, call.compensates) == (key, compensates);
-        if (!compensates || target.limit.is_some()) && self.calls.of_saga(key.saga).any(is_same) {
+        // Do not duplicate a call that is still in flight, unless it is a compensation that has no timeout.
+        let is_same_call = |call: &StepCall| (call.key, call.compensates) == (key, compensates);
+        if (!compensates || target.limit.is_some())
+            && self.calls.of_saga(key.saga).any(is_same_call)
+        {
             return;
         }
         let call = StepCall {
@@ -238,16 +245,16 @@ impl OrchestratorDriver {
         }
     }
 
-    /// Handles a saga's command timeout. A call with a timeout of its own is allowed to end first; an action without one has failed.
+    /// Handles a saga's command timeout. A call that has its own timeout may finish first. An action without a timeout is treated as failed.
     fn time_out(&mut self, saga: u64, run: &mut dyn Runtime) {
-        let (mut waits, mut has_failed) = (false, false);
+        let (mut must_wait, mut has_failed) = (false, false);
         for call in self.calls.of_saga(saga) {
             if self.machine.awaits(call.success()) {
-                waits |= call.target.limit.is_some();
+                must_wait |= call.target.limit.is_some();
                 has_failed |= call.target.limit.is_none() && !call.compensates;
             }
         }
-        if waits && !has_failed {
+        if must_wait && !has_failed {
             self.calls.overdue.insert(saga);
             return;
         }
@@ -292,8 +299,8 @@ impl OrchestratorDriver {
     }
 
     /// Resumes every unfinished saga from its last log record.
-    fn resume(&mut self, new: Vec<Record<Command>>, run: &mut dyn Runtime) {
-        let records = self.archive.catch_up(new, |record| match record {
+    fn resume(&mut self, new_records: Vec<Record<Command>>, run: &mut dyn Runtime) {
+        let records = self.archive.catch_up(new_records, |record| match record {
             Record::Begun { saga, .. }
             | Record::Done { saga, .. }
             | Record::Aborted { saga, .. }
@@ -329,7 +336,7 @@ impl OrchestratorDriver {
     }
 }
 
-/// Records a saga's phase, unless a replica has already recorded it or a later one.
+/// Records a saga's phase, unless a replica has already recorded the same phase or a later phase.
 fn observe_once(observation: Observed, run: &mut dyn Runtime) {
     if let Observed::Saga {
         saga,
@@ -363,19 +370,19 @@ impl Driver for OrchestratorDriver {
         if self.machine.state(saga).phase.is_none() && self.archive.get(saga).is_none() {
             self.start_saga_timeout(saga, run);
         }
-        let begin = Input::Begin {
+        let begin_input = Input::Begin {
             request: task,
             saga,
             steps: steps(&self.settings, request.key),
         };
         self.requests.insert(task);
-        self.step(saga, begin, run);
+        self.step(saga, begin_input, run);
         self.handle_log_events(run);
     }
 
     /// Handles the result of a step's call, after all retries.
-    fn called(&mut self, number: u32, outcome: Outcome, _: u32, run: &mut dyn Runtime) {
-        let Some(call) = self.calls.finish(number) else {
+    fn called(&mut self, call_id: u32, outcome: Outcome, _: u32, run: &mut dyn Runtime) {
+        let Some(call) = self.calls.finish(call_id) else {
             return;
         };
         let saga = call.key.saga;
@@ -399,7 +406,7 @@ impl Driver for OrchestratorDriver {
             self.log.receive(from, packet, letter, run);
             return self.handle_log_events(run);
         };
-        // A follower has stale state. The leader resends the command and gets its own report.
+        // A follower ignores reports, because its state is stale. The leader will resend the command and receive its own report.
         if self.log.redirect().is_some() {
             return;
         }

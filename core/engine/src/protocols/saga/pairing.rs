@@ -1,7 +1,7 @@
-//! Pairs the transactions of a saga step's compensation with the transactions of its action that they undo.
+//! Matches each compensating transaction of a saga step to the action transactions that it undoes.
 //!
-//! A scenario names only the two handlers, so the pairs follow from the data. In order of preference, a compensating transaction undoes
-//! the transactions that make the opposite change, that write one of its columns, that run in its database, or that run anywhere.
+//! A scenario names only the action and compensation handlers, so the matches are inferred from the data that the transactions change. The best match
+//! makes the opposite change. Next comes a transaction that writes the same column, then one in the same database, then any other.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -80,36 +80,36 @@ enum Affinity {
 
 impl Pairing {
     fn new(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
-        let actions = reachable(plan, step.action, kind);
-        let compensating = step
+        let actions = reachable_procedures(plan, step.action, kind);
+        let compensation_txns = step
             .compensation
-            .map(|target| reachable(plan, target, kind));
-        let compensating = compensating.unwrap_or_default();
-        let closest = |action: &Procedure| {
-            let best = compensating
+            .map(|target| reachable_procedures(plan, target, kind));
+        let compensation_txns = compensation_txns.unwrap_or_default();
+        let with_best_affinity = |action: &Procedure| {
+            let best_affinity = compensation_txns
                 .iter()
                 .map(|compensation| affinity(plan, *compensation, *action))
                 .max();
-            Some((*action, best?))
+            Some((*action, best_affinity?))
         };
-        let closest: Vec<_> = actions.iter().filter_map(closest).collect();
-        let undo = |compensation: Procedure| {
-            let mut chosen = closest.clone();
-            chosen.retain(|(action, best)| affinity(plan, compensation, *action) == *best);
-            let best = chosen.iter().map(|(_, best)| *best).max();
-            chosen.retain(|(_, score)| Some(*score) == best);
-            let (chosen, scope) = match best {
-                Some(Affinity::Inverse) => (&chosen, Scope::Commit),
-                None if !actions.is_empty() => (&closest, Scope::Auxiliary),
-                Some(_) | None => (&chosen, Scope::Action),
+        let scored_actions: Vec<_> = actions.iter().filter_map(with_best_affinity).collect();
+        let undo_of = |compensation: Procedure| {
+            let mut matched_actions = scored_actions.clone();
+            matched_actions.retain(|(action, best)| affinity(plan, compensation, *action) == *best);
+            let best_affinity = matched_actions.iter().map(|(_, best)| *best).max();
+            matched_actions.retain(|(_, score)| Some(*score) == best_affinity);
+            let (undone_actions, scope) = match best_affinity {
+                Some(Affinity::Inverse) => (&matched_actions, Scope::Commit),
+                None if !actions.is_empty() => (&scored_actions, Scope::Auxiliary),
+                Some(_) | None => (&matched_actions, Scope::Action),
             };
-            let actions = chosen.iter().map(|(action, _)| *action).collect();
+            let actions = undone_actions.iter().map(|(action, _)| *action).collect();
             Undo { actions, scope }
         };
         Self {
-            compensations: compensating
+            compensations: compensation_txns
                 .iter()
-                .map(|procedure| (*procedure, undo(*procedure)))
+                .map(|procedure| (*procedure, undo_of(*procedure)))
                 .collect(),
             actions,
         }
@@ -127,16 +127,19 @@ fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity
     if compensation.node != action.node {
         return Affinity::Unrelated;
     }
-    let (undone, done) = (changes(plan, compensation), changes(plan, action));
-    let inverse = done.iter().map(|&(column, by)| (column, by.wrapping_neg()));
+    let (compensation_changes, action_changes) =
+        (changes(plan, compensation), changes(plan, action));
+    let inverse = action_changes
+        .iter()
+        .map(|&(column, delta)| (column, delta.wrapping_neg()));
     let is_undone = |(column, _): &(u32, i64)| {
-        undone
+        compensation_changes
             .iter()
             .any(|(undone_column, _)| undone_column == column)
     };
-    if inverse.eq(undone.iter().copied()) {
+    if inverse.eq(compensation_changes.iter().copied()) {
         Affinity::Inverse
-    } else if done.iter().any(is_undone) {
+    } else if action_changes.iter().any(is_undone) {
         Affinity::SameColumn
     } else {
         Affinity::SameDatabase
@@ -144,6 +147,6 @@ fn affinity(plan: &Plan, compensation: Procedure, action: Procedure) -> Affinity
 }
 
 /// The writing transactions that a call can run.
-fn reachable(plan: &Plan, target: CallTarget, kind: RequestKind) -> BTreeSet<Procedure> {
+fn reachable_procedures(plan: &Plan, target: CallTarget, kind: RequestKind) -> BTreeSet<Procedure> {
     Footprint::of_call(plan, target, kind).procedures
 }

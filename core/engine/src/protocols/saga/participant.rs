@@ -16,7 +16,7 @@ use crate::letters::Letter;
 use crate::packet::{Packet, Request};
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, SagaChange};
 
-/// A participant, its disk, and its commands in progress.
+/// The driver of one saga participant process, with its disk and in-progress commands.
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
@@ -25,7 +25,7 @@ pub(super) struct ParticipantDriver {
     stored: Option<(StoredLog, Span)>,
     /// True while recovery reads the log from the remote store.
     is_recovering: bool,
-    /// Sum of all accounts, in dollars.
+    /// The total balance of the participant's bank accounts, in dollars.
     total: i64,
     in_service: InService<(Sender, Order<Command>)>,
 }
@@ -43,17 +43,17 @@ impl ParticipantDriver {
         }
     }
 
-    fn step(&mut self, from: Sender, order: Order<Command>, run: &mut dyn Runtime) {
+    fn step(&mut self, from: Sender, command: Order<Command>, run: &mut dyn Runtime) {
         debug_assert!(
             !self.is_recovering,
             "a command runs before the log is replayed"
         );
-        let key = order.key();
+        let key = command.key();
         let is_accepted = accepts(key.saga, key.step, self.settings.refuse, run);
-        let before = self.machine.effect(key);
+        let previous_effect = self.machine.effect(key);
         let mut outputs = Vec::new();
         self.machine
-            .step(from.address(), order, is_accepted, &mut outputs);
+            .step(from.address(), command, is_accepted, &mut outputs);
         let entry = outputs.iter().find_map(|output| match output {
             Output::Persist(entry) => Some(*entry),
             Output::Send { .. }
@@ -64,8 +64,8 @@ impl ParticipantDriver {
         self.total += entry.map_or(0, |entry| entry.change);
         // Record every balance change, so that the verdicts can check that a duplicate command changes nothing.
         let mut observation = entry
-            .filter(|entry| before != Some(entry.effect) || entry.change != 0)
-            .map(observed);
+            .filter(|entry| previous_effect != Some(entry.effect) || entry.change != 0)
+            .map(to_observation);
         for output in part(&mut self.disk, outputs, |_| observation.take()) {
             send_report(&output, run);
         }
@@ -83,16 +83,19 @@ impl ParticipantDriver {
         }
     }
 
-    /// Rebuilds the accounts from the log. A record that the store has lost is observed as undone.
+    /// Rebuilds the account balances from the log. If the remote store has lost an entry, its change is recorded as reverted.
     fn replay(&mut self, run: &mut dyn Runtime) {
-        let durable = self.disk.durable();
-        let returned = self.stored.as_mut().map(|(log, _)| log.returned(durable));
-        let (kept, lost) = returned
+        let durable_entries = self.disk.durable();
+        let store_entries = self
+            .stored
+            .as_mut()
+            .map(|(log, _)| log.returned(durable_entries));
+        let (kept_entries, lost_entries) = store_entries
             .as_ref()
-            .map_or((durable, &[][..]), |(kept, lost)| (kept, lost));
-        self.machine = Participant::recover(&self.settings.opened(), kept);
-        for entry in lost {
-            run.observe(observed(Entry {
+            .map_or((durable_entries, &[][..]), |(kept, lost)| (kept, lost));
+        self.machine = Participant::recover(&self.settings.opened(), kept_entries);
+        for entry in lost_entries {
+            run.observe(to_observation(Entry {
                 effect: self.machine.effect(entry.key).unwrap_or(Effect::Refused),
                 change: -entry.change,
                 ..*entry
@@ -107,7 +110,7 @@ impl ParticipantDriver {
     }
 }
 
-fn observed(entry: Entry) -> Observed {
+fn to_observation(entry: Entry) -> Observed {
     Observed::Saga {
         saga: entry.key.saga,
         change: SagaChange::Step {
@@ -143,15 +146,15 @@ impl Driver for ParticipantDriver {
         run.reply(task, Outcome::Error, 0);
     }
 
-    /// Starts the service time of a command.
+    /// Starts processing a command, which executes once its service time has elapsed.
     fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
         // During recovery a duplicate cannot be recognised, so commands are dropped. The orchestrator retries them.
-        if let Some(order) = run.letters().open::<Order<Command>>(letter)
+        if let Some(command) = run.letters().open::<Order<Command>>(letter)
             && !self.is_recovering
             && let Some(from) = Sender::of(process, packet, run)
         {
             self.in_service
-                .start((from, order), packet, &self.settings.work, run);
+                .start((from, command), packet, &self.settings.work, run);
         }
     }
 
@@ -159,15 +162,17 @@ impl Driver for ParticipantDriver {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let (AGAIN, Some((log, _))) = (key.timer, &mut self.stored) {
             log.call_again(key.setting, run);
-        } else if let Some((from, order)) = self.in_service.finish(key.setting, run) {
-            self.step(from, order, run);
+        } else if let Some((from, command)) = self.in_service.finish(key.setting, run) {
+            self.step(from, command, run);
         }
     }
 
     /// Handles the result of a log read or write at the remote store.
-    fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
-        let stored = self.stored.as_mut();
-        match stored.and_then(|(log, pause)| log.called(number, (outcome, value), *pause, run)) {
+    fn called(&mut self, call_id: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
+        let remote_log = self.stored.as_mut();
+        match remote_log
+            .and_then(|(log, retry_delay)| log.called(call_id, (outcome, value), *retry_delay, run))
+        {
             Some(Completed::Write) => self.synced(run),
             Some(Completed::Reading) => self.replay(run),
             None => {}
@@ -210,9 +215,9 @@ impl Driver for ParticipantDriver {
         if let Some(settings) = settings.as_any().downcast_ref::<ParticipantSettings>() {
             self.settings = settings.clone();
         } else if let Some(settings) = settings.as_any().downcast_ref::<StoredParticipant>()
-            && let Some((_, pause)) = &mut self.stored
+            && let Some((_, retry_delay)) = &mut self.stored
         {
-            (self.settings, *pause) = (settings.base.clone(), settings.pause);
+            (self.settings, *retry_delay) = (settings.base.clone(), settings.pause);
         }
     }
 

@@ -109,30 +109,33 @@ impl OrchestratorSettings {
             attempts,
             ..
         } = self.patience;
-        let wait = |attempt: u32| (timeout * (1 << attempt.min(32))).min(longest).scaled(1.5);
-        let commands = (0..attempts).fold(Span::ZERO, |sum, attempt| sum + wait(attempt));
+        let attempt_timeout =
+            |attempt: u32| (timeout * (1 << attempt.min(32))).min(longest).scaled(1.5);
+        let total_timeout =
+            (0..attempts).fold(Span::ZERO, |sum, attempt| sum + attempt_timeout(attempt));
         let steps = self.calls.iter().flatten();
         let targets = steps.flat_map(|step| [Some(step.action), step.compensation]);
         targets
             .filter_map(|target| target?.limit)
-            .fold(commands, Span::max)
+            .fold(total_timeout, Span::max)
     }
 }
 
 impl MachineSettings for OrchestratorSettings {
-    fn driver(&self, number: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(OrchestratorDriver::new(self.clone(), number))
+    fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
+        Box::new(OrchestratorDriver::new(self.clone(), replica_index))
     }
 
-    /// A step is called again after a restart or a failover.
+    /// True if any step is a call, because such a step is called again after a restart or failover.
     fn repeats(&self) -> bool {
         self.calls.iter().any(Option::is_some)
     }
 
-    /// A sync, plus two messages, work, two syncs and a timer per step, plus two messages and a sync per record and follower.
+    /// Counts one initial sync, six events per step (two messages, work, two syncs and a timer), and three events (two messages and a sync) to
+    /// replicate each log record to each follower.
     fn expected_events(&self) -> f64 {
-        let steps = self.steps.len() as f64;
-        1.0 + 6.0 * steps + 3.0 * (steps + 1.0) * f64::from(self.replicas - 1)
+        let step_count = self.steps.len() as f64;
+        1.0 + 6.0 * step_count + 3.0 * (step_count + 1.0) * f64::from(self.replicas - 1)
     }
 
     fn as_any(&self) -> &dyn Any {
@@ -164,7 +167,7 @@ impl MachineSettings for ParticipantSettings {
         Box::new(ParticipantDriver::new(self.clone(), None))
     }
 
-    /// Zero, because the orchestrator's estimate includes its commands.
+    /// Returns zero, because the orchestrator's estimate already includes the participant's events.
     fn expected_events(&self) -> f64 {
         0.0
     }
@@ -174,7 +177,7 @@ impl MachineSettings for ParticipantSettings {
     }
 }
 
-/// See [`ParticipantSettings::with_store`].
+/// The settings of a participant whose log is in a remote store; see [`ParticipantSettings::with_store`].
 #[derive(Debug)]
 pub(super) struct StoredParticipant {
     pub(super) base: ParticipantSettings,
@@ -184,8 +187,8 @@ pub(super) struct StoredParticipant {
 
 impl MachineSettings for StoredParticipant {
     fn driver(&self, _: u32, _: u32) -> Box<dyn Driver> {
-        let stored = Some((StoredLog::new(self.route), self.pause));
-        Box::new(ParticipantDriver::new(self.base.clone(), stored))
+        let remote_log = Some((StoredLog::new(self.route), self.pause));
+        Box::new(ParticipantDriver::new(self.base.clone(), remote_log))
     }
 
     fn expected_events(&self) -> f64 {

@@ -5,9 +5,9 @@
 //! restart --> read every key --> replay the returned segments       no commands meanwhile
 //! ```
 //!
-//! Records that are written together form a segment, with its own key. Each key gets only one value, so a write may be retried or arrive
-//! late. The records themselves stay in the participant's [`Disk`], and count only if the store returns their key. A segment that was not
-//! acknowledged before a crash is never read, since no reply depended on it.
+//! Records that are written together form a segment, which is stored under its own key. Each key only ever gets one value, so retried or late writes
+//! are harmless. The record contents stay in the participant's [`Disk`], and are replayed only if the store returns their key. A segment that was not
+//! acknowledged before a crash is never read, because no reply depended on it.
 
 use std::ops::Range;
 
@@ -22,8 +22,8 @@ use crate::vocabulary::{Outcome, Verb, written_by};
 /// The id of the timer that retries a failed call to the store.
 pub const AGAIN: u32 = 2;
 
-/// Calls to the store are numbered above this value, and the participant's other calls below it.
-const FIRST_CALL: u32 = 1 << 31;
+/// Calls to the store have ids above this value. The participant's other calls have lower ids.
+const STORE_CALL_ID_BASE: u32 = 1 << 31;
 
 /// Maximum number of concurrent segment reads.
 const MAX_CONCURRENT_READS: usize = 16;
@@ -39,7 +39,7 @@ pub struct StoredLog {
     writing: Range<usize>,
     /// Indices of the segments that have not been requested yet.
     unread: Range<usize>,
-    /// Calls that are in flight or await a retry, by number.
+    /// The calls that are in flight or awaiting a retry, by call id.
     calls: SortedMap<u32, Errand>,
     /// Number of calls so far, across restarts.
     call_count: u32,
@@ -94,8 +94,8 @@ impl StoredLog {
 
     fn call(&mut self, verb: Verb, key: u32, value: u32, run: &mut dyn Runtime) {
         self.call_count += 1;
-        let errand = Errand {
-            number: FIRST_CALL + self.call_count,
+        let store_call = Errand {
+            number: STORE_CALL_ID_BASE + self.call_count,
             route: self.route,
             task: None,
             writer: None,
@@ -103,8 +103,8 @@ impl StoredLog {
             key,
             value,
         };
-        self.calls.insert(errand.number, errand);
-        run.call_with(&errand, Payload::Value(value), 0);
+        self.calls.insert(store_call.number, store_call);
+        run.call_with(&store_call, Payload::Value(value), 0);
     }
 
     /// Handles the result of the store call with the id `number`. Returns the log write or recovery read that the result completes, if any.
@@ -139,24 +139,24 @@ impl StoredLog {
 
     /// Retries the failed store call with the id `number`. Call it when the retry timer expires.
     pub fn call_again(&mut self, number: u32, run: &mut dyn Runtime) {
-        if let Some(failed) = self.calls.remove(&number) {
-            self.call(failed.verb, failed.key, failed.value, run);
+        if let Some(failed_call) = self.calls.remove(&number) {
+            self.call(failed_call.verb, failed_call.key, failed_call.value, run);
         }
     }
 
     /// After a recovery read, splits the acknowledged records of `log` into `(returned by the store, lost by the store)`.
     pub fn returned<R: Copy>(&mut self, log: &[R]) -> (Vec<R>, Vec<R>) {
-        let (mut kept, mut lost) = (Vec::new(), Vec::new());
+        let (mut kept_records, mut lost_records) = (Vec::new(), Vec::new());
         for segment in &self.segments {
-            let part = if segment.is_lost {
-                &mut lost
+            let destination = if segment.is_lost {
+                &mut lost_records
             } else {
-                &mut kept
+                &mut kept_records
             };
-            part.extend(&log[segment.records.clone()]);
+            destination.extend(&log[segment.records.clone()]);
         }
         self.segments.retain(|segment| !segment.is_lost);
-        (kept, lost)
+        (kept_records, lost_records)
     }
 
     /// Forgets the calls in flight, after a crash.

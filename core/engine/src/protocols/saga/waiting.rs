@@ -1,4 +1,4 @@
-//! Outputs and observations that wait for a disk sync, for coordinators and participants.
+//! Holds back the outputs and observations of coordinators and participants until a disk sync completes.
 
 use netsplit_base::machine::Output;
 
@@ -36,28 +36,28 @@ pub fn part<M, P, T, R, V>(
     outputs: Vec<Output<M, P, T, R, V>>,
     mut observation: impl FnMut(&P) -> Option<Observed>,
 ) -> Vec<Output<M, P, T, R, V>> {
-    let (mut immediate, mut waits) = (Vec::new(), false);
+    let (mut immediate_outputs, mut has_new_record) = (Vec::new(), false);
     for output in outputs {
         match output {
             Output::Persist(record) => {
                 let observation = observation(&record);
                 disk.append(record);
-                waits = true;
+                has_new_record = true;
                 if let Some(observation) = observation {
                     let ready = disk.wait(Waiting::Fact(observation));
                     debug_assert!(ready.is_none(), "a record is durable before its sync");
                 }
             }
-            // The receiver acts on a vote or decision for good, so the sender must still know it after a crash.
-            Output::Send { .. } | Output::Reply { .. } if waits => {
+            // A vote or decision is irrevocable once received, so it must be durable before it is sent.
+            Output::Send { .. } | Output::Reply { .. } if has_new_record => {
                 let ready = disk.wait(Waiting::Output(output));
                 debug_assert!(ready.is_none(), "a record is durable before its sync");
             }
             Output::Send { .. }
             | Output::Reply { .. }
             | Output::SetTimer { .. }
-            | Output::CancelTimer(_) => immediate.push(output),
+            | Output::CancelTimer(_) => immediate_outputs.push(output),
         }
     }
-    immediate
+    immediate_outputs
 }

@@ -5,7 +5,7 @@
 //!    gives up: cancel --->  stops: cancel ------>  stops
 //! ```
 //!
-//! Only attempts that may be cancelled are remembered here, so that the others cost nothing.
+//! Only cancellable attempts are tracked, so routes without cancellation have no overhead.
 
 use crate::driver::TaskId;
 use crate::packet::{Body, CallId, Packet, Request};
@@ -25,7 +25,7 @@ impl Simulation {
         self.calls.forget_cancellable(task);
     }
 
-    /// Sends a cancellation for an attempt, if the route has `cancel`.
+    /// Sends a cancellation for an attempt, if the route's `cancel` setting is enabled.
     pub(super) fn cancel(&mut self, id: CallId, call: &Call, attempt: &Attempt) {
         if !self.cancels(call.route) {
             return;
@@ -46,10 +46,10 @@ impl Simulation {
         self.send_on(self.stream_of_attempt(link, call, attempt), packet);
     }
 
-    /// Cancels the outstanding calls of a fan-out that has enough responses, if their route has `cancel`.
+    /// Cancels the remaining calls of a fan-out that has received enough responses. Only routes with `cancel` enabled are affected.
     pub(in crate::simulation) fn cancel_outstanding(&mut self, task: TaskId) {
         let calls = self.calls.detach_from(task);
-        // Reverse order: a call that still waits for a permit or a connection must not get the one that an earlier call frees.
+        // Cancel in reverse order, so that a waiting call does not acquire the permit or connection that an earlier call releases.
         for id in calls.into_iter().rev() {
             self.end(id, Outcome::Cancelled, 0);
         }

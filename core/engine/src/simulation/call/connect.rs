@@ -7,7 +7,7 @@
 //!        --- close -----> (or the callee closes it, because it is gone)
 //! ```
 //!
-//! A connection's id is that of the call that opened it. That call passes no gate and does not count as an attempt.
+//! A connection is identified by the id of the call that opened it. That call bypasses admission control and is not counted as an attempt.
 
 use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
@@ -27,8 +27,8 @@ impl Simulation {
         gate: u8,
         instance: Option<u32>,
     ) -> CallId {
-        let (id, call, is_listed) = self.new_connection(caller, gate, instance);
-        if is_listed {
+        let (id, call, has_endpoint) = self.new_connection(caller, gate, instance);
+        if has_endpoint {
             self.send_connect(id, &call);
         } else {
             let outcome = Outcome::Refused;
@@ -54,27 +54,28 @@ impl Simulation {
             kind: MessageKind::Connect,
             ..request.packet()
         });
-        if let Some(limit) = self.settings.routes[route as usize].connect_timeout {
+        if let Some(timeout) = self.settings.routes[route as usize].connect_timeout {
             let attempt = call.attempt;
-            self.schedule_locally(process, limit, Event::TimedOut { call: id, attempt });
+            self.schedule_locally(process, timeout, Event::TimedOut { call: id, attempt });
         }
     }
 
-    /// Creates the handshake call, to `instance` or to a process that the caller picks. The flag is false if no process is listed.
+    /// Creates the handshake call to `instance`, or to an instance that load balancing picks. The returned flag is false if the endpoint list is
+    /// empty.
     fn new_connection(
         &mut self,
         (process, route): (u32, u16),
         gate: u8,
         instance: Option<u32>,
     ) -> (CallId, Call, bool) {
-        let number = self.processes[process].connections.next_number();
+        let connection_number = self.processes[process].connections.next_number();
         let (entity, route_entity) = (
             self.shape.processes[process as usize].entity,
             self.shape.routes[route as usize].entity,
         );
         // `u64::MAX` keeps these random draws separate from those of a driver's calls on this route.
-        let fortune =
-            Fortune::of_request(entity, u32::from(route), number).call(route_entity, u64::MAX);
+        let fortune = Fortune::of_request(entity, u32::from(route), connection_number)
+            .call(route_entity, u64::MAX);
         let key = DrawKey::leg(fortune, 0, 0);
         let draw = self.luck.draw(route_entity, Purpose::Balance, key);
         let excluded = self.excluded(process, route);
@@ -83,7 +84,7 @@ impl Simulation {
             load_balancer.bind(instance);
             instance
         } else {
-            // A connection has no key: consistent hashing has a pool per instance.
+            // The data key is unused here: consistent hashing uses per-instance pools, which always specify the instance.
             let avoid = excluded.as_deref().unwrap_or_default();
             self.settings.routes[route as usize].balance(load_balancer, 0, draw, avoid)
         };
@@ -109,7 +110,7 @@ impl Simulation {
         )
     }
 
-    /// A round trip of a handshake has ended: starts the next one, or reports the result to the gate.
+    /// Handles the end of a handshake round trip. Starts the next round trip, or reports the result to the connection pool.
     pub(super) fn continue_handshake(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -173,25 +174,25 @@ impl Simulation {
             .done(call.callee, outcome.is_success());
     }
 
-    /// Opens a connection that predates the run, unless the callee is at its connection limit.
+    /// Creates a pre-warmed connection, treated as opened before the run began. Fails if the callee is at its connection limit.
     pub(super) fn connected_before(
         &mut self,
         (process, route): (u32, u16),
         gate: u8,
         instance: Option<u32>,
     ) -> Option<Connection> {
-        let (id, call, is_listed) = self.new_connection((process, route), gate, instance);
+        let (id, call, has_endpoint) = self.new_connection((process, route), gate, instance);
         self.calls.remove(id);
         self.report_handshake_end(&call, Outcome::Success);
         let caller = self.shape.processes[process as usize].replica;
         let link = self.shape.routes[route as usize].link(caller, call.callee);
-        (is_listed && self.accepts(id, link)).then_some(Connection {
+        (has_endpoint && self.accepts(id, link)).then_some(Connection {
             call: id,
             callee: call.callee,
         })
     }
 
-    /// Closes a caller's connection, unless its host is down.
+    /// Tells the callee that a connection is closed. Nothing is sent if the caller's host is down.
     pub(super) fn disconnect(&mut self, process: u32, route: u16, connection: Connection) {
         if self.faults.process(process).host_down {
             return;
@@ -205,8 +206,8 @@ impl Simulation {
     pub(in crate::simulation) fn send_close(&mut self, link: u32, call: CallId) {
         let sender = self.shape.topology.links[link as usize].from;
         let entity = self.shape.processes[sender as usize].entity;
-        let number = self.processes[sender].connections.next_number();
-        let fortune = Fortune::of_request(entity, link, number);
+        let sequence = self.processes[sender].connections.next_number();
+        let fortune = Fortune::of_request(entity, link, sequence);
         self.send(Packet {
             fortune,
             link,
@@ -218,7 +219,7 @@ impl Simulation {
         });
     }
 
-    /// Handles a close by the callee.
+    /// Handles a connection that the callee has closed.
     pub(in crate::simulation) fn disconnected(&mut self, process: u32, route: u16, call: CallId) {
         for gate in 0..GATES {
             let caller = (process, route, NO_REQUEST);
@@ -231,7 +232,7 @@ impl Simulation {
         self.for_each_pool(process, |pool, run| pool.start(run));
     }
 
-    /// Pre-opens a process's connections at the start of the run. Returns false if required ones are missing.
+    /// Pre-opens a process's connections at the start of the run. Returns false if any required connection is missing.
     pub(in crate::simulation) fn resume_gates(&mut self, process: u32) -> bool {
         self.for_each_pool(process, |pool, run| pool.resume(run));
         self.is_complete(process)
@@ -239,8 +240,8 @@ impl Simulation {
 
     /// True if a process has the connections that it needs before it can serve.
     pub(in crate::simulation) fn is_complete(&mut self, process: u32) -> bool {
-        let mut complete = true;
-        self.for_each_pool(process, |pool, _| complete &= pool.is_complete());
-        complete
+        let mut all_pools_ready = true;
+        self.for_each_pool(process, |pool, _| all_pools_ready &= pool.is_complete());
+        all_pools_ready
     }
 }

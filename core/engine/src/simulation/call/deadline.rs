@@ -9,20 +9,20 @@ use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Caller;
 
 impl Simulation {
-    /// Deadline of a call on a route, by the caller's clock.
+    /// Computes the deadline of a new call, on the caller's clock.
     pub(super) fn deadline_of_call(&self, caller: Caller, process: u32, route: u16) -> Deadline {
         let task = caller.task().and_then(|task| self.tasks.get(task));
-        let inherited = match caller {
+        let inherited_deadline = match caller {
             Caller::Lookup { route } => self.deadline_of_lookup(process, route),
             _ => task.map_or(Deadline::NONE, |task| task.deadline),
         };
         match self.settings.routes[route as usize].deadline {
-            Some(limit) => inherited.within(self.local_now(process), limit),
-            None => inherited,
+            Some(limit) => inherited_deadline.within(self.local_now(process), limit),
+            None => inherited_deadline,
         }
     }
 
-    /// Deadline of a request that arrives now, by the receiver's clock.
+    /// Computes the deadline of a request that has just arrived, on the receiver's clock.
     pub(in crate::simulation) fn deadline_of_request(
         &self,
         process: u32,

@@ -1,4 +1,4 @@
-//! Service discovery: a caller picks from its cached endpoint list, and refreshes an old list from a registry.
+//! Service discovery: a caller picks instances from a cached endpoint list, which it refreshes from a registry when stale.
 //!
 //! The lookup is an ordinary background call. The old list stays in use until the response arrives.
 
@@ -16,12 +16,12 @@ impl Simulation {
             return;
         };
         let now = self.local_now(process);
-        let Some(number) = self.policies.start_lookup(process, route, now) else {
+        let Some(lookup_count) = self.policies.start_lookup(process, route, now) else {
             return;
         };
-        let errand = Errand {
-            // The route is part of the number, because one registry may serve several callees.
-            number: u32::from(route) << 20 | number,
+        let lookup = Errand {
+            // The call id includes the route, because one registry may serve several callees.
+            number: u32::from(route) << 20 | lookup_count,
             route: settings.registry,
             task: None,
             writer: None,
@@ -29,11 +29,11 @@ impl Simulation {
             key: u32::from(self.shape.routes[route as usize].to),
             value: 0,
         };
-        let context = self.background_context(process, &errand);
-        self.call(Caller::Lookup { route }, process, errand.route, 0, context);
+        let context = self.background_context(process, &lookup);
+        self.call(Caller::Lookup { route }, process, lookup.route, 0, context);
     }
 
-    /// The deadline of a registry lookup: the time at which the next one is due.
+    /// The deadline of a registry lookup, which is one refresh interval from now.
     pub(super) fn deadline_of_lookup(&self, process: u32, route: u16) -> Deadline {
         let discovery = self.settings.routes[route as usize].discovery;
         discovery.map_or(Deadline::NONE, |discovery| {
@@ -53,9 +53,9 @@ impl Simulation {
 
         let settings = self.settings.routes[route as usize].discovery;
         if let Some(settings) = settings {
-            let listed = (outcome == Outcome::Success).then_some(value);
+            let list_handle = (outcome == Outcome::Success).then_some(value);
             self.policies
-                .finish_lookup(call.process, route, listed, now + settings.refresh);
+                .finish_lookup(call.process, route, list_handle, now + settings.refresh);
         }
     }
 
@@ -71,8 +71,8 @@ impl Simulation {
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + callee;
         if !self.faults.process(callee).is_running() || self.processes.is_starting(callee) {
-            let what = Observed::Misdirected { callee };
-            self.recorder.observe(self.now, process, what);
+            let observation = Observed::Misdirected { callee };
+            self.recorder.observe(self.now, process, observation);
         }
     }
 }

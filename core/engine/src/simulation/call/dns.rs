@@ -1,4 +1,4 @@
-//! DNS caching: a caller sees the listed processes of a callee, and its primary, as they were when it last resolved the name.
+//! DNS caching: a caller sees a callee's instances and primary as of its last name resolution.
 //!
 //! The caller resolves the name again on its first use after the TTL. The lookup takes no time and never fails.
 
@@ -14,44 +14,46 @@ impl Simulation {
         let Some(ttl) = self.settings.routes[route as usize].dns_ttl else {
             return;
         };
-        let (now, cached) = (self.local_now(process), self.policies.dns(process, route));
-        if let Some(record) = cached.filter(|record| now < record.expires) {
-            // Before the first election there is no record of a primary to cache.
+        let (now, cached_record) = (self.local_now(process), self.policies.dns(process, route));
+        if let Some(record) = cached_record.filter(|record| now < record.expires) {
+            // A record cached before the first election has no primary, so it is refreshed as soon as a primary exists.
             if record.primary.is_some() || self.current_primary(route).is_none() {
                 return;
             }
         }
         // During a failover the record still names the old primary.
-        let primary = self.current_primary(route).or_else(|| cached?.primary);
+        let primary = self
+            .current_primary(route)
+            .or_else(|| cached_record?.primary);
         let record = DnsRecord {
             expires: now + ttl,
             unlisted: self.listings.unlisted(&self.shape, route).to_vec(),
             primary,
         };
-        if let Some(old) = self.policies.cache_dns(process, route, record.clone()) {
-            for (replica, change) in changes(&old, &record) {
+        if let Some(old_record) = self.policies.cache_dns(process, route, record.clone()) {
+            for (replica, change) in changes(&old_record, &record) {
                 self.record_endpoint_change(process, route, replica, change);
             }
         }
     }
 
-    /// The replica that leads the callee of a route now.
+    /// The index of the callee's current primary replica, if it has one.
     fn current_primary(&self, route: u16) -> Option<u32> {
         let route = &self.shape.routes[route as usize];
         let traits = &self.shape.traits[route.to as usize];
-        let first = self.shape.topology.nodes[route.to as usize].first;
-        let replicas = first + route.endpoints.0..first + route.endpoints.1;
+        let first_process = self.shape.topology.nodes[route.to as usize].first;
+        let replicas = first_process + route.endpoints.0..first_process + route.endpoints.1;
         let leader = (traits.is_store || traits.is_led)
             .then(|| self.processes.leader(replicas, &self.faults))??;
-        Some(leader - first)
+        Some(leader - first_process)
     }
 
-    /// The primary that a caller has from DNS. Such a caller follows no redirect.
+    /// The primary in the caller's cached DNS record. A caller that uses DNS does not follow leader redirects.
     pub(super) fn resolved_primary(&self, process: u32, route: u16) -> Option<u32> {
         self.policies.dns(process, route)?.primary
     }
 
-    /// The primary, if the call is a read that goes to followers only.
+    /// The primary replica to exclude from load balancing, if the call is a read that should go to followers.
     pub(super) fn avoided_primary(&mut self, id: CallId) -> Option<u32> {
         let call = self.calls.get(id)?;
         let (process, route) = (call.process, call.route);
@@ -87,10 +89,11 @@ fn changes(old: &DnsRecord, new: &DnsRecord) -> Vec<(u32, EndpointChange)> {
         (old, new, EndpointChange::Removed),
     ] {
         let replicas = unlisted_in.unlisted.iter();
-        let changed = replicas.filter(|replica| listed_in.unlisted.binary_search(replica).is_err());
-        changes.extend(changed.map(|replica| (*replica, change)));
+        let changed_replicas =
+            replicas.filter(|replica| listed_in.unlisted.binary_search(replica).is_err());
+        changes.extend(changed_replicas.map(|replica| (*replica, change)));
     }
-    let primary = new.primary.filter(|_| new.primary != old.primary);
-    changes.extend(primary.map(|replica| (replica, EndpointChange::Primary)));
+    let new_primary = new.primary.filter(|_| new.primary != old.primary);
+    changes.extend(new_primary.map(|replica| (replica, EndpointChange::Primary)));
     changes
 }

@@ -18,8 +18,8 @@ impl Simulation {
         if let Some(lasts) = lasts {
             let node = self.shape.routes[route as usize].to;
             let callee = self.shape.topology.nodes[node as usize].first + callee;
-            let what = Observed::Ejected { callee, lasts };
-            self.recorder.observe(self.now, process, what);
+            let observation = Observed::Ejected { callee, lasts };
+            self.recorder.observe(self.now, process, observation);
         }
     }
 }

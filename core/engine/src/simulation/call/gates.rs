@@ -1,4 +1,5 @@
-//! Client-side admission control: each gate in turn admits, queues or rejects an attempt.
+//! Client-side admission control. An attempt passes a series of policies called gates, such as a bulkhead and a circuit breaker. Each gate admits,
+//! queues or rejects the attempt.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -19,18 +20,18 @@ use crate::vocabulary::{
     BreakerState, Cause, EndpointChange, Feedback, NO_REQUEST, Observed, Outcome,
 };
 
-/// The environment of a gate: one calling process on one route.
+/// The [`Caller`] implementation that an admission policy (gate) receives. It is bound to one calling process and one route.
 pub(super) struct Context<'a> {
     run: &'a mut Simulation,
     process: u32,
     route: u16,
-    /// The index of the gate.
+    /// The index of the policy among the route's admission policies.
     gate: u8,
-    /// The client's request that the attempt is for.
+    /// The id of the client request that caused the attempt.
     request: u32,
     /// The call that is requesting admission, if any.
     pub(super) call: CallId,
-    /// The instance at which the attempt has a bulkhead slot.
+    /// The callee instance for which the attempt holds a bulkhead permit, if any.
     assigned: Option<u32>,
 }
 
@@ -41,8 +42,8 @@ impl Caller for Context<'_> {
 
     fn time_left(&self) -> Span {
         let call = self.run.calls.get(self.call);
-        let left = call.and_then(|call| call.deadline.left(self.local_now()));
-        left.unwrap_or(Span(u64::MAX))
+        let remaining = call.and_then(|call| call.deadline.left(self.local_now()));
+        remaining.unwrap_or(Span(u64::MAX))
     }
 
     fn draw(&self) -> Draw {
@@ -66,9 +67,11 @@ impl Caller for Context<'_> {
         self.run.recorder.asked(decision)
     }
 
-    fn told(&mut self, number: u32, shows: Feedback) {
-        let local = self.local_now();
-        self.run.recorder.told(number, self.run.now, local, shows);
+    fn told(&mut self, record_index: u32, feedback: Feedback) {
+        let local_time = self.local_now();
+        self.run
+            .recorder
+            .told(record_index, self.run.now, local_time, feedback);
     }
 
     fn connect(&mut self) {
@@ -98,14 +101,14 @@ impl Caller for Context<'_> {
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause) {
         let (now, process, route) = (self.run.now, self.process, self.route);
         let turn = self.run.recorder.next_turn();
-        let what = Observed::Breaker {
+        let observation = Observed::Breaker {
             route,
             to,
             cause,
             local: at,
             turn,
         };
-        self.run.recorder.observe(now, process, what);
+        self.run.recorder.observe(now, process, observation);
         self.run.recorder.breaker(now, process, route, to);
     }
 
@@ -129,9 +132,14 @@ impl Caller for Context<'_> {
 
     fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
         let caller = (self.process, self.route, self.request);
-        let broken = self.run.with_gate(caller, POOL, |pool, _| pool.broken());
+        let broken_instances = self.run.with_gate(caller, POOL, |pool, _| pool.broken());
         self.run
-            .assign_host(call, saturated, &broken.unwrap_or_default(), may_wait)
+            .assign_host(
+                call,
+                saturated,
+                &broken_instances.unwrap_or_default(),
+                may_wait,
+            )
             .unwrap_or(Assignment::Unavailable)
     }
 
@@ -169,9 +177,9 @@ impl Caller for Context<'_> {
     }
 
     fn jitter(&mut self) -> Draw {
-        let number = self.run.processes[self.process].connections.next_number();
+        let sequence = self.run.processes[self.process].connections.next_number();
         let entity = self.run.shape.processes[self.process as usize].entity;
-        let key = DrawKey::ordinal(u64::from(number));
+        let key = DrawKey::ordinal(u64::from(sequence));
         self.run.luck.draw(entity, Purpose::Jitter, key)
     }
 
@@ -182,16 +190,17 @@ impl Caller for Context<'_> {
 }
 
 impl Simulation {
-    /// Runs `act` on a caller's gate, if the gate exists or is configured.
+    /// Runs `action` on one of a caller's admission policies (gates), creating it on first use. Returns `None` if the policy neither exists nor is
+    /// configured.
     pub(super) fn with_gate<R>(
         &mut self,
         (process, route, request): (u32, u16, u32),
         gate: usize,
-        act: impl FnOnce(&mut dyn Gate, &mut Context<'_>) -> R,
+        action: impl FnOnce(&mut dyn Gate, &mut Context<'_>) -> R,
     ) -> Option<R> {
-        let kept = self.policies.take_gate(process, route, gate);
+        let existing_policy = self.policies.take_gate(process, route, gate);
         let settings = self.settings.routes[route as usize].gates[gate].as_deref();
-        let (mut policy, is_configured) = match (kept, settings) {
+        let (mut policy, is_configured) = match (existing_policy, settings) {
             (None, None) => return None,
             (Some(existing), _) => existing,
             (None, Some(settings)) => (settings.gate(self.local_now(process)), false),
@@ -200,7 +209,7 @@ impl Simulation {
             policy.configure(settings);
         }
         let run = self;
-        let result = act(
+        let result = action(
             &mut *policy,
             &mut Context {
                 run,
@@ -216,11 +225,11 @@ impl Simulation {
         Some(result)
     }
 
-    /// Runs `act` on each connection pool of a process.
+    /// Runs `action` on each connection pool of a process.
     pub(super) fn for_each_pool(
         &mut self,
         process: u32,
-        mut act: impl FnMut(&mut dyn Gate, &mut Context<'_>),
+        mut action: impl FnMut(&mut dyn Gate, &mut Context<'_>),
     ) {
         let shape = Arc::clone(&self.shape);
         let node = self.processes[process].node;
@@ -229,34 +238,34 @@ impl Simulation {
                 let settings = self.settings.routes[route as usize].gates[gate].as_ref();
                 if settings.is_some_and(|settings| settings.holds_connections()) {
                     let caller = (process, route, NO_REQUEST);
-                    self.with_gate(caller, gate, &mut act);
+                    self.with_gate(caller, gate, &mut action);
                 }
             }
         }
     }
 
-    /// Delivers a timer to a gate, if the gate still exists.
+    /// Delivers an expired timer to an admission policy, if that policy still exists.
     pub(in crate::simulation) fn wake_gate(
         &mut self,
         (process, route): (u32, u16),
         gate: u8,
-        number: u32,
+        timer_id: u32,
     ) {
         let gate = usize::from(gate);
         if self.policies.has_gate(process, route, gate) {
             let caller = (process, route, NO_REQUEST);
-            self.with_gate(caller, gate, |policy, run| policy.woken(number, run));
+            self.with_gate(caller, gate, |policy, run| policy.woken(timer_id, run));
         }
     }
 
-    /// Passes an attempt through the gates from index `from`, and sends it if all admit it.
-    pub(super) fn pass_gates(&mut self, id: CallId, mut tickets: Tickets, from: usize) {
+    /// Runs an attempt through the admission policies (gates), starting at index `first_gate`, and sends it if all admit it.
+    pub(super) fn pass_gates(&mut self, id: CallId, mut tickets: Tickets, first_gate: usize) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
         let caller = (call.process, call.route, call.request());
         let has_passed_breaker = call.breaker_ticket.is_some();
-        for gate in from..GATES {
+        for gate in first_gate..GATES {
             let route = &self.settings.routes[caller.1 as usize];
             if route.gates[gate].is_none()
                 || gate == BREAKER && has_passed_breaker
@@ -264,7 +273,7 @@ impl Simulation {
             {
                 continue;
             }
-            let covers_call = gate == BREAKER && route.breaker_counts_calls;
+            let is_per_call_breaker = gate == BREAKER && route.breaker_counts_calls;
             let assigned = if gate == POOL {
                 self.assigned_instance(caller, tickets)
             } else {
@@ -280,7 +289,7 @@ impl Simulation {
             });
             match admission {
                 None => {}
-                Some(Admission::Passes(ticket)) if covers_call => {
+                Some(Admission::Passes(ticket)) if is_per_call_breaker => {
                     if let Some(call) = self.calls.get_mut(id) {
                         call.breaker_ticket = Some(ticket);
                     }
@@ -290,7 +299,7 @@ impl Simulation {
                     tickets.set(gate, ticket);
                     return self.pass_after(id, gate, tickets, wait);
                 }
-                Some(Admission::Waits(wait)) => return self.wait_at(id, gate, tickets, wait),
+                Some(Admission::Waits(wait)) => return self.queue_at_gate(id, gate, tickets, wait),
                 Some(Admission::Refused(outcome)) => {
                     self.return_tickets(caller, tickets, outcome);
                     return self.fail_fast(id, outcome);
@@ -308,38 +317,39 @@ impl Simulation {
         }
     }
 
-    fn wait_at(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
+    fn queue_at_gate(&mut self, id: CallId, gate: usize, tickets: Tickets, max_wait: Span) {
         let Some(call) = self.calls.wait_at_gate(id, gate, tickets) else {
             return;
         };
         let (process, attempt, deadline) = (call.process, call.attempt, call.deadline);
-        let wait = deadline.limit(self.local_now(process), Some(wait));
+        let wait = deadline.limit(self.local_now(process), Some(max_wait));
         if let Some(wait) = wait {
             self.schedule_locally(process, wait, Event::WaitedEnough { call: id, attempt });
         }
     }
 
-    /// Resumes an attempt that waited at a gate.
+    /// Resumes an attempt that an admission policy had queued or delayed.
     pub(in crate::simulation) fn admitted(&mut self, id: CallId) {
         if let Some(call) = self.calls.get_mut(id)
-            && let Some(at) = call.at_gate.take()
+            && let Some(gate_wait) = call.at_gate.take()
         {
-            self.pass_gates(id, at.tickets, usize::from(at.gate) + 1);
+            self.pass_gates(id, gate_wait.tickets, usize::from(gate_wait.gate) + 1);
         }
     }
 
-    /// Times out an attempt that is still queued at a gate.
+    /// Times out an attempt that is still waiting in an admission policy's queue.
     pub(in crate::simulation) fn admission_timed_out(&mut self, id: CallId, attempt: u16) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
-        let (Some(at), true) = (call.at_gate, call.attempt == attempt) else {
+        let (Some(gate_wait), true) = (call.at_gate, call.attempt == attempt) else {
             return;
         };
         let (caller, deadline) = ((call.process, call.route, call.request()), call.deadline);
-        let gate = usize::from(at.gate);
+        let gate = usize::from(gate_wait.gate);
         // An attempt that was admitted at this same instant proceeds.
-        let Some(Some(full)) = self.with_gate(caller, gate, |policy, _| policy.give_up(id)) else {
+        let Some(Some(rejection)) = self.with_gate(caller, gate, |policy, _| policy.give_up(id))
+        else {
             return;
         };
         if let Some(call) = self.calls.get_mut(id) {
@@ -348,13 +358,13 @@ impl Simulation {
         let outcome = if self.is_over(caller.0, deadline) {
             Outcome::Timeout
         } else {
-            full
+            rejection
         };
-        self.return_tickets(caller, at.tickets, outcome);
+        self.return_tickets(caller, gate_wait.tickets, outcome);
         self.fail_fast(id, outcome);
     }
 
-    /// Returns an attempt's tickets with its outcome, and admits queued attempts.
+    /// Returns an attempt's permits (tickets) to the admission policies that issued them, and admits queued attempts.
     pub(super) fn return_tickets(
         &mut self,
         caller: (u32, u16, u32),
@@ -378,19 +388,19 @@ impl Simulation {
         }
     }
 
-    /// Resumes the queued attempts that a gate can now admit.
+    /// Resumes the queued attempts that an admission policy now has capacity for.
     pub(super) fn admit_waiting(&mut self, caller: (u32, u16, u32), gate: usize) {
-        while let Some(Some((next, ticket))) =
+        while let Some(Some((next_call, ticket))) =
             self.with_gate(caller, gate, |policy, _| policy.next())
         {
-            // An event instead of recursion: a later gate may refuse the call.
-            if self.calls.grant_ticket(next, gate, ticket) {
-                self.schedule(self.now, Event::Admitted { call: next });
+            // Resume through an event. A direct call would recurse if a later policy rejected the attempt.
+            if self.calls.grant_ticket(next_call, gate, ticket) {
+                self.schedule(self.now, Event::Admitted { call: next_call });
             }
         }
     }
 
-    /// Fails an attempt that a gate rejected, without sending it.
+    /// Fails an attempt that admission control rejected, without sending it.
     pub(super) fn fail_fast(&mut self, id: CallId, outcome: Outcome) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -409,7 +419,7 @@ impl Simulation {
         self.schedule(self.now, Event::FailedFast { call: id, outcome });
     }
 
-    /// Continues a call after a gate rejected its attempt.
+    /// Retries or finishes a call after admission control rejected its attempt.
     pub(in crate::simulation) fn failed_fast(&mut self, id: CallId, outcome: Outcome) {
         if let Some(call) = self.calls.get(id)
             && let crate::simulation::state::call::Caller::Gate(_) = call.caller
@@ -422,17 +432,17 @@ impl Simulation {
 
     /// Removes the queued attempt of a call that has ended.
     pub(super) fn leave_gate(&mut self, id: CallId, call: &Call) {
-        let Some(at) = call.at_gate else {
+        let Some(gate_wait) = call.at_gate else {
             return;
         };
-        let gate = usize::from(at.gate);
-        if at.tickets.get(gate).is_none() {
+        let gate = usize::from(gate_wait.gate);
+        if gate_wait.tickets.get(gate).is_none() {
             self.with_gate(call.origin(), gate, |policy, _| policy.give_up(id));
         }
-        self.return_tickets(call.origin(), at.tickets, Outcome::Cancelled);
+        self.return_tickets(call.origin(), gate_wait.tickets, Outcome::Cancelled);
     }
 
-    /// Resets the gates and retry budgets of a crashed process. Only endpoint lists survive.
+    /// Resets the admission policies and retry budgets of a crashed process. Only its endpoint lists survive.
     pub(in crate::simulation) fn forget_policies_of(&mut self, process: u32) {
         let (shape, node) = (Arc::clone(&self.shape), self.processes[process].node);
         for &route in &shape.routes_of[node as usize] {

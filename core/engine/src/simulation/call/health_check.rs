@@ -5,7 +5,7 @@
 //!                  HTTP: a task, queued like others
 //! ```
 //!
-//! A check is a call that passes no gate and is not recorded as an attempt. As in `HAProxy` and Envoy, the interval starts when the
+//! A health check is a call that bypasses admission control and is not recorded as an attempt. As in `HAProxy` and Envoy, the interval starts when the
 //! previous check has ended.
 
 use std::sync::Arc;
@@ -27,7 +27,7 @@ impl Simulation {
         Some(self.settings.routes[route as usize].health_check?.check)
     }
 
-    /// Schedules the first checks of a process that starts, each at a random phase.
+    /// Schedules a starting process's first health check of each callee instance, at a random offset within the interval.
     pub(in crate::simulation) fn start_health_checks(&mut self, process: u32) {
         let shape = Arc::clone(&self.shape);
         let starts = self.processes.replica(process).starts();
@@ -44,30 +44,33 @@ impl Simulation {
                     starts,
                 };
                 let key = DrawKey::leg(self.health_check_stream_key(check, 0), 0, 0);
-                let phase = self.luck.draw(plan.entity, Purpose::Probe, key).uniform();
-                let wait = settings.interval.scaled(phase);
-                self.schedule_locally(process, wait, Event::HealthCheck(check, 0));
+                let interval_fraction = self.luck.draw(plan.entity, Purpose::Probe, key).uniform();
+                let initial_delay = settings.interval.scaled(interval_fraction);
+                self.schedule_locally(process, initial_delay, Event::HealthCheck(check, 0));
             }
         }
     }
 
-    fn health_check_stream_key(&self, check: HealthCheck, number: u32) -> Fortune {
+    fn health_check_stream_key(&self, check: HealthCheck, sequence: u32) -> Fortune {
         let caller = self.shape.processes[check.process as usize].entity;
         let route = self.shape.routes[check.route as usize].entity;
-        Fortune::of_request(caller, check.callee, number)
+        Fortune::of_request(caller, check.callee, sequence)
             .call(route, u64::MAX - 1 - u64::from(check.starts))
     }
 
-    /// Sends the check with this number, unless the caller has stopped since it was scheduled. A replica that does not exist is skipped.
-    pub(in crate::simulation) fn send_health_check(&mut self, check: HealthCheck, number: u32) {
+    /// Sends a scheduled health check, unless the caller has stopped in the meantime. Callee replicas that do not exist are skipped.
+    pub(in crate::simulation) fn send_health_check(&mut self, check: HealthCheck, sequence: u32) {
         let HealthCheck {
             process,
             route,
             callee,
             starts,
         } = check;
-        let is_current = self.processes.replica(process).starts() == starts;
-        let Some(settings) = self.health_check_settings(route).filter(|_| is_current) else {
+        let is_same_incarnation = self.processes.replica(process).starts() == starts;
+        let Some(settings) = self
+            .health_check_settings(route)
+            .filter(|_| is_same_incarnation)
+        else {
             return;
         };
         let plan = self.shape.routes[route as usize];
@@ -76,10 +79,10 @@ impl Simulation {
             || !self.processes.replica(target).is_launched()
         {
             self.policies.health_checks(process, route).reset(callee);
-            let next = Event::HealthCheck(check, number + 1);
-            return self.schedule_locally(process, settings.interval, next);
+            let next_check = Event::HealthCheck(check, sequence + 1);
+            return self.schedule_locally(process, settings.interval, next_check);
         }
-        let fortune = self.health_check_stream_key(check, number);
+        let fortune = self.health_check_stream_key(check, sequence);
         let traced = self.is_traced(plan.entity, DrawKey::leg(fortune, 0, 0));
         let context = CallContext {
             fortune,
@@ -94,7 +97,13 @@ impl Simulation {
             original: true,
             traced,
         };
-        let mut call = Call::new(Caller::HealthCheck(number), process, route, callee, context);
+        let mut call = Call::new(
+            Caller::HealthCheck(sequence),
+            process,
+            route,
+            callee,
+            context,
+        );
         call.start_attempt(callee, Tickets::default(), self.now);
         let (id, attempt) = (self.calls.insert(call), call.attempt);
         let link = plan.link(self.shape.processes[process as usize].replica, callee);
@@ -132,7 +141,7 @@ impl Simulation {
     }
 
     /// Counts the result of a check and schedules the next check.
-    pub(super) fn finish_health_check(&mut self, id: CallId, number: u32, outcome: Outcome) {
+    pub(super) fn finish_health_check(&mut self, id: CallId, sequence: u32, outcome: Outcome) {
         let Some(call) = self.calls.remove(id) else {
             return;
         };
@@ -141,7 +150,7 @@ impl Simulation {
             return;
         };
         let node = self.shape.routes[route as usize].to;
-        let checked = self.shape.topology.nodes[node as usize].first + callee;
+        let checked_process = self.shape.topology.nodes[node as usize].first + callee;
         let passed = outcome.is_success();
         let checks = self.policies.health_checks(process, route);
         if checks.report(settings.probe, callee, passed) {
@@ -154,7 +163,7 @@ impl Simulation {
                 self.now,
                 process,
                 Observed::Health {
-                    of: checked,
+                    of: checked_process,
                     change,
                 },
             );
@@ -171,7 +180,7 @@ impl Simulation {
             callee,
             starts: self.processes.replica(process).starts(),
         };
-        let next = Event::HealthCheck(check, number + 1);
-        self.schedule_locally(process, settings.interval, next);
+        let next_check = Event::HealthCheck(check, sequence + 1);
+        self.schedule_locally(process, settings.interval, next_check);
     }
 }

@@ -19,9 +19,9 @@ impl Simulation {
                 .policies
                 .hedging(&self.settings, call.process, call.route)
         {
-            let wait = hedging.delay(now);
-            let delays = AttemptTimer::Hedge.of(call.route);
-            self.start_attempt_timer(call.process, delays, wait, (id, call.attempt));
+            let hedge_delay = hedging.delay(now);
+            let hedge_timers = AttemptTimer::Hedge.of(call.route);
+            self.start_attempt_timer(call.process, hedge_timers, hedge_delay, (id, call.attempt));
         }
     }
 
@@ -46,17 +46,17 @@ impl Simulation {
         }
     }
 
-    /// Cancels the other tied attempt once the callee has started this one.
+    /// Handles the callee starting work on one of two tied requests, by cancelling the other attempt.
     pub(in crate::simulation) fn begun(&mut self, id: CallId, attempt: u16) {
-        if let Some(others) = self.calls.keep_only(id, attempt) {
-            self.abandon_remaining_attempts(id, &others);
+        if let Some(other_attempts) = self.calls.keep_only(id, attempt) {
+            self.abandon_remaining_attempts(id, &other_attempts);
         }
     }
 
     /// Records the latency of a first attempt, answered or abandoned, for the adaptive hedge delay.
-    pub(super) fn record_hedge_latency(&mut self, caller: (u32, u16, u32), after: Span) {
+    pub(super) fn record_hedge_latency(&mut self, caller: (u32, u16, u32), latency: Span) {
         if let Some(hedging) = self.policies.hedging(&self.settings, caller.0, caller.1) {
-            hedging.answered(after);
+            hedging.answered(latency);
         }
     }
 }

@@ -8,19 +8,19 @@ use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, Tickets};
 use crate::vocabulary::{NO_REQUEST, Outcome};
 
-/// The connection pool is the last gate.
+/// The index of the connection pool, which is the last admission policy (gate) that an attempt passes.
 pub(super) const POOL: usize = GATES - 1;
 
 impl Simulation {
     /// The task that holds a call's connection. Subtasks share the connection of their request.
-    fn holder(&self, call: &Call) -> Option<TaskId> {
+    fn connection_holder(&self, call: &Call) -> Option<TaskId> {
         let options = PlanOptions::route(&self.settings, call.route.into());
         options.holds_connection.then_some(())?;
         let task = self.tasks.forks.root(call.caller.task()?);
         self.tasks.get(task).map(|_| task)
     }
 
-    /// Moves the connection of an attempt that has ended to its request, unless the attempt must give it up.
+    /// Lets a request keep the connection of a finished attempt, unless the attempt timed out, was refused or was redirected.
     pub(super) fn hold_connection(&mut self, id: CallId, tickets: &mut Tickets, outcome: Outcome) {
         if tickets.get(POOL).is_some()
             && !matches!(
@@ -28,17 +28,20 @@ impl Simulation {
                 Outcome::Timeout | Outcome::Refused | Outcome::NotLeader
             )
             && let Some(call) = self.calls.get(id)
-            && let (route, Some(task)) = (call.route, self.holder(call))
+            && let (route, Some(task)) = (call.route, self.connection_holder(call))
             && let Some(entry) = self.calls.held.entry(task)
         {
-            let held = entry.or_default();
-            if held.iter().all(|(held_route, _)| *held_route != route) {
-                held.push((route, tickets.split_off(POOL)));
+            let held_connections = entry.or_default();
+            if held_connections
+                .iter()
+                .all(|(held_route, _)| *held_route != route)
+            {
+                held_connections.push((route, tickets.split_off(POOL)));
             }
         }
     }
 
-    /// The connection that the call's request holds. A connection that cannot serve the call returns to its pool.
+    /// Takes the connection that the call's request already holds, if any. A connection that cannot serve the call is returned to its pool.
     #[inline]
     pub(super) fn reuse_connection(
         &mut self,
@@ -50,9 +53,13 @@ impl Simulation {
             return None;
         }
         let call = self.calls.get(id)?;
-        let (caller, task) = (call.origin(), self.holder(call)?);
-        let held = self.calls.held.get_mut(task)?;
-        let (_, tickets) = held.remove(held.iter().position(|(route, _)| *route == caller.1)?);
+        let (caller, task) = (call.origin(), self.connection_holder(call)?);
+        let held_connections = self.calls.held.get_mut(task)?;
+        let (_, tickets) = held_connections.remove(
+            held_connections
+                .iter()
+                .position(|(route, _)| *route == caller.1)?,
+        );
         let ticket = tickets.get(POOL)?;
         let can_reuse = self.with_gate(caller, POOL, |pool, run| {
             run.call = id;
@@ -64,7 +71,7 @@ impl Simulation {
         can_reuse.then_some(ticket)
     }
 
-    /// Returns the connections of a task that has ended.
+    /// Returns the connections of a finished task to their pools.
     #[cold]
     pub(in crate::simulation) fn release_connections(&mut self, task: TaskId, process: u32) {
         for (route, tickets) in self.calls.held.remove(task).unwrap_or_default() {

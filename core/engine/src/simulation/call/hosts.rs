@@ -1,4 +1,4 @@
-//! Host rules: the process that a retry goes to, backup processes, and calls that have no process left.
+//! Host selection rules: choosing the instance for a retry, using backup instances, and failing when no instance is left.
 
 use crate::gate::{Assignment, BULKHEAD};
 use crate::packet::CallId;
@@ -9,7 +9,8 @@ use crate::simulation::state::listings::restrict;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// The process that a retry must go to again, with a request counted to it. A hedged attempt is balanced as usual.
+    /// Returns the previous instance and increments its request count, if the retry must stay on that instance. Hedged attempts are load balanced as
+    /// usual.
     pub(super) fn choose_same_host(&mut self, id: CallId, rules: HostRules) -> Option<u32> {
         let call = *self.calls.get(id)?;
         (call.in_flight.count() == 0 && self.retries_same_host(id, &call, rules)).then(|| {
@@ -19,7 +20,7 @@ impl Simulation {
         })
     }
 
-    /// True if the next retry goes to the process that failed last. A process that is known to be down causes an early redispatch.
+    /// True if the next retry goes to the instance that just failed. An instance that is known to be down causes an early redispatch.
     pub(super) fn retries_same_host(&mut self, id: CallId, call: &Call, rules: HostRules) -> bool {
         if self.policies.tried(id).is_empty() {
             return false;
@@ -28,23 +29,23 @@ impl Simulation {
             || u32::from(call.attempts_made()) % rules.redispatch.max(1) > 0
                 && self
                     .excluded(call.process, call.route)
-                    .is_some_and(|down| !down.contains(&call.callee))
+                    .is_some_and(|excluded_hosts| !excluded_hosts.contains(&call.callee))
     }
 
-    /// Applies the rules to a failed attempt, before it is counted as ended.
+    /// Applies the host selection rules to a failed attempt, before its end is reported to the call policies.
     ///
-    /// A call that retries on the same process keeps its slot there during the backoff, as in HAProxy. Otherwise a dead process would
-    /// look idle, and least-connections balancing would prefer it.
+    /// A call that retries on the same instance keeps its connection slot during the backoff, as in HAProxy. Otherwise a dead instance would look
+    /// idle, and least-connections balancing would prefer it.
     #[cold]
     pub(super) fn prepare_retry(
         &mut self,
         id: CallId,
         rules: HostRules,
-        mut ended: Attempt,
+        mut failed_attempt: Attempt,
         (outcome, value): (Outcome, u32),
     ) -> Attempt {
         let Some(&call) = self.calls.get(id) else {
-            return ended;
+            return failed_attempt;
         };
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
@@ -52,16 +53,17 @@ impl Simulation {
             .wait_before_retry((outcome, value), settings, self.luck, entity)
             .is_some();
         let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
-        ended.is_exempt_from_ejection = rules.ejects_retried_only && is_response && !is_retried;
-        let is_last = !call.is_pending() && call.callee == ended.callee;
-        if is_retried && is_last && self.retries_same_host(id, &call, rules) {
+        failed_attempt.is_exempt_from_ejection =
+            rules.ejects_retried_only && is_response && !is_retried;
+        let is_last_attempt = !call.is_pending() && call.callee == failed_attempt.callee;
+        if is_retried && is_last_attempt && self.retries_same_host(id, &call, rules) {
             self.policies
-                .keep_slot(id, &call, ended.tickets.take(BULKHEAD));
+                .keep_slot(id, &call, failed_attempt.tickets.take(BULKHEAD));
         }
-        ended
+        failed_attempt
     }
 
-    /// Picks a process outside `saturated`, without counting a request to it. Returns `None` if no process is usable.
+    /// Picks an instance that is not in `saturated`, without incrementing its request count. Returns `None` if no instance is usable.
     pub(super) fn assign_host(
         &mut self,
         id: CallId,
@@ -77,12 +79,12 @@ impl Simulation {
             return self.choose_for_pool(id, broken).map(Assignment::Instance);
         }
         let rules = settings.hosts.filter(|_| may_wait);
-        let mut unusable = self.excluded(process, route)?;
+        let mut unusable_hosts = self.excluded(process, route)?;
         if let Some(rules) = rules {
-            unusable = self.apply_host_rules(id, rules, unusable)?;
+            unusable_hosts = self.apply_host_rules(id, rules, unusable_hosts)?;
         }
         let (first, end) = self.shape.routes[route as usize].endpoints;
-        let avoid = restrict(&unusable, usize::MAX, saturated, None)?;
+        let avoid = restrict(&unusable_hosts, usize::MAX, saturated, None)?;
         let avoid = restrict(&avoid, usize::MAX, broken, None)?;
         if avoid.len() >= (end - first) as usize {
             return Some(Assignment::Saturated);
@@ -129,27 +131,28 @@ impl Simulation {
         Some(avoid)
     }
 
-    /// The first of the last `backups` replicas that exist. Names that are reserved for scaling do not count.
+    /// The index of the first backup replica. The backups are the last `backups` live replicas, ignoring indices reserved for scaling.
     fn first_backup(&self, route: u16, backups: u32) -> u32 {
         let route = &self.shape.routes[route as usize];
         let (first, end) = route.endpoints;
-        let offset = self.shape.topology.nodes[route.to as usize].first;
-        let existing = (first..end).rev().filter(|replica| {
-            let replica = self.processes.replica(offset + replica);
+        let first_process = self.shape.topology.nodes[route.to as usize].first;
+        let live_replicas = (first..end).rev().filter(|replica| {
+            let replica = self.processes.replica(first_process + replica);
             replica.is_live() && !replica.is_idle()
         });
-        existing.take(backups as usize).fold(end, u32::min)
+        live_replicas.take(backups as usize).fold(end, u32::min)
     }
 
-    /// True if every listed process is ejected, and the caller has no panic mode to fall back on.
+    /// True if outlier detection has ejected every instance in the endpoint list, and no panic mode overrides it.
     pub(super) fn ejects_all(&mut self, process: u32, route: u16) -> bool {
         let (first, end) = self.shape.routes[route as usize].endpoints;
-        let listed = (end - first) as usize - self.listings.unlisted(&self.shape, route).len();
+        let listed_count =
+            (end - first) as usize - self.listings.unlisted(&self.shape, route).len();
         let now = self.local_now(process);
         let ejection = self
             .policies
             .ejection((&self.settings, &self.listings), process, route);
-        ejection.is_some_and(|detector| detector.avoided(now).len() == listed.max(1))
+        ejection.is_some_and(|detector| detector.avoided(now).len() == listed_count.max(1))
     }
 
     /// Remembers the process that was chosen for an attempt.

@@ -1,6 +1,6 @@
-//! Endpoints: callers pick only listed processes, and a call to a node without one fails at once.
+//! Endpoint lists. Callers pick only *listed* processes (those in load balancing), and a call fails at once if none is listed.
 //!
-//! The list affects new requests. Requests in flight finish, and a connection pool drains its connections to an unlisted process.
+//! A change to the list affects only new requests. Requests in flight finish, and a connection pool drains its connections to an unlisted process.
 
 use crate::packet::CallId;
 use crate::simulation::run::Simulation;
@@ -17,15 +17,15 @@ impl Simulation {
         self.listings.set(process, plan, reason, listed);
     }
 
-    /// Adds to `avoid` the replicas that a caller believes to be unlisted or down, and the `broken` ones unless no other is listed.
-    /// Returns `None` if it knows no listed replica.
+    /// Extends `avoid` with the replicas that the caller believes are unlisted or down. Replicas in `broken` are added too, unless that would leave
+    /// none. Returns `None` if the caller knows of no listed replica.
     #[inline(never)]
     pub(super) fn avoid_unlisted(
         &mut self,
         (process, route): (u32, u16),
         avoid: &[u32],
         broken: &[u32],
-        last: Option<u32>,
+        previous_callee: Option<u32>,
     ) -> Option<Vec<u32>> {
         self.resolve_name(process, route);
         let unlisted = match self.policies.dns(process, route) {
@@ -33,45 +33,45 @@ impl Simulation {
             None => self.listings.unlisted(&self.shape, route),
         };
         let (first, end) = self.shape.routes[route as usize].endpoints;
-        let count = (end - first) as usize;
-        let unusable;
+        let endpoint_count = (end - first) as usize;
+        let unusable_replicas;
         let unlisted = match self.policies.health(&self.settings, process, route) {
             Some((checks, threshold)) => {
-                unusable = checks.avoided(unlisted, count as u32, threshold);
-                &unusable[..]
+                unusable_replicas = checks.avoided(unlisted, endpoint_count as u32, threshold);
+                &unusable_replicas[..]
             }
             None => unlisted,
         };
         restrict(
-            &restrict(unlisted, count, broken, None)?,
-            count,
+            &restrict(unlisted, endpoint_count, broken, None)?,
+            endpoint_count,
             avoid,
-            last,
+            previous_callee,
         )
     }
 
-    /// The replicas that no attempt of a caller may use now, or `None` if it knows no listed replica.
+    /// The replicas that a caller must currently exclude from load balancing; `None` if no usable replica remains.
     pub(super) fn excluded(&mut self, process: u32, route: u16) -> Option<Vec<u32>> {
-        let mut skipped = Vec::new();
+        let mut excluded_replicas = Vec::new();
         if self.settings.routes[route as usize].leaves_out() {
             if self.ejects_all(process, route) {
                 return None;
             }
             let now = self.local_now(process);
-            skipped = self.policies.excluded(
+            excluded_replicas = self.policies.excluded(
                 (&self.settings, &self.listings),
                 (process, route),
                 None,
                 now,
             );
         }
-        if skipped.is_empty() && !self.may_have_unlisted(route) {
-            return Some(skipped);
+        if excluded_replicas.is_empty() && !self.may_have_unlisted(route) {
+            return Some(excluded_replicas);
         }
-        self.avoid_unlisted((process, route), &skipped, &[], None)
+        self.avoid_unlisted((process, route), &excluded_replicas, &[], None)
     }
 
-    /// False if the callers on a route know all replicas to be listed and up.
+    /// True if a caller on this route might consider some replica unlisted or down.
     #[inline]
     pub(super) fn may_have_unlisted(&self, route: u16) -> bool {
         let settings = &self.settings.routes[route as usize];
@@ -80,7 +80,7 @@ impl Simulation {
             || settings.dns_ttl.is_some()
     }
 
-    /// Fails an attempt that has passed its gates, because the callee has no listed process (HTTP 503).
+    /// Fails an admitted attempt with HTTP 503, because the callee has no usable instance.
     #[cold]
     pub(super) fn fail_unavailable(&mut self, id: CallId, tickets: Tickets) {
         if let Some(call) = self.calls.get(id) {

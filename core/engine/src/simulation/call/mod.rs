@@ -64,10 +64,10 @@ impl Simulation {
         if context.tag.is_encoded() {
             context.tag = self.decode_at(route, context.value);
         }
-        let number = self.record_store_call(caller, route, call_site, &mut context);
+        let record_index = self.record_store_call(caller, route, call_site, &mut context);
         (context.fortune, context.lineage) = (fortune, lineage);
         let mut call = Call::new(caller, process, route, callee, context);
-        call.number = number;
+        call.number = record_index;
         call.deadline = self.deadline_of_call(caller, process, route);
         let id = self.calls.insert(call);
         if let Some(task) = caller.task()
@@ -75,12 +75,12 @@ impl Simulation {
         {
             self.calls.track_cancellable(task, id);
         }
-        let called = Stepped::Called {
+        let trace_step = Stepped::Called {
             call: id,
             by: caller.task(),
             route,
         };
-        self.recorder.step(self.now, context.request, called);
+        self.recorder.step(self.now, context.request, trace_step);
         if self.settings.routes[route as usize].retry_limits.is_some() {
             let now = self.local_now(process);
             if let Some(limits) = self.policies.retry_limits(&self.settings, process, route) {
@@ -91,17 +91,17 @@ impl Simulation {
         id
     }
 
-    /// Starts the next attempt of a call, subject to its gates.
+    /// Starts the next attempt of a call, subject to admission control.
     pub(super) fn attempt(&mut self, id: CallId) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
         let (process, route, request) = call.origin();
-        let is_late = self.is_over(process, call.deadline);
+        let is_past_deadline = self.is_over(process, call.deadline);
         self.recorder
             .step(self.now, request, Stepped::Due { call: id });
-        // Possible only after a backoff or a queue wait: no call starts after its deadline.
-        if is_late {
+        // The deadline can have passed only during a backoff or a queue wait, because no call starts after its deadline.
+        if is_past_deadline {
             return self.end(id, Outcome::Timeout, 0);
         }
         if call.attempt > 0
@@ -116,7 +116,7 @@ impl Simulation {
         }
     }
 
-    /// Sends the next attempt to the process that it is bound to, or to one that the caller chooses.
+    /// Sends the next attempt to the instance that it is pinned to, or else to an instance chosen by load balancing.
     fn choose_and_send(&mut self, id: CallId, tickets: Tickets) {
         let Some(call) = self.calls.get(id) else {
             return;
@@ -135,46 +135,48 @@ impl Simulation {
         }
     }
 
-    /// Picks the process for the next attempt and counts a request to it, avoiding the last process and `broken` if possible.
-    /// Returns `None` if no process is listed.
+    /// Picks the instance for the next attempt and increments its request count. Avoids the previous instance and those in `broken` if possible.
+    /// Returns `None` if no instance is available.
     #[inline(never)]
     fn choose(&mut self, id: CallId, broken: &[u32]) -> Option<u32> {
         let call = self.calls.get(id)?;
-        let last = (call.attempt > 0).then_some(call.callee);
+        let previous_callee = (call.attempt > 0).then_some(call.callee);
         let (process, route) = (call.process, call.route);
         let verb = call.context.verb;
         let rules = self.settings.routes[route as usize].hosts;
-        if let Some(same) = rules.and_then(|rules| self.choose_same_host(id, rules)) {
-            return Some(same);
+        if let Some(same_host) = rules.and_then(|rules| self.choose_same_host(id, rules)) {
+            return Some(same_host);
         }
-        let last = last.filter(|_| rules.is_none_or(|rules| rules.retry == RetryHost::Other));
-        let skipped;
+        let previous_callee =
+            previous_callee.filter(|_| rules.is_none_or(|rules| rules.retry == RetryHost::Other));
+        let policy_exclusions;
         let avoid = if self.settings.routes[route as usize].leaves_out() {
             self.refresh_endpoints(process, route);
             let now = self.local_now(process);
-            skipped = self.policies.excluded(
+            policy_exclusions = self.policies.excluded(
                 (&self.settings, &self.listings),
                 (process, route),
-                last,
+                previous_callee,
                 now,
             );
-            &skipped[..]
+            &policy_exclusions[..]
         } else {
-            last.as_slice()
+            previous_callee.as_slice()
         };
-        let restricted;
+        let with_unlisted;
         let uses_dns = self.settings.routes[route as usize].dns_ttl.is_some();
         let avoid = if self.may_have_unlisted(route) || !broken.is_empty() {
-            restricted = self.avoid_unlisted((process, route), avoid, broken, last)?;
-            &restricted[..]
+            with_unlisted =
+                self.avoid_unlisted((process, route), avoid, broken, previous_callee)?;
+            &with_unlisted[..]
         } else {
             avoid
         };
-        let narrowed;
+        let with_host_rules;
         let avoid = if let Some(rules) = rules {
             let avoid = avoid.to_vec();
-            narrowed = self.apply_host_rules(id, rules, avoid)?;
-            &narrowed[..]
+            with_host_rules = self.apply_host_rules(id, rules, avoid)?;
+            &with_host_rules[..]
         } else {
             avoid
         };
@@ -212,14 +214,14 @@ impl Simulation {
         } = *call;
         let original = call.is_original();
         self.recorder.attempt(self.now, route, original);
-        let sent = Stepped::Sent {
+        let trace_step = Stepped::Sent {
             call: id,
             attempt,
             callee,
         };
-        self.recorder.step(self.now, context.request, sent);
+        self.recorder.step(self.now, context.request, trace_step);
         let settings = &self.settings.routes[route as usize];
-        let limit = deadline.limit(self.local_now(process), settings.timeout);
+        let timeout = deadline.limit(self.local_now(process), settings.timeout);
         let caller = self.shape.processes[process as usize].replica;
         let request = Request {
             fortune: context.fortune,
@@ -232,7 +234,7 @@ impl Simulation {
             versions: context.versions,
             endpoint: context.endpoint,
             attempt,
-            left: TimeLeft::new(limit.filter(|_| settings.propagate)),
+            left: TimeLeft::new(timeout.filter(|_| settings.propagate)),
             verb: context.verb,
             original,
             traced: context.traced,
@@ -242,16 +244,16 @@ impl Simulation {
             self.clients.versions.pack(&mut packet, context.versions);
         }
         self.send(packet);
-        if let Some(limit) = limit {
+        if let Some(timeout) = timeout {
             let timeouts = AttemptTimer::Timeout.of(route);
-            self.start_attempt_timer(process, timeouts, limit, (id, attempt));
+            self.start_attempt_timer(process, timeouts, timeout, (id, attempt));
         }
         if self.settings.routes[route as usize].hedge.is_some() {
             self.schedule_hedge(id);
         }
     }
 
-    /// Records the end of an attempt, for a followed request.
+    /// Records the end of an attempt, if its request is selected for detailed tracing.
     #[inline]
     fn record_attempt_end(&mut self, call: CallId, request: u32, attempt: u16, outcome: Outcome) {
         let step = Stepped::Over {
@@ -293,7 +295,7 @@ impl Simulation {
             Caller::HealthCheck(number) => return self.finish_health_check(id, number, outcome),
             _ => {}
         }
-        let (caller, may_follow) = (call.origin(), call.redirections < MAX_REDIRECTS);
+        let (caller, may_redirect) = (call.origin(), call.redirections < MAX_REDIRECTS);
         let verb = call.context.verb;
         self.record_attempt_end(id, caller.2, attempt, outcome);
         if !self.deployments.is_empty() {
@@ -304,10 +306,10 @@ impl Simulation {
         }
         if outcome == Outcome::NotLeader
             && value > 0
-            && may_follow
+            && may_redirect
             && self.resolved_primary(caller.0, caller.1).is_none()
         {
-            // The tickets pass to the redirected attempt, which reports to the gates.
+            // The redirected attempt inherits the admission permits (tickets) and returns them when it ends.
             let tickets = Tickets::default();
             self.forget_attempt(caller, Attempt { tickets, ..ended }, outcome);
             return self.redirect(id, value - 1, ended.tickets);
@@ -345,9 +347,9 @@ impl Simulation {
         if outcome.is_settled() {
             return self.end(id, outcome, value);
         }
-        let others = self.calls.get(id).is_some_and(Call::is_pending);
-        if !others && !self.retry(id, outcome, value) {
-            // Only the retry rules may see the connection reset flag.
+        let has_other_attempts = self.calls.get(id).is_some_and(Call::is_pending);
+        if !has_other_attempts && !self.retry(id, outcome, value) {
+            // Clear the connection reset flag, which is meant only for the retry rules.
             let value = if outcome == Outcome::Refused {
                 0
             } else {
@@ -369,11 +371,11 @@ impl Simulation {
         }
     }
 
-    /// Removes a call. Its requests may still be in flight, and must be recognised as attempts of the same operation.
+    /// Removes a call but keeps its lineage (retry identity), so that requests still in flight are recognised as attempts of the same operation.
     #[inline(always)]
     fn remove_call(&mut self, id: CallId, outcome: Outcome) -> Option<Call> {
         let call = self.calls.remove(id)?;
-        // A sampled run counts no duplicate writes. It needs the lineage only for saga steps, and to draw the failures of events.
+        // A sampled run does not count duplicate writes. It needs the lineage only for saga steps and for the random failures of events.
         if self.calls.may_repeat()
             && (self.recorder.keeps_all()
                 || call.context.verb == Verb::Event
@@ -407,12 +409,17 @@ impl Simulation {
                 limits.retry_abandoned();
             }
         }
-        if let Some(number) = call.number {
-            self.recorder
-                .store_answered(self.now, number, outcome, value, call.attempts_made());
+        if let Some(record_index) = call.number {
+            self.recorder.store_answered(
+                self.now,
+                record_index,
+                outcome,
+                value,
+                call.attempts_made(),
+            );
         }
-        let falls_back = self.settings.routes[call.route as usize].fallback;
-        let (outcome, value) = if falls_back && !outcome.is_settled() {
+        let has_fallback = self.settings.routes[call.route as usize].fallback;
+        let (outcome, value) = if has_fallback && !outcome.is_settled() {
             (Outcome::Fallback, 0)
         } else {
             (outcome, value)
@@ -431,7 +438,7 @@ impl Simulation {
         }
     }
 
-    /// Abandons a call's attempts that are in flight or queued at a gate.
+    /// Abandons a call's attempts that are in flight or queued in admission control.
     fn abandon_remaining_attempts(&mut self, id: CallId, call: &Call) {
         for attempt in call.in_flight.attempts() {
             self.abandon(id, call, attempt);
@@ -468,17 +475,17 @@ impl Simulation {
     fn forget_attempt(&mut self, caller: (u32, u16, u32), attempt: Attempt, outcome: Outcome) {
         let (process, route, _) = caller;
         // If the callee has a leader, `LeaderContact` decides which failures count against it.
-        let is_sound = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
+        let is_healthy = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
         self.policies
             .load_balancer(process, route)
-            .done(attempt.callee, is_sound);
+            .done(attempt.callee, is_healthy);
         if self.settings.routes[route as usize].eject.is_some() {
-            let counted = if attempt.is_exempt_from_ejection {
+            let health_outcome = if attempt.is_exempt_from_ejection {
                 Outcome::Success
             } else {
                 outcome
             };
-            self.record_health(caller, attempt.callee, counted);
+            self.record_health(caller, attempt.callee, health_outcome);
         }
         if !attempt.tickets.is_empty() {
             self.return_tickets(caller, attempt.tickets, outcome);
@@ -501,7 +508,7 @@ impl Simulation {
                 continue;
             }
             for attempt in call.in_flight.attempts() {
-                // The gates were lost in the crash, so no tickets are returned.
+                // The crash destroyed the admission policies, so there are no permits to return.
                 let tickets = Tickets::default();
                 let attempt = Attempt { tickets, ..attempt };
                 self.forget_attempt(call.origin(), attempt, Outcome::Refused);

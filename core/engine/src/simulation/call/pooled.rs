@@ -1,6 +1,7 @@
-//! Attempts that are bound to one process of the callee, by their connection or by the caller's machine.
+//! Attempts that are pinned to one callee instance, by their pooled connection or by the caller's driver.
 //!
-//! A connection pool is the last gate. It asks for the process first, because the attempt needs a connection to that process.
+//! The connection pool is the last admission policy (gate). It runs load balancing before admitting an attempt, because it must supply a connection to
+//! the chosen instance.
 
 use crate::gate::BULKHEAD;
 use crate::packet::CallId;
@@ -10,7 +11,7 @@ use crate::simulation::state::call::Tickets;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// The process that the next attempt needs a connection to. The request is counted only when it is sent.
+    /// Picks the instance to which the next attempt needs a connection. The instance's request count rises only when the attempt is sent.
     pub(super) fn choose_for_pool(&mut self, id: CallId, broken: &[u32]) -> Option<u32> {
         let call = self.calls.get_mut(id)?;
         if std::mem::take(&mut call.is_redirected) {
@@ -32,14 +33,14 @@ impl Simulation {
         })
     }
 
-    /// The instance at which an attempt has a slot, if its bulkhead limits each instance.
+    /// The instance for which an attempt holds a permit, if its bulkhead has per-instance limits.
     pub(super) fn assigned_instance(
         &mut self,
         caller: (u32, u16, u32),
         tickets: Tickets,
     ) -> Option<u32> {
-        let slot = tickets.get(BULKHEAD)?;
-        self.with_gate(caller, BULKHEAD, |bulkhead, _| bulkhead.bound_to(slot))?
+        let permit = tickets.get(BULKHEAD)?;
+        self.with_gate(caller, BULKHEAD, |bulkhead, _| bulkhead.bound_to(permit))?
     }
 
     /// The process that the caller's driver picks for a call, such as the owner of a partition.
@@ -50,22 +51,22 @@ impl Simulation {
             .driver_chosen_callee(call.process, call.route, context.key, context.value)
     }
 
-    /// Sends an attempt to the process that it is bound to. Returns false if it is not bound.
+    /// Sends an attempt to the instance that it is pinned to. Returns false if the attempt is not pinned.
     pub(super) fn send_bound(&mut self, id: CallId, tickets: Tickets) -> bool {
         let Some(caller) = self.calls.get(id).map(super::Call::origin) else {
             return false;
         };
-        let leased = tickets.all().find_map(|(gate, ticket)| {
+        let pinned_target = tickets.all().find_map(|(gate, ticket)| {
             self.with_gate(caller, gate, |policy, _| {
                 Some((policy.bound_to(ticket)?, policy.is_connected(ticket)))
             })?
         });
-        let leased = leased.or_else(|| {
+        let pinned_target = pinned_target.or_else(|| {
             self.avoided_primary(id)?;
             Some((self.choose_for_pool(id, &[])?, true))
         });
         let Some((callee, is_connected)) =
-            leased.or_else(|| Some((self.driver_chosen_callee(id)?, true)))
+            pinned_target.or_else(|| Some((self.driver_chosen_callee(id)?, true)))
         else {
             return false;
         };
@@ -78,7 +79,7 @@ impl Simulation {
         true
     }
 
-    /// Fails an attempt that has no connection. It counts against that process, and a retry avoids the process.
+    /// Fails an attempt that could not connect to `callee`. The failure counts against that instance, so a retry avoids it.
     fn fail_unconnected(&mut self, id: CallId, callee: u32, tickets: Tickets) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -95,7 +96,7 @@ impl Simulation {
         self.fail_fast(id, Outcome::Refused);
     }
 
-    /// Follows a redirect: the attempt returns its connection and asks the pool for one to the leader.
+    /// Follows a leader redirect. The attempt returns its connection to the pool and requests a connection to the leader.
     pub(super) fn redirect_pooled(&mut self, id: CallId, leader: u32, mut tickets: Tickets) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -105,23 +106,23 @@ impl Simulation {
         load_balancer.prefer(leader);
         load_balancer.done(leader, true);
         if call.at_gate.is_some() {
-            // Only one attempt of a call can wait at a gate, so the hedged attempt carries on alone.
+            // Only one attempt per call can wait in admission control, so this attempt ends and the waiting hedge continues.
             return self.return_tickets(caller, tickets, Outcome::NotLeader);
         }
         call.redirect();
         (call.callee, call.is_redirected) = (leader, true);
         let mut gates = self.settings.routes[caller.1 as usize].gates.iter();
-        let pool =
+        let pool_index =
             gates.position(|gate| gate.as_ref().is_some_and(|gate| gate.holds_connections()));
-        let pool = pool.unwrap_or_default();
-        self.return_tickets(caller, tickets.split_off(pool), Outcome::NotLeader);
+        let pool_index = pool_index.unwrap_or_default();
+        self.return_tickets(caller, tickets.split_off(pool_index), Outcome::NotLeader);
         self.recorder
             .step(self.now, caller.2, Stepped::Due { call: id });
         if self.assigned_instance(caller, tickets).is_some() {
-            // The slot belongs to the follower, so the attempt needs a new one.
+            // The bulkhead permit is valid only for the follower, so the attempt needs a new permit.
             self.return_tickets(caller, tickets.take(BULKHEAD), Outcome::NotLeader);
             return self.pass_gates(id, tickets, BULKHEAD);
         }
-        self.pass_gates(id, tickets, pool);
+        self.pass_gates(id, tickets, pool_index);
     }
 }

@@ -16,35 +16,36 @@ impl Simulation {
         };
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
-        let Some(mut wait) = call.wait_before_retry((outcome, hint), settings, self.luck, entity)
+        let Some(mut backoff) =
+            call.wait_before_retry((outcome, hint), settings, self.luck, entity)
         else {
             return false;
         };
         let has_retry_after = outcome == Outcome::TooManyRequests && settings.heeds_retry_after;
         if let Some(rules) = settings.hosts {
-            let moves = !self.retries_same_host(id, &call, rules);
+            let switches_host = !self.retries_same_host(id, &call, rules);
             // Proxies give up at once when every process is ejected or has been tried.
-            if moves && self.apply_host_rules(id, rules, Vec::new()).is_none() {
+            if switches_host && self.apply_host_rules(id, rules, Vec::new()).is_none() {
                 return false;
             }
-            if moves && rules.redispatch > 1
+            if switches_host && rules.redispatch > 1
                 || rules
                     .backoff_on
                     .is_some_and(|outcomes| !outcomes.contain(outcome))
             {
-                wait = Span::ZERO;
+                backoff = Span::ZERO;
             }
         }
         if has_retry_after {
-            wait = wait.max(Span::from_millis(u64::from(hint)));
+            backoff = backoff.max(Span::from_millis(u64::from(hint)));
         }
-        let in_time = call.deadline.left(self.local_now(call.process));
-        if let Some(left) = in_time.filter(|left| *left <= wait) {
+        let time_left = call.deadline.left(self.local_now(call.process));
+        if let Some(remaining) = time_left.filter(|left| *left <= backoff) {
             let options = PlanOptions::route(&self.settings, usize::from(call.route));
-            if left == Span::ZERO || !options.waits_for_deadline {
+            if remaining == Span::ZERO || !options.waits_for_deadline {
                 return false;
             }
-            wait = left;
+            backoff = remaining;
         }
         let now = self.local_now(call.process);
         let limits = self
@@ -54,13 +55,13 @@ impl Simulation {
             return false;
         }
         if let Some(call) = self.calls.get_mut(id) {
-            call.plan_retry(wait);
+            call.plan_retry(backoff);
         }
-        if wait == Span::ZERO {
+        if backoff == Span::ZERO {
             self.attempt(id);
             return true;
         }
-        self.schedule_locally(call.process, wait, Event::Retry { call: id });
+        self.schedule_locally(call.process, backoff, Event::Retry { call: id });
         true
     }
 }

@@ -1,4 +1,4 @@
-//! Session tokens: responses carry a log position back through every node to the user, whose next reads send it along.
+//! Session tokens. Responses carry a log position back to the user, and the user's later reads include that position.
 //!
 //! ```text
 //! user      -- read -->  app  -- read -->  db/2         nothing seen yet
@@ -15,23 +15,23 @@ use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Caller;
 
 impl Simulation {
-    /// Takes the session state that the response to an attempt carries.
+    /// Applies the session state (log position and key versions) from a response.
     #[inline]
     pub(in crate::simulation) fn receive_session(
         &mut self,
         (call, attempt): (CallId, u16),
-        seen: Seen,
+        log_position: Seen,
         versions: SessionVersions,
     ) {
-        if seen.position() > 0 {
-            self.note_seen(call, attempt, seen.position());
+        if log_position.position() > 0 {
+            self.note_seen(call, attempt, log_position.position());
         }
         if versions.is_some() {
             self.receive_versions(call, versions);
         }
     }
 
-    /// Takes the session's log position from a response. Responses to abandoned attempts are ignored.
+    /// Advances the session to the log position in a response. Responses to abandoned attempts are ignored.
     fn note_seen(&mut self, call: CallId, attempt: u16, position: u32) {
         let call = self
             .calls
@@ -62,7 +62,7 @@ impl Simulation {
         }
     }
 
-    /// Adds versions to those that a task sends with its calls and its response.
+    /// Merges key versions into a task's session state, which accompanies its calls and its response.
     pub(in crate::simulation) fn merge_versions(
         &mut self,
         task: TaskId,

@@ -1,4 +1,4 @@
-//! The history of the calls to stores, in which each write has a value of its own.
+//! Records the history of calls to stores, and gives each write a unique value.
 
 use netsplit_base::time::Instant;
 
@@ -10,10 +10,10 @@ use crate::vocabulary::{NO_REQUEST, Verb, written_by};
 use crate::write_values::write_value;
 
 /// The bits of a call site that identify the handler step.
-const STEP_BITS: u64 = 0xffff_0000;
+const STEP_MASK: u64 = 0xffff_0000;
 
 impl Simulation {
-    /// Gives a write its value and records the call, if it goes to a store. Returns the index of the record.
+    /// Records a call to a store and assigns a unique value if it writes. Returns the record's index, or `None` if the call is not recorded.
     #[inline(always)]
     pub(super) fn record_store_call(
         &mut self,
@@ -28,14 +28,14 @@ impl Simulation {
             return None;
         }
         let kind = context.verb;
-        // A client makes one call, and a driver forwards the write of its caller.
+        // Only handlers can write several times per request. A client makes one call, and a driver forwards its caller's write.
         if kind.mutates()
             && matches!(caller, Caller::Task { .. } | Caller::Detached)
             && self.recorder.keeps_all()
         {
             // The parallel calls of one step have no order, so they count as one write.
-            let step = context.lineage.as_u64() ^ (call_site & STEP_BITS);
-            let ordinal = self.calls.writes.ordinal(context.request, store, step);
+            let step_id = context.lineage.as_u64() ^ (call_site & STEP_MASK);
+            let ordinal = self.calls.writes.ordinal(context.request, store, step_id);
             if ordinal > 0 {
                 set_ordinal(context, ordinal);
             }
@@ -65,7 +65,7 @@ impl Simulation {
     }
 }
 
-/// Transactions keep the request's first value; their commits tell them apart.
+/// Marks a write as the request's write number `ordinal`. Transactions are left unchanged, because their commits distinguish them.
 #[inline(always)]
 fn set_ordinal(context: &mut CallContext, ordinal: u8) {
     if context.verb == Verb::CompareAndSet {

@@ -1,7 +1,7 @@
 //! The timeouts and hedge delays of attempts.
 //!
-//! Almost every attempt starts such a timer, and almost every call ends before it expires. The timers of one route expire in the
-//! order in which they start, so they wait in a FIFO queue and only the first is in the event queue.
+//! Almost every attempt starts a timer, and almost every call ends before its timer expires. The timers of one route expire in the order in which they
+//! start, so they wait in a FIFO queue. Only the earliest timer is in the event queue.
 
 use std::collections::VecDeque;
 

@@ -28,18 +28,18 @@ pub(crate) struct Call {
     pub(crate) redirections: u16,
     /// The number of the attempt that follows the latest redirect; 0 if there was none.
     pub(crate) redirected_attempt: u16,
-    /// Process of the callee that the last attempt went to.
+    /// The callee instance that received the latest attempt.
     pub(crate) callee: u32,
     pub(crate) in_flight: InFlightAttempts,
-    /// The gate at which the next attempt is queued, if any.
+    /// The attempt that is queued in admission control, if any.
     pub(crate) at_gate: Option<QueuedAttempt>,
-    /// The ticket of a circuit breaker that counts whole calls. It covers every attempt.
+    /// The permit from a circuit breaker that counts whole calls instead of attempts. It covers every attempt of the call.
     pub(crate) breaker_ticket: Option<Ticket>,
     /// The backoff before the current attempt.
     waited: Span,
     /// The call's index among the recorded store calls, if it calls a store.
     pub(crate) number: Option<u32>,
-    /// Deadline of the call, by the caller's clock.
+    /// The call's deadline, on the caller's clock.
     pub(crate) deadline: Deadline,
     /// True if the current attempt is a retry.
     is_retry: bool,
@@ -65,7 +65,7 @@ pub(crate) struct Attempt {
     pub(crate) is_exempt_from_ejection: bool,
 }
 
-/// The tickets of an attempt, one for each gate that it has passed.
+/// The permits (tickets) of an attempt, one from each admission policy (gate) that it has passed.
 ///
 /// Each ticket is stored incremented by 1, so that `None` needs no extra space.
 #[derive(Clone, Copy, Debug, Default)]
@@ -85,31 +85,31 @@ impl Tickets {
         self.0 == [None; GATES]
     }
 
-    /// Each ticket with the index of its gate.
+    /// Iterates over the permits, as `(admission policy index, permit)` pairs.
     pub(crate) fn all(self) -> impl Iterator<Item = (usize, Ticket)> {
         (0..GATES).filter_map(move |gate| Some((gate, self.get(gate)?)))
     }
 
-    /// Removes and returns the ticket of one gate.
+    /// Removes and returns the permit of the admission policy with index `gate`.
     pub(crate) fn take(&mut self, gate: usize) -> Self {
-        let mut taken = Self::default();
-        taken.0[gate] = self.0[gate].take();
-        taken
+        let mut removed_tickets = Self::default();
+        removed_tickets.0[gate] = self.0[gate].take();
+        removed_tickets
     }
 
-    /// Removes and returns the tickets from a gate on.
+    /// Removes and returns the permits of the admission policy with index `gate` and of all later policies.
     pub(crate) fn split_off(&mut self, gate: usize) -> Self {
-        let mut later = Self::default();
-        later.0[gate..].swap_with_slice(&mut self.0[gate..]);
-        later
+        let mut later_tickets = Self::default();
+        later_tickets.0[gate..].swap_with_slice(&mut self.0[gate..]);
+        later_tickets
     }
 }
 
-/// An attempt that waits at a gate.
+/// An attempt that an admission policy (gate) has queued or delayed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct QueuedAttempt {
     pub(crate) gate: u8,
-    /// The tickets of earlier gates, and of this gate once it admits the attempt.
+    /// The permits from earlier admission policies, plus this policy's permit once it admits the attempt.
     pub(crate) tickets: Tickets,
 }
 
@@ -117,7 +117,7 @@ pub(crate) struct QueuedAttempt {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct InFlightAttempts([Option<Attempt>; MAX_IN_FLIGHT]);
 
-/// Attempts of one call that may be in flight at once.
+/// The maximum number of concurrent attempts per call: the original and one hedge.
 const MAX_IN_FLIGHT: usize = 2;
 
 impl InFlightAttempts {
@@ -131,22 +131,24 @@ impl InFlightAttempts {
     }
 
     pub(crate) fn add(&mut self, attempt: Attempt) {
-        let free = self.0.iter_mut().find(|place| place.is_none());
-        *free.expect("a call has room for its attempts in flight") = Some(attempt);
+        let free_slot = self.0.iter_mut().find(|slot| slot.is_none());
+        *free_slot.expect("a call has room for its attempts in flight") = Some(attempt);
     }
 
-    /// Marks an attempt as started by its callee, and removes the other attempts. Returns `None` if it is not in flight.
+    /// Marks an attempt as started by its callee, then removes and returns the other attempts. Returns `None` if the attempt is not in flight.
     pub(crate) fn begin(&mut self, number: u16) -> Option<Self> {
-        let is_begun = |attempt: &Attempt| attempt.number == number;
-        let begun = self
+        let has_number = |attempt: &Attempt| attempt.number == number;
+        let started_attempt = self
             .0
             .iter_mut()
             .flatten()
-            .find(|attempt| is_begun(attempt))?;
-        begun.has_begun = true;
-        let others = self.0.map(|slot| slot.filter(|attempt| !is_begun(attempt)));
-        self.0 = self.0.map(|slot| slot.filter(is_begun));
-        Some(Self(others))
+            .find(|attempt| has_number(attempt))?;
+        started_attempt.has_begun = true;
+        let other_attempts = self
+            .0
+            .map(|slot| slot.filter(|attempt| !has_number(attempt)));
+        self.0 = self.0.map(|slot| slot.filter(has_number));
+        Some(Self(other_attempts))
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -154,9 +156,9 @@ impl InFlightAttempts {
     }
 
     pub(crate) fn take(&mut self, number: u16) -> Option<Attempt> {
-        let mut places = self.0.iter_mut();
-        let place = places.find(|place| place.is_some_and(|attempt| attempt.number == number));
-        place.and_then(Option::take)
+        let mut slots = self.0.iter_mut();
+        let slot = slots.find(|place| place.is_some_and(|attempt| attempt.number == number));
+        slot.and_then(Option::take)
     }
 }
 
@@ -171,21 +173,21 @@ pub(crate) enum Caller {
     Task {
         /// The waiting task.
         task: TaskId,
-        /// The instruction of its program that makes the call.
+        /// The index of the handler instruction that makes the call.
         place: u16,
     },
     /// The driver of the calling process.
     Machine {
-        /// The driver's number for the call.
+        /// The correlation id that the driver chose for the call.
         number: u32,
         /// The task on whose behalf the driver calls, if there is one.
         task: Option<TaskId>,
     },
-    /// The connection pool at this gate index, which is opening a connection.
+    /// A connection pool that is opening a connection. The field is its index among the admission policies (gates).
     Gate(u8),
-    /// The calling process itself, with the number of its health check.
+    /// An active health check. The field is its sequence number.
     HealthCheck(u32),
-    /// The calling process itself, for a service discovery lookup.
+    /// A service discovery lookup by the calling process.
     Lookup {
         /// The route whose endpoints are looked up.
         route: u16,
@@ -215,11 +217,11 @@ pub(crate) struct CallContext {
     pub(crate) lineage: Fortune,
     pub(crate) request: u32,
     pub(crate) key: u32,
-    /// As in [`Request::value`].
+    /// The value to write, or another encoded payload; see [`Request::value`].
     pub(crate) value: u32,
     pub(crate) tag: PayloadTag,
     pub(crate) versions: SessionVersions,
-    /// As in [`Request::endpoint`].
+    /// The id of the callee's named API endpoint; see [`Request::endpoint`].
     pub(crate) endpoint: u16,
     pub(crate) verb: Verb,
     /// True if the call is not a retry and no upstream retry caused it.
@@ -228,7 +230,7 @@ pub(crate) struct CallContext {
 }
 
 impl Call {
-    /// A call before its first attempt, without a deadline.
+    /// Creates a call that has no attempts and no deadline yet.
     #[inline]
     pub(crate) fn new(
         caller: Caller,
@@ -290,7 +292,7 @@ impl Call {
         self.context.lineage
     }
 
-    /// True if that attempt is in flight.
+    /// True if the attempt with this number is in flight.
     pub(crate) fn has_attempt_in_flight(&self, attempt: u16) -> bool {
         self.in_flight.get(attempt).is_some()
     }
@@ -322,12 +324,12 @@ impl Call {
         self.context.original && self.attempts_made() == 1
     }
 
-    /// The wait before the next attempt, after a response with this outcome and value; `None` if the rules allow no retry.
+    /// The backoff before retrying after a response with this outcome and value; `None` if the retry policy allows no retry.
     pub(crate) fn wait_before_retry(
         &self,
         (outcome, value): (Outcome, u32),
         settings: &RouteSettings,
-        luck: Luck,
+        rng: Luck,
         entity: Entity,
     ) -> Option<Span> {
         let mut failure = outcome
@@ -343,7 +345,7 @@ impl Call {
             if is_reset && !rules.retries_resets {
                 return None;
             }
-            // nginx repeats a write only if it reached no server.
+            // As in nginx, a non-idempotent write is retried only if it never reached a server.
             if rules.retry == RetryHost::Untried
                 && settings.retry.rules.idempotent_only
                 && verb.mutates
@@ -355,7 +357,7 @@ impl Call {
                 failure = Failure::Refused;
             }
         }
-        let draw = luck.draw(
+        let draw = rng.draw(
             entity,
             Purpose::Jitter,
             DrawKey::leg(self.context.fortune, self.attempt, 0),

@@ -16,12 +16,12 @@ use crate::packet::{CallId, Request};
 use crate::plan::Plan;
 use crate::vocabulary::Outcome;
 
-/// The result of a call that a driver made. It is queued until the driver has returned.
+/// The result of a call that a driver made. It is queued until the driver's current step has returned.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct OutboundResult {
     /// The calling process.
     pub(crate) process: u32,
-    /// The driver's number for the call.
+    /// The correlation id that the driver chose for the call.
     pub(crate) number: u32,
     pub(crate) outcome: Outcome,
     pub(crate) value: u32,
@@ -35,7 +35,7 @@ pub(crate) struct Calls {
     cancellable: SortedMap<TaskId, Vec<CallId>>,
     /// Results that drivers have not received yet.
     results: VecDeque<OutboundResult>,
-    /// The lineage of each ended call whose request may still arrive. A packet has no room for it.
+    /// The lineage (retry identity) of each ended call whose request may still arrive. It is kept here because it does not fit in a packet.
     ended_lineages: SortedMap<CallId, Fortune>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
     pub(crate) held: SecondaryMap<TaskId, Vec<(u16, Tickets)>>,
@@ -97,9 +97,9 @@ impl Calls {
         self.by_process.take(process, &self.all)
     }
 
-    /// The attempts in flight from a process to one process of a route's callee. It scans all calls.
+    /// Finds the in-flight attempts from `process` to one callee instance, by scanning all calls.
     pub(crate) fn attempts_to(&self, process: u32, route: u16, callee: u32) -> Vec<(CallId, u16)> {
-        let mut matching = Vec::new();
+        let mut matching_attempts = Vec::new();
         for (id, call) in self
             .all
             .iter()
@@ -109,9 +109,9 @@ impl Calls {
                 .in_flight
                 .attempts()
                 .filter(|attempt| attempt.callee == callee);
-            matching.extend(attempts.map(|attempt| (id, attempt.number)));
+            matching_attempts.extend(attempts.map(|attempt| (id, attempt.number)));
         }
-        matching
+        matching_attempts
     }
 
     /// True if any route retries or hedges.
@@ -120,7 +120,7 @@ impl Calls {
         self.may_repeat
     }
 
-    /// True if a request may arrive more than once, because of a retry or of the network.
+    /// True if a request may arrive more than once, through a retry or network duplication.
     #[inline]
     pub(crate) fn may_arrive_twice(&self) -> bool {
         self.may_repeat || self.may_duplicate
@@ -137,7 +137,7 @@ impl Calls {
         lineage.unwrap_or(request.fortune)
     }
 
-    /// Keeps the lineage of a removed call, unless its only request is known to have arrived.
+    /// Keeps the lineage (retry identity) of a removed call, unless its only request is known to have arrived.
     #[inline]
     pub(crate) fn keep_lineage(&mut self, id: CallId, call: &Call, outcome: Outcome) {
         let has_arrived = call.attempt == 1 && outcome.is_settled() && !self.may_duplicate;
@@ -160,9 +160,9 @@ impl Calls {
 
     /// True if a call is part of asynchronous work, which never counts as wasted.
     pub(crate) fn is_detached(&self, call: CallId, tasks: &Tasks) -> bool {
-        let mut next = Some(call);
-        while let Some(call) = next.and_then(|id| self.all.get(id)) {
-            next = match call.caller {
+        let mut next_call = Some(call);
+        while let Some(call) = next_call.and_then(|id| self.all.get(id)) {
+            next_call = match call.caller {
                 Caller::Detached
                 | Caller::Gate(_)
                 | Caller::HealthCheck(_)
@@ -210,7 +210,7 @@ impl Calls {
         calls
     }
 
-    /// Parks the next attempt of a call at a gate.
+    /// Marks a call's next attempt as queued at the admission policy with index `gate`.
     pub(crate) fn wait_at_gate(
         &mut self,
         id: CallId,
@@ -223,23 +223,25 @@ impl Calls {
         Some(call)
     }
 
-    /// Gives a waiting call its ticket. Returns false if the call no longer waits.
+    /// Gives a queued call its admission permit. Returns false if the call is no longer queued.
     pub(crate) fn grant_ticket(&mut self, id: CallId, gate: usize, ticket: Ticket) -> bool {
-        let Some(at) = self.all.get_mut(id).and_then(|call| call.at_gate.as_mut()) else {
+        let Some(queued_attempt) = self.all.get_mut(id).and_then(|call| call.at_gate.as_mut())
+        else {
             return false;
         };
-        at.tickets.set(gate, ticket);
+        queued_attempt.tickets.set(gate, ticket);
         true
     }
 
-    /// Keeps only the tied attempt that has begun. Returns a copy of the call with the other attempts, if there are any.
+    /// Of a call's tied attempts, keeps only the attempt that the callee has started. Returns a copy of the call that holds the other attempts, if
+    /// any.
     pub(crate) fn keep_only(&mut self, id: CallId, attempt: u16) -> Option<Call> {
         let call = self.all.get_mut(id)?;
         let in_flight = call.in_flight.begin(attempt)?;
-        let mut others = *call;
-        others.in_flight = in_flight;
+        let mut other_attempts = *call;
+        other_attempts.in_flight = in_flight;
         call.at_gate = None;
-        others.is_pending().then_some(others)
+        other_attempts.is_pending().then_some(other_attempts)
     }
 
     pub(crate) fn push_result(&mut self, result: OutboundResult) {

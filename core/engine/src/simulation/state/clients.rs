@@ -1,4 +1,4 @@
-//! The state of clients: arrival gaps, open requests, users and their sessions.
+//! The state of clients: inter-arrival times, in-flight requests, users and their sessions.
 
 use netsplit_base::luck::Luck;
 use netsplit_machines::traffic::Gaps;
@@ -10,7 +10,7 @@ use crate::payload::SessionVersions;
 use crate::plan::{Load, Plan};
 use crate::vocabulary::Outcome;
 
-/// A returning user of a closed or open loop.
+/// A simulated user who sends multiple requests, in a closed-loop or open-loop workload.
 #[derive(Clone, Copy, Debug, Default)]
 struct User {
     /// Number of completed requests.
@@ -30,12 +30,12 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
-    pub(crate) fn new(plan: &Plan, luck: Luck) -> Self {
-        let (entities, nodes) = (plan.shape.entities.iter(), plan.shape.traits.len());
+    pub(crate) fn new(plan: &Plan, rng: Luck) -> Self {
+        let (entities, node_count) = (plan.shape.entities.iter(), plan.shape.traits.len());
         Self {
-            gaps: entities.map(|entity| Gaps::new(luck, *entity)).collect(),
-            open_requests: vec![0; nodes],
-            users: vec![Vec::new(); nodes],
+            gaps: entities.map(|entity| Gaps::new(rng, *entity)).collect(),
+            open_requests: vec![0; node_count],
+            users: vec![Vec::new(); node_count],
             versions: Versions::new(plan),
         }
     }
@@ -44,10 +44,10 @@ impl Clients {
         self.users[client as usize] = vec![User::default(); count as usize];
     }
 
-    /// Draws later arrival gaps from another seed.
-    pub(crate) fn reseed(&mut self, luck: Luck) {
+    /// Switches to a new random number generator for all later inter-arrival times.
+    pub(crate) fn reseed(&mut self, rng: Luck) {
         for gaps in &mut self.gaps {
-            gaps.go_on_with(luck);
+            gaps.go_on_with(rng);
         }
     }
 
@@ -56,12 +56,12 @@ impl Clients {
         self.gaps[client as usize].take()
     }
 
-    /// Changes the number of open requests of a client and returns it.
+    /// Adjusts a client's count of in-flight requests, and returns the new count.
     #[inline]
     pub(crate) fn count_open(&mut self, client: u16, change: i32) -> u32 {
-        let open = &mut self.open_requests[client as usize];
-        *open = open.saturating_add_signed(change);
-        *open
+        let in_flight = &mut self.open_requests[client as usize];
+        *in_flight = in_flight.saturating_add_signed(change);
+        *in_flight
     }
 
     /// The session token of a read: the oldest state that the user may see.

@@ -1,4 +1,4 @@
-//! The controller that scales a set of replicas and rolls out their versions. It takes an [`Input`] and returns [`Effect`]s.
+//! The deployment controller, which scales a set of replicas and rolls out new versions. It takes an [`Input`] and returns [`Effect`]s.
 //!
 //! ```text
 //! `set` fault, autoscaler --> desired count --+
@@ -29,7 +29,7 @@ use crate::vocabulary::DeploymentChange;
 pub(crate) enum Input<'a> {
     /// Sets the desired number of replicas.
     Scale(u32),
-    /// Starts a rollout, whose replicas take `boot` to start their process.
+    /// Starts a rollout. `boot` is the delay before each new replica's process starts.
     Release {
         version: u32,
         settings: RolloutSettings,
@@ -77,7 +77,7 @@ struct Member {
     cpu_time: Span,
 }
 
-/// A rollout that restarts one member at a time, whatever the health of the others.
+/// A rollout that restarts one replica at a time, regardless of the other replicas' health.
 struct SerialRestart {
     /// The process that is restarting.
     current: Option<u32>,
@@ -142,7 +142,7 @@ impl Controller {
             } => {
                 self.goal.release(version, settings);
                 (self.boot, self.is_in_place) = (boot, settings.waits_for_exit);
-                self.note(DeploymentChange::Released { version }, cx);
+                self.record_change(DeploymentChange::Released { version }, cx);
                 self.reconcile_later(cx);
             }
             Input::ReplicaChanged => self.reconcile_later(cx),
@@ -150,21 +150,22 @@ impl Controller {
             Input::Analyse(version) if version == self.goal.target() => self.analyse(cx),
             Input::Analyse(_) => {}
             Input::Usage { totals, requested } => {
-                let (pods, current) = (self.pods(totals, requested, cx), self.goal.desired());
+                let (pods, replica_count) = (self.pods(totals, requested, cx), self.goal.desired());
                 let autoscaler = self.autoscaler.as_mut();
-                let decision = autoscaler.map(|autoscaler| autoscaler.step(cx.now, current, &pods));
+                let decision =
+                    autoscaler.map(|autoscaler| autoscaler.step(cx.now, replica_count, &pods));
                 self.autoscale(decision, cx);
             }
             Input::Lag(demand) => {
-                let (autoscaler, current) = (self.autoscaler.as_mut(), self.goal.desired());
-                let decision =
-                    autoscaler.map(|autoscaler| autoscaler.step_external(cx.now, current, demand));
+                let (autoscaler, replica_count) = (self.autoscaler.as_mut(), self.goal.desired());
+                let decision = autoscaler
+                    .map(|autoscaler| autoscaler.step_external(cx.now, replica_count, demand));
                 self.autoscale(decision, cx);
             }
         }
     }
 
-    fn note(&self, change: DeploymentChange, cx: &mut Context<'_>) {
+    fn record_change(&self, change: DeploymentChange, cx: &mut Context<'_>) {
         if self.is_owner {
             cx.effects.push(Effect::Observe(change));
         }
@@ -174,12 +175,12 @@ impl Controller {
         let from = self.goal.desired();
         if from != to {
             self.goal.scale(to);
-            self.note(DeploymentChange::Scaled { from, to }, cx);
+            self.record_change(DeploymentChange::Scaled { from, to }, cx);
             self.reconcile_later(cx);
         }
     }
 
-    /// Reconciles as the next event, because the simulator may still be changing processes.
+    /// Schedules a reconciliation as a separate event, because the simulator may still be updating processes.
     fn reconcile_later(&mut self, cx: &mut Context<'_>) {
         if !std::mem::replace(&mut self.is_dirty, true) {
             cx.effects
@@ -224,7 +225,7 @@ impl Controller {
             self.schedule_analysis(cx);
         }
         if adjustment.is_complete {
-            self.note(DeploymentChange::Completed { version }, cx);
+            self.record_change(DeploymentChange::Completed { version }, cx);
         }
         self.switch_traffic(cx);
         self.shrink(-adjustment.new, true, cx);
@@ -232,7 +233,7 @@ impl Controller {
         self.grow([adjustment.new, adjustment.old], cx);
     }
 
-    /// Restarts the old member with the highest number. A member that is already down is not waited for.
+    /// Restarts the highest-indexed replica that still runs the old version. If that replica is not ready, the rollout does not wait for it.
     fn restart_next(&mut self, cx: &mut Context<'_>) {
         let target = self.goal.target();
         let Some(member) = self
@@ -263,8 +264,8 @@ impl Controller {
         }
     }
 
-    /// Stops up to `count` new or old replicas: unready ones first, then the newest, then those with the highest number.
-    fn shrink(&mut self, count: i64, new: bool, cx: &mut Context<'_>) {
+    /// Stops up to `count` replicas of the new or the old version. Unready replicas go first, then the newest, then the highest-indexed.
+    fn shrink(&mut self, count: i64, is_new_version: bool, cx: &mut Context<'_>) {
         if count <= 0 {
             return;
         }
@@ -272,7 +273,7 @@ impl Controller {
         let replica = |index: usize| &replicas[self.members[index].process as usize];
         let mut candidates: Vec<_> = (0..self.members.len()).collect();
         candidates.retain(|&index| {
-            replica(index).is_live() && (self.members[index].version == target) == new
+            replica(index).is_live() && (self.members[index].version == target) == is_new_version
         });
         sort::by_key(&mut candidates, |&index| {
             let candidate = replica(index);
@@ -291,16 +292,16 @@ impl Controller {
         self.reconcile_later(cx);
     }
 
-    /// Creates new and old replicas, if possible on hosts that are up and under names that callers have dropped.
+    /// Creates `[new version, old version]` replicas. Prefers processes whose host is up and that have left the callers' endpoint lists.
     fn grow(&mut self, counts: [i64; 2], cx: &mut Context<'_>) {
-        let [new, old] = counts.map(|count| count.max(0) as usize);
-        if new + old == 0 {
+        let [new_count, old_count] = counts.map(|count| count.max(0) as usize);
+        if new_count + old_count == 0 {
             return;
         }
         let process = |index: usize| self.members[index].process;
-        let mut absent: Vec<_> = (0..self.members.len()).collect();
-        absent.retain(|&index| cx.replicas[process(index) as usize].is_absent());
-        sort::by_key(&mut absent, |&index| {
+        let mut absent_members: Vec<_> = (0..self.members.len()).collect();
+        absent_members.retain(|&index| cx.replicas[process(index) as usize].is_absent());
+        sort::by_key(&mut absent_members, |&index| {
             let is_listed = cx.replicas[process(index) as usize].is_listed();
             (
                 cx.faults.process(process(index)).host_down,
@@ -309,34 +310,38 @@ impl Controller {
             )
         });
         let is_rolling = self.goal.is_rolling();
-        let is_expected = self.is_dirty || is_rolling && self.is_in_place;
-        if absent.len() < new + old && !is_expected {
-            self.note(DeploymentChange::Postponed, cx);
+        let is_delay_expected = self.is_dirty || is_rolling && self.is_in_place;
+        if absent_members.len() < new_count + old_count && !is_delay_expected {
+            self.record_change(DeploymentChange::Postponed, cx);
         }
         let boot = if is_rolling { self.boot } else { Span::ZERO };
-        for (position, index) in absent.into_iter().take(new + old).enumerate() {
-            let version = if position < new {
+        for (position, index) in absent_members
+            .into_iter()
+            .take(new_count + old_count)
+            .enumerate()
+        {
+            let version = if position < new_count {
                 self.goal.target()
             } else {
                 self.goal.stable()
             };
             let member = &mut self.members[index];
             member.version = version;
-            let idle = replica::Input::SetIdle(!self.goal.is_active(version));
-            for input in [replica::Input::Create { version, boot }, idle] {
+            let set_idle = replica::Input::SetIdle(!self.goal.is_active(version));
+            for input in [replica::Input::Create { version, boot }, set_idle] {
                 cx.effects.push(Effect::Command(member.process, input));
             }
         }
     }
 
     /// The live replicas, with their usage since the last sample.
-    fn pods(&mut self, totals: &[Span], requested: f64, cx: &Context<'_>) -> Vec<Pod> {
+    fn pods(&mut self, totals: &[Span], requested_secs: f64, cx: &Context<'_>) -> Vec<Pod> {
         let mut pods = Vec::new();
         for (member, &total) in self.members.iter_mut().zip(totals) {
-            let used = total - std::mem::replace(&mut member.cpu_time, total);
+            let cpu_used = total - std::mem::replace(&mut member.cpu_time, total);
             let replica = &cx.replicas[member.process as usize];
             if replica.is_live() {
-                pods.push(replica.pod(cx.now, used.as_secs() / requested));
+                pods.push(replica.pod(cx.now, cpu_used.as_secs() / requested_secs));
             }
         }
         pods
@@ -347,7 +352,7 @@ impl Controller {
             return;
         };
         if let Some(percent) = decision.utilisation {
-            self.note(DeploymentChange::Measured { percent }, cx);
+            self.record_change(DeploymentChange::Measured { percent }, cx);
         }
         self.scale(decision.replicas, cx);
     }
@@ -368,7 +373,7 @@ impl Controller {
                 failures: check.failures,
                 passed: check.passed,
             };
-            self.note(change, cx);
+            self.record_change(change, cx);
             self.reconcile_later(cx);
         }
     }

@@ -1,7 +1,7 @@
-//! The CPU of one process: processor sharing under a CFS quota.
+//! The CPU model of one process: processor sharing under a Linux CFS (Completely Fair Scheduler) quota.
 //!
-//! All runnable threads advance at the same rate, so one counter holds the service that each has received. A thread finishes when
-//! the counter reaches its value at the thread's start plus the thread's demand. Each operation costs O(log n).
+//! All runnable threads advance at the same rate, so a single counter tracks the CPU time per thread. A thread finishes once the counter has grown by
+//! the thread's CPU demand. Each operation costs O(log n).
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
@@ -9,29 +9,28 @@ use netsplit_base::time::{Instant, Span};
 use crate::driver::TaskId;
 use crate::plan::CpuSettings;
 
-/// The runnable threads of a process, and its quota. [`Self::advance`] must be called by [`Self::next_change`] at the latest, and
-/// before any other change.
+/// The runnable threads and CPU quota of a process. Call [`Self::advance`] before any other change, and no later than [`Self::next_change`].
 pub(crate) struct Cpu {
     pub(crate) settings: CpuSettings,
     /// True while the process is paused or down.
     pub(crate) is_frozen: bool,
-    /// True while the event loop holds back the events of the process because of its quota.
+    /// True while the event loop defers the process's events because it is throttled.
     pub(crate) holds_events: bool,
     /// The time of the pending wake-up. Wake-ups for other times are stale.
     pub(crate) wake_at: Instant,
     updated: Instant,
-    /// Service that a thread would have received if it had always been runnable.
+    /// The CPU time that a thread would have received if it had always been runnable.
     service: Span,
     by_finish: SortedSet<(Span, TaskId)>,
     finishes: SortedMap<TaskId, Span>,
     /// CPU time since the start of the run.
     used: Span,
-    period: Period,
+    period: QuotaPeriod,
 }
 
 /// The current quota period.
 #[derive(Default)]
-struct Period {
+struct QuotaPeriod {
     end: Instant,
     spent: Span,
     was_active: bool,
@@ -50,11 +49,11 @@ impl Cpu {
             by_finish: SortedSet::new(),
             finishes: SortedMap::new(),
             used: Span::ZERO,
-            period: Period::default(),
+            period: QuotaPeriod::default(),
         }
     }
 
-    fn threads(&self) -> u64 {
+    fn runnable_threads(&self) -> u64 {
         self.by_finish.len() as u64
     }
 
@@ -72,7 +71,7 @@ impl Cpu {
         if self.is_frozen || self.is_throttled() {
             return 0;
         }
-        self.threads().min(u64::from(self.settings.cores))
+        self.runnable_threads().min(u64::from(self.settings.cores))
     }
 
     /// CPU time from the start of the run to `now`.
@@ -83,14 +82,14 @@ impl Cpu {
     /// Runs the threads until `now`. Returns the time of the previous update.
     pub(crate) fn advance(&mut self, now: Instant) -> Instant {
         let used = (now - self.updated) * self.busy_cores();
-        self.service = self.service + Span(used.0 / self.threads().max(1));
+        self.service = self.service + Span(used.0 / self.runnable_threads().max(1));
         self.used = self.used + used;
         self.period.spent = self.period.spent + used;
         if now >= self.period.end {
-            let length = self.settings.period.0;
-            self.period = Period {
-                end: Instant((now.0 / length + 1) * length),
-                ..Period::default()
+            let period_nanos = self.settings.period.0;
+            self.period = QuotaPeriod {
+                end: Instant((now.0 / period_nanos + 1) * period_nanos),
+                ..QuotaPeriod::default()
             };
         }
         std::mem::replace(&mut self.updated, now)
@@ -98,11 +97,12 @@ impl Cpu {
 
     /// Returns whether the current period has become active, and whether it has become throttled, since the last call.
     pub(crate) fn count_period(&mut self) -> (bool, bool) {
-        let active = self.is_active() && self.settings.quota.is_some() && !self.period.was_active;
-        let throttled = self.is_throttled() && !self.period.was_throttled;
-        self.period.was_active |= active;
-        self.period.was_throttled |= throttled;
-        (active, throttled)
+        let became_active =
+            self.is_active() && self.settings.quota.is_some() && !self.period.was_active;
+        let became_throttled = self.is_throttled() && !self.period.was_throttled;
+        self.period.was_active |= became_active;
+        self.period.was_throttled |= became_throttled;
+        (became_active, became_throttled)
     }
 
     /// The next time at which a thread finishes, the quota runs out or a period ends.
@@ -110,20 +110,20 @@ impl Cpu {
         let (Some((finish, _)), false) = (self.by_finish.first(), self.is_frozen) else {
             return Instant::NEVER;
         };
-        let demand = finish.0.saturating_sub(self.service.0);
+        let remaining_demand = finish.0.saturating_sub(self.service.0);
         let cores = self.busy_cores();
         if cores == 0 {
-            return if demand == 0 {
+            return if remaining_demand == 0 {
                 self.updated
             } else {
                 self.period.end
             };
         }
-        let after = |cpu_time: u64| self.updated + Span(cpu_time.div_ceil(cores));
-        let finished = after(demand.saturating_mul(self.threads()));
-        self.settings.quota.map_or(finished, |quota| {
-            let spent = after(quota.0 - self.period.spent.0);
-            finished.min(spent).min(self.period.end)
+        let time_after = |cpu_time: u64| self.updated + Span(cpu_time.div_ceil(cores));
+        let finishes_at = time_after(remaining_demand.saturating_mul(self.runnable_threads()));
+        self.settings.quota.map_or(finishes_at, |quota| {
+            let quota_spent_at = time_after(quota.0 - self.period.spent.0);
+            finishes_at.min(quota_spent_at).min(self.period.end)
         })
     }
 

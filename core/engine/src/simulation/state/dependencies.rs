@@ -1,15 +1,16 @@
-//! Causal dependencies: a write carries the versions that its author had written and read, and its readers then require at least those.
+//! Causal dependency tracking. A write depends on every version that its author had written or read. A user who reads that write must afterwards see
+//! those versions or newer ones.
 //!
 //! ```text
 //! author   write photo: version 7 --- write comment {photo: 7}
 //! reader                                        read comment --- read photo, 7 at least
 //! ```
 //!
-//! The writes that the author had read count with their own dependencies, and so on: that makes the store causal.
+//! Dependencies are transitive, which makes the store causally consistent.
 //!
-//! Dependencies are not copied into each write, because its author's history implies them. A request costs a step for each author
-//! that its user depends on. To bound that, users of a large client share their contexts, as those of one application server do: they may
-//! wait for more than they need, never for less.
+//! Dependencies are not copied into each write, because the author's history implies them. A request costs one lookup for each author that its user
+//! depends on. To bound this cost, the users of a large client share causal contexts, as the users of one application server would. Sharing can add
+//! unnecessary dependencies, but never drops a required one.
 //!
 //! Sources: Terry et al. 1994, "Session guarantees for weakly consistent replicated data", section 4 (read sets and write sets); Lloyd et al.
 //! 2011, "Don't settle for eventual", section 4.2 (the context of a client).
@@ -21,26 +22,26 @@ use crate::vocabulary::written_by;
 type User = (u16, u32);
 
 /// The maximum number of causal contexts per client.
-const CONTEXTS: u32 = 256;
+const MAX_CONTEXTS: u32 = 256;
 
 /// Maps a user to the causal context that it shares.
-fn context((client, user): User) -> User {
-    (client, user % CONTEXTS)
+fn causal_context((client, user): User) -> User {
+    (client, user % MAX_CONTEXTS)
 }
 
-/// Increasing versions of a key, each paired with the latest request that had started when it was seen.
-type History = Vec<(u32, u64)>;
+/// The versions of a key that a user has seen, in ascending order, as `(id of the newest request at that time, version)`.
+type VersionHistory = Vec<(u32, u64)>;
 
-/// The dependencies of the writes of all users. Its maps grow with the run and take random inserts, so they are B-trees.
+/// The causal dependencies of all users' writes. The maps are B-trees, because they grow throughout the run and receive inserts in random order.
 #[derive(Default)]
 pub(super) struct Dependencies {
     /// The user of each request.
     users: BTreeMap<u32, User>,
     /// The version history of each user, key and store.
-    histories: BTreeMap<(User, u32, u16), History>,
-    /// By reader and author: the request of the newest write that was read, or on which one that was read depends.
+    histories: BTreeMap<(User, u32, u16), VersionHistory>,
+    /// For each reader and author, the request id of the author's newest write that the reader depends on, directly or transitively.
     read: BTreeMap<User, BTreeMap<User, u32>>,
-    /// By reader: each new dependency, paired with the latest request that had started when it was read.
+    /// The writes that each reader has come to depend on, as `(id of the newest request at that time, write)`.
     dependency_log: BTreeMap<User, Vec<(u32, u32)>>,
 }
 
@@ -48,17 +49,19 @@ impl Dependencies {
     /// Starts a request. Returns the minimum version of its key at each store that its user's dependencies require.
     #[inline(never)]
     pub(super) fn begin(&mut self, request: u32, user: User, key: u32) -> Vec<(u16, u64)> {
-        let user = context(user);
+        let user = causal_context(user);
         self.users.insert(request, user);
-        let mut needed = Vec::new();
+        let mut required_versions = Vec::new();
         for (author, write) in self.read.get(&user).into_iter().flatten() {
-            let of_key = (*author, key, 0)..=(*author, key, u16::MAX);
-            for ((.., store), history) in self.histories.range(of_key) {
-                let before = &history[..history.partition_point(|(begun, _)| begun < write)];
-                needed.extend(before.last().map(|(_, version)| (*store, *version)));
+            let key_range = (*author, key, 0)..=(*author, key, u16::MAX);
+            for ((.., store), history) in self.histories.range(key_range) {
+                let prior_versions =
+                    &history[..history.partition_point(|(seen_at, _)| seen_at < write)];
+                required_versions
+                    .extend(prior_versions.last().map(|(_, version)| (*store, *version)));
             }
         }
-        needed
+        required_versions
     }
 
     /// Records the version and value that a response showed to a user.
@@ -69,41 +72,48 @@ impl Dependencies {
         version: u64,
         value: u32,
     ) {
-        let user = context(user);
-        let begun = self.users.last_key_value().map_or(0, |(last, _)| *last);
+        let user = causal_context(user);
+        let newest_request = self
+            .users
+            .last_key_value()
+            .map_or(0, |(request, _)| *request);
         let history = self.histories.entry((user, key, store)).or_default();
-        if history.last().is_none_or(|(_, last)| *last < version) {
-            history.push((begun, version));
+        if history
+            .last()
+            .is_none_or(|(_, last_version)| *last_version < version)
+        {
+            history.push((newest_request, version));
         }
         if let Some(write) = value.checked_sub(written_by(0))
-            && let Some(mut causes) = self.depend(user, write)
+            && let Some(mut causes) = self.add_dependency(user, write)
         {
             while let Some(cause) = causes.pop() {
-                causes.extend(self.depend(user, cause).unwrap_or_default());
+                causes.extend(self.add_dependency(user, cause).unwrap_or_default());
             }
             self.dependency_log
                 .entry(user)
                 .or_default()
-                .push((begun, write));
+                .push((newest_request, write));
         }
     }
 
     /// Makes a reader depend on a write. If the dependency is new, returns the transitive dependencies that it adds.
-    fn depend(&mut self, reader: User, write: u32) -> Option<Vec<u32>> {
+    fn add_dependency(&mut self, reader: User, write: u32) -> Option<Vec<u32>> {
         let author = self.users.get(&write)?;
-        let newest = self
+        let newest_write = self
             .read
             .entry(reader)
             .or_default()
             .entry(*author)
             .or_default();
-        let known = (*newest < write).then(|| std::mem::replace(newest, write))?;
+        let previous_write =
+            (*newest_write < write).then(|| std::mem::replace(newest_write, write))?;
         let dependency_log = self
             .dependency_log
             .get(author)
             .map_or(&[][..], Vec::as_slice);
-        let [from, to] =
-            [known, write].map(|end| dependency_log.partition_point(|(begun, _)| *begun < end));
+        let [from, to] = [previous_write, write]
+            .map(|end| dependency_log.partition_point(|(seen_at, _)| *seen_at < end));
         Some(
             dependency_log[from..to]
                 .iter()
@@ -117,7 +127,8 @@ impl Dependencies {
 mod tests {
     use super::*;
 
-    /// The versions that the last request needs. Each has a user, a key, and perhaps the write that it reads; a version is its value.
+    /// Replays `(user, key, write that is read)` requests, and returns the versions that the last request requires. Each write's version equals its
+    /// value.
     fn needed(requests: &[(u32, u32, Option<u32>)]) -> Vec<(u16, u64)> {
         let (mut dependencies, mut needed) = (Dependencies::default(), Vec::new());
         for (request, &(user, key, read)) in (0..).zip(requests) {
@@ -132,13 +143,13 @@ mod tests {
     fn causal_dependencies_are_transitive() {
         for user in [2, 1000] {
             let (read, write) = ((user, 8, Some(1)), (user, 9, None));
-            let chain = |first, second, seen| {
+            let chain = |first, second, observed_write| {
                 needed(&[
                     (1, 7, None),
                     (1, 8, None),
                     first,
                     second,
-                    (3, 9, Some(seen)),
+                    (3, 9, Some(observed_write)),
                     (3, 7, None),
                 ])
             };

@@ -5,11 +5,11 @@ use crate::plan::Plan;
 
 #[derive(Default)]
 pub(crate) struct Deployments {
-    /// The controllers of [`Plan::deployments`] in order, then one for each rollout of another target.
+    /// The controllers of [`Plan::deployments`], in order, followed by one controller for each rollout that targets something other than a deployment.
     pub(crate) controllers: Vec<Controller>,
-    /// By process: the controllers that watch it, starting with its owner.
+    /// The indices of the controllers that watch each process. The owning controller comes first.
     watchers: Vec<Vec<u32>>,
-    /// The effects that are being executed. A nested step appends its own, and removes them when it is done.
+    /// A stack of the controller effects being executed. A nested step pushes its effects and pops them when it finishes.
     pub(crate) effects: Vec<Effect>,
 }
 

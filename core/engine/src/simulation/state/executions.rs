@@ -1,4 +1,4 @@
-//! The writes that nodes have executed, to recognise duplicates. All retries of a write share its lineage.
+//! Tracks executed writes to detect duplicates. A write is identified by its lineage, a key that all its retries share.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::luck::Fortune;
@@ -13,7 +13,7 @@ struct Submission {
     request: u32,
     store: u16,
     write: (Fortune, u32),
-    /// The call, if the store executes its attempts only once.
+    /// The call's identity, if the store deduplicates the attempts of one call.
     call: Option<Fortune>,
 }
 
@@ -21,7 +21,7 @@ struct Submission {
 pub(crate) struct Executions {
     /// Acknowledged writes, by lineage and key.
     writes: SortedSet<(Fortune, u32)>,
-    /// Acknowledged calls to stores that execute the attempts of a call only once.
+    /// The acknowledged calls to stores that deduplicate the attempts of one call.
     calls: SortedSet<(Fortune, u32)>,
     submissions: Vec<Submission>,
 }
@@ -51,7 +51,7 @@ impl Executions {
         submissions.dedup_by(|left, right| left.call.is_some() && left == right);
         let groups = submissions
             .chunk_by(|left, right| (left.request, left.store) == (right.request, right.store));
-        let retried = groups.map(|group| RetriedWrite {
+        let write_counts = groups.map(|group| RetriedWrite {
             store: group[0].store,
             request: group[0].request,
             intended: group
@@ -59,7 +59,7 @@ impl Executions {
                 .count() as u32,
             submitted: group.len() as u32,
         });
-        retried
+        write_counts
             .filter(|write| write.submitted > write.intended)
             .collect()
     }

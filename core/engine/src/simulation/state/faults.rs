@@ -17,21 +17,21 @@ pub(crate) struct Targets {
 }
 
 /// Sentinel fault index for a process that its supervisor stopped.
-const SUPERVISOR: u32 = u32::MAX;
+const SUPERVISOR_FAULT: u32 = u32::MAX;
 
-/// Sentinel fault index for the effects of a deployment: the absence of a replica, or the defects of its version.
-const DEPLOYMENT: u32 = u32::MAX - 1;
+/// Sentinel fault index for the effects of a deployment: an absent replica, or a release's added errors and slowdown.
+const DEPLOYMENT_FAULT: u32 = u32::MAX - 1;
 
 /// The active faults and their effects.
 pub(crate) struct Faults {
-    /// Derived from `effects` by [`Self::recompute_processes`] and [`Self::recompute_links`].
+    /// The combined fault effects, derived from `effects` by [`Self::recompute_processes`] and [`Self::recompute_links`].
     conditions: Conditions,
     effects: ActiveEffects,
     /// The targets of each fault while it is active.
     active: Vec<Option<Targets>>,
     /// The number of paused processes.
     paused: u32,
-    /// By process: events that arrived while it was paused.
+    /// The events that arrived for each process while it was paused.
     held: Vec<Vec<Event>>,
     held_count: u64,
 }
@@ -65,7 +65,7 @@ impl Faults {
         self.conditions.links.get(link as usize).copied()
     }
 
-    /// Ends the pauses of a process that is killed, because its successor does not inherit a hang.
+    /// Ends the pause faults of a killed process, because a hang does not survive a restart.
     pub(crate) fn end_pauses(&mut self, process: u32) {
         self.effects.end_pauses(process);
     }
@@ -106,30 +106,31 @@ impl Faults {
     /// Stops a process on behalf of its supervisor.
     pub(crate) fn stop_process(&mut self, process: u32) {
         self.effects
-            .begin(SUPERVISOR, Effect::Crash, &[process], &[]);
+            .begin(SUPERVISOR_FAULT, Effect::Crash, &[process], &[]);
     }
 
     /// Restarts a process that its supervisor stopped. Other faults may keep it down.
     pub(crate) fn start_process(&mut self, process: u32) {
-        self.effects.end(SUPERVISOR, &[process], &[]);
+        self.effects.end(SUPERVISOR_FAULT, &[process], &[]);
     }
 
     /// Keeps the process of a replica down while the replica does not exist.
     pub(crate) fn remove_process(&mut self, process: u32) {
         self.effects
-            .begin(DEPLOYMENT, Effect::Crash, &[process], &[]);
+            .begin(DEPLOYMENT_FAULT, Effect::Crash, &[process], &[]);
     }
 
-    /// Lets the process of a new replica run, with the defects of its release and without its predecessor's restart backoff.
+    /// Lets a new replica's process run. It gets its release's error rate and slowdown, and does not inherit any restart backoff.
     pub(crate) fn add_process(&mut self, process: u32, release: Option<&Release>) {
         self.start_process(process);
-        self.effects.end(DEPLOYMENT, &[process], &[]);
+        self.effects.end(DEPLOYMENT_FAULT, &[process], &[]);
         if let Some(release) = release {
             for effect in [
                 Effect::Errors(release.errors),
                 Effect::Slow(release.slowdown),
             ] {
-                self.effects.begin(DEPLOYMENT, effect, &[process], &[]);
+                self.effects
+                    .begin(DEPLOYMENT_FAULT, effect, &[process], &[]);
             }
         }
     }
@@ -139,27 +140,31 @@ impl Faults {
         &mut self,
         processes: &[u32],
     ) -> Vec<(u32, ProcessCondition, ProcessCondition)> {
-        let renewed = processes.iter().map(|process| {
-            let new = self.effects.process(*process);
+        let changes = processes.iter().map(|process| {
+            let new_condition = self.effects.process(*process);
             let condition = &mut self.conditions.processes[*process as usize];
-            (*process, std::mem::replace(condition, new), new)
+            (
+                *process,
+                std::mem::replace(condition, new_condition),
+                new_condition,
+            )
         });
-        let mut renewed: Vec<_> = renewed.collect();
-        sort::by_key(&mut renewed, |(process, ..)| *process);
-        renewed
+        let mut changes: Vec<_> = changes.collect();
+        sort::by_key(&mut changes, |(process, ..)| *process);
+        changes
     }
 
-    /// Recomputes the conditions of links. Returns those whose partition has healed.
+    /// Recomputes the fault state of the given links, and returns the links whose partition has healed.
     pub(crate) fn recompute_links(&mut self, links: &[u32]) -> Vec<u32> {
-        let mut healed = Vec::new();
+        let mut healed_links = Vec::new();
         for link in links {
             let new = self.effects.link(*link);
             let old = std::mem::replace(&mut self.conditions.links[*link as usize], new);
             if old.cut && !new.cut {
-                healed.push(*link);
+                healed_links.push(*link);
             }
         }
-        healed
+        healed_links
     }
 
     /// True if any process is paused. Otherwise the event loop skips the check for held events.
@@ -182,9 +187,9 @@ impl Faults {
     /// Ends the pause of a process and returns its held events.
     pub(crate) fn resume(&mut self, process: u32) -> Vec<Event> {
         self.paused -= 1;
-        let held = std::mem::take(&mut self.held[process as usize]);
-        self.held_count -= held.len() as u64;
-        held
+        let held_events = std::mem::take(&mut self.held[process as usize]);
+        self.held_count -= held_events.len() as u64;
+        held_events
     }
 
     pub(crate) fn held_count(&self) -> u64 {
@@ -216,8 +221,8 @@ impl Plan {
         let mut conditions =
             Conditions::usual(self.shape.processes.len(), self.shape.link_profiles.len());
         for (index, fault) in self.faults.iter().enumerate() {
-            let lasting = fault.effect.filter(|_| fault.turns.is_none());
-            if let (true, Some(effect)) = (is_active(index), lasting) {
+            let continuous_effect = fault.effect.filter(|_| fault.turns.is_none());
+            if let (true, Some(effect)) = (is_active(index), continuous_effect) {
                 conditions.add(effect, &fault.processes, &fault.links);
                 for target in resolved_targets
                     .iter()
@@ -237,12 +242,12 @@ impl Outage {
     }
 
     /// Samples the exponentially distributed time until the process next fails or recovers.
-    pub(crate) fn after(self, outages: Outages, share: f64) -> Span {
+    pub(crate) fn after(self, outages: Outages, uniform: f64) -> Span {
         let mean = if self.is_failure() {
             outages.mttf
         } else {
             outages.mttr
         };
-        mean.scaled(-luck::ln(share))
+        mean.scaled(-luck::ln(uniform))
     }
 }

@@ -1,4 +1,4 @@
-//! The links between tasks and the subtasks that they wait for. A stale entry is overwritten when its task's slot is reused.
+//! Parent-child relations between tasks and the subtasks that they wait for. A stale entry is overwritten when its slot map index is reused.
 
 use slotmap::SecondaryMap;
 
@@ -7,13 +7,13 @@ use crate::driver::TaskId;
 #[derive(Default)]
 pub(crate) struct Forks {
     /// The progress of each parent task's fork.
-    progress: SecondaryMap<TaskId, Progress>,
+    progress: SecondaryMap<TaskId, ForkProgress>,
     parents: SecondaryMap<TaskId, TaskId>,
 }
 
-/// The subtasks of the current fork of one task.
+/// The subtask counts of a task's current fork.
 #[derive(Default)]
-struct Progress {
+struct ForkProgress {
     started: u32,
     running: u32,
     /// The started subtasks, if the task can be cancelled.
@@ -22,7 +22,7 @@ struct Progress {
 
 impl Forks {
     pub(crate) fn begin(&mut self, parent: TaskId) {
-        self.progress.insert(parent, Progress::default());
+        self.progress.insert(parent, ForkProgress::default());
     }
 
     pub(crate) fn add(&mut self, parent: TaskId, subtask: TaskId, is_cancellable: bool) {

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedMap;
 
-/// One handle for each distinct value. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
+/// An interning table that gives each distinct value one handle. Values are never removed, so lost, late and duplicated messages need no bookkeeping.
 ///
 /// The index holds a clone of each value, so a value that owns heap memory belongs in an `Rc`.
 #[derive(Default)]
@@ -12,7 +12,7 @@ pub(crate) struct Interned<T> {
 }
 
 impl<T: Clone + Ord> Interned<T> {
-    /// The handle of a value, from 1.
+    /// Returns the 1-based handle of a value, inserting the value if it is new.
     pub(crate) fn intern(&mut self, value: T) -> u32 {
         *self.handles.entry(value).or_insert_with_key(|value| {
             self.values.push(value.clone());

@@ -6,17 +6,18 @@ use netsplit_machines::traffic::LoadBalancer;
 use super::call::Attempt;
 use crate::vocabulary::{Outcome, Verb};
 
-/// The number of timeouts after which the leader counts as lost.
+/// The number of consecutive timeouts after which a caller assumes that the leader is gone.
 const MAX_TIMEOUTS: u8 = 2;
 
-/// A caller's recent attempts at the process that it takes for the leader. A leader whose writes block may still serve reads.
+/// A caller's recent results from the presumed leader. Reads and writes are tracked separately, because a leader whose writes block may still serve
+/// reads.
 #[derive(Default)]
 pub(crate) struct LeaderContact {
     reads: TimeoutStreak,
     writes: TimeoutStreak,
-    /// The former leader, if only its writes have timed out. Writes look for another leader.
+    /// The former leader, if it was abandoned only because writes timed out. Writes then search for another leader.
     blocked: Option<u32>,
-    /// True if the former leader has answered a read since, so that reads stay with it.
+    /// True if the former leader still answers reads, in which case reads keep going to it.
     serves_reads: bool,
 }
 
@@ -28,16 +29,16 @@ struct TimeoutStreak {
 }
 
 impl TimeoutStreak {
-    /// Counts the timeout of an attempt that was `sent` at this time. Returns true if the leader counts as lost.
-    fn time_out(&mut self, sent: Instant) -> bool {
-        let is_silent = self.last_response <= sent;
-        self.timeouts = self.timeouts.saturating_add(u8::from(is_silent));
-        is_silent && self.timeouts >= MAX_TIMEOUTS
+    /// Counts the timeout of an attempt sent at `sent_at`. Returns true if the leader should be assumed gone.
+    fn time_out(&mut self, sent_at: Instant) -> bool {
+        let no_response_since = self.last_response <= sent_at;
+        self.timeouts = self.timeouts.saturating_add(u8::from(no_response_since));
+        no_response_since && self.timeouts >= MAX_TIMEOUTS
     }
 }
 
 impl LeaderContact {
-    /// Picks the process that should get a request for the leader, if one is known, and counts the request.
+    /// Picks the presumed leader for a request, if a leader is known, and increments its request count.
     #[inline]
     pub(crate) fn choose(
         &self,
@@ -55,7 +56,7 @@ impl LeaderContact {
 
     /// Updates the presumed leader from an attempt's outcome.
     ///
-    /// An error response shows that the process is there, and a timeout may be a slow request. Neither is a reason to try the followers.
+    /// An error response proves that the leader is alive, and a single timeout may just be a slow request. Neither makes the caller try the followers.
     pub(crate) fn record(
         &mut self,
         balancer: &mut LoadBalancer,
@@ -71,12 +72,12 @@ impl LeaderContact {
         } else {
             &mut self.reads
         };
-        let is_gone = match outcome {
+        let should_distrust = match outcome {
             Outcome::Timeout => !is_leader || streak.time_out(attempt.sent),
             Outcome::Refused | Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable => true,
             _ => false,
         };
-        if is_gone {
+        if should_distrust {
             balancer.distrust(callee);
             if !is_write || outcome != Outcome::Timeout {
                 self.blocked.take_if(|process| *process == callee);

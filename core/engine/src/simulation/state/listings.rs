@@ -16,13 +16,13 @@ pub enum Unlisted {
     Idle,
 }
 
-/// The unlisted processes of every node.
+/// The unlisted processes of every node: those that are removed from load balancing.
 pub(crate) struct Listings {
-    /// By process: one bit for each reason that applies.
+    /// For each process, a bit mask of the [`Unlisted`] reasons that apply.
     reasons: Vec<u8>,
-    /// By node: its unlisted replicas in ascending order, for callers without and with service discovery.
+    /// The unlisted replicas of each node, in ascending order, as seen by callers `[without, with]` service discovery.
     unlisted: Vec<[Vec<u32>; 2]>,
-    /// By route: true if it uses service discovery.
+    /// Whether each route, by index, uses service discovery.
     discovers: Vec<bool>,
     /// The number of unlisted processes.
     count: u32,
@@ -52,13 +52,13 @@ impl Listings {
         self.reasons[process as usize] & 1 << reason as u8 != 0
     }
 
-    /// The unlisted replicas among those that take the calls of a route, in ascending order.
+    /// The endpoints of a route that are removed from load balancing, in ascending order.
     pub(crate) fn unlisted(&self, shape: &Shape, route: u16) -> &[u32] {
         let view = usize::from(self.discovers[route as usize]);
         let route = &shape.routes[route as usize];
         let unlisted = &self.unlisted[route.to as usize][view];
-        let below = |limit: u32| unlisted.partition_point(|replica| *replica < limit);
-        &unlisted[below(route.endpoints.0)..below(route.endpoints.1)]
+        let count_below = |limit: u32| unlisted.partition_point(|replica| *replica < limit);
+        &unlisted[count_below(route.endpoints.0)..count_below(route.endpoints.1)]
     }
 
     /// Sets or clears one reason to exclude a process from load balancing.
@@ -84,15 +84,15 @@ impl Listings {
     }
 }
 
-/// Adds the `unlisted` ones of `count` replicas to `avoid`. If no replica would remain, `last` is allowed again, and then the
-/// rest of `avoid`. Returns `None` if no replica is listed.
+/// Returns the replicas to exclude, out of `count`: the union of `unlisted` and `avoid`. If that excludes every replica, `previous_callee` is allowed
+/// again, and failing that, all of `avoid`. Returns `None` if every replica is unlisted.
 pub(crate) fn restrict(
     unlisted: &[u32],
     count: usize,
     avoid: &[u32],
-    last: Option<u32>,
+    previous_callee: Option<u32>,
 ) -> Option<Vec<u32>> {
-    let tiers = [None, last].into_iter().map(|allowed| {
+    let exclusion_sets = [None, previous_callee].into_iter().map(|allowed| {
         let mut excluded = unlisted.to_vec();
         for replica in avoid.iter().filter(|replica| Some(**replica) != allowed) {
             if let Err(position) = excluded.binary_search(replica) {
@@ -101,6 +101,6 @@ pub(crate) fn restrict(
         }
         excluded
     });
-    let mut tiers = tiers.chain(std::iter::once_with(|| unlisted.to_vec()));
-    tiers.find(|excluded| excluded.len() < count)
+    let mut exclusion_sets = exclusion_sets.chain(std::iter::once_with(|| unlisted.to_vec()));
+    exclusion_sets.find(|excluded| excluded.len() < count)
 }

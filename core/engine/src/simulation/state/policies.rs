@@ -36,11 +36,11 @@ struct RouteState {
     leader: LeaderContact,
 }
 
-/// The earlier attempts of a call.
+/// The instances that a call has already tried.
 #[derive(Default)]
-struct Tried {
+struct AttemptHistory {
     processes: Vec<u32>,
-    /// Set while the call keeps its slot at the last process for a retry, with the tickets of that slot.
+    /// The permits that the call keeps during a backoff, while it holds its connection slot for a retry on the same instance.
     slot: Option<Tickets>,
 }
 
@@ -55,19 +55,19 @@ pub(crate) struct DnsRecord {
     pub(crate) primary: Option<u32>,
 }
 
-/// Load balancers, gates, retry limits, hedging, outlier detection and endpoint lists.
+/// The state of all call policies: load balancers, admission policies (gates), retry limits, hedging, outlier detection and endpoint lists.
 ///
 /// Each vector has one entry per calling process and route, at the index [`Shape::load_balancer`].
 pub(crate) struct CallPolicies {
     shape: Arc<Shape>,
     load_balancers: Vec<LoadBalancer>,
-    /// Each gate is created on first use.
+    /// The admission policies, each created on first use.
     gates: Vec<[Option<Box<dyn Gate>>; GATES]>,
-    /// For each gate: true if it has been given the current settings.
+    /// Whether each admission policy has received the current settings.
     configured: Vec<[bool; GATES]>,
     routes: Vec<RouteState>,
-    /// The processes that a call has tried, for the calls whose retries depend on them.
-    tried: SortedMap<CallId, Tried>,
+    /// The instances that each call has tried. Tracked only if the call's retry rules need them.
+    tried: SortedMap<CallId, AttemptHistory>,
     pub(crate) lists: Interned<Rc<InstanceSet>>,
 }
 
@@ -90,7 +90,7 @@ impl CallPolicies {
         policies
     }
 
-    /// Gives distances to the load balancers that ever use the `nearest` policy.
+    /// Passes the network distance of each instance to the load balancers that use the `nearest` policy at any time in the run.
     fn set_distances(&mut self, plan: &Plan) {
         for (index, route) in plan.shape.routes.iter().enumerate() {
             let mut settings = plan.settings.iter();
@@ -120,18 +120,18 @@ impl CallPolicies {
         process: u32,
         route: u16,
     ) -> (&mut LoadBalancer, &mut LeaderContact) {
-        let caller = self.shape.load_balancer(process, route);
-        let contact = &mut self.routes[caller].leader;
-        (&mut self.load_balancers[caller], contact)
+        let caller_index = self.shape.load_balancer(process, route);
+        let contact = &mut self.routes[caller_index].leader;
+        (&mut self.load_balancers[caller_index], contact)
     }
 
-    /// Picks the known leader, or else a process by the route's algorithm, and counts a request to it.
+    /// Picks the known leader, or else an instance by the route's load-balancing algorithm, and increments its request count.
     #[inline(always)]
     pub(crate) fn balance(
         &mut self,
         call: &Call,
         settings: &RouteSettings,
-        luck: Luck,
+        rng: Luck,
         avoid: &[u32],
     ) -> u32 {
         let entity = self.shape.routes[call.route as usize].entity;
@@ -143,7 +143,7 @@ impl CallPolicies {
         }
         let load_balancer = self.load_balancer(call.process, call.route);
         let key = DrawKey::leg(call.context.fortune, call.attempt, 0);
-        let draw = luck.draw(entity, Purpose::Balance, key);
+        let draw = rng.draw(entity, Purpose::Balance, key);
         settings.balance(load_balancer, call.context.key, draw, avoid)
     }
 
@@ -169,7 +169,7 @@ impl CallPolicies {
         state.get_or_insert_with(|| HealthChecks::new(backends).into())
     }
 
-    /// A caller's health checks and its panic threshold, if any check has ended.
+    /// A caller's health check results and panic threshold; `None` if it has no results yet.
     pub(crate) fn health(
         &self,
         settings: &Settings,
@@ -209,17 +209,16 @@ impl CallPolicies {
     ) -> Option<&mut Ejection> {
         let rules = settings.routes[route as usize].eject_rules;
         let settings = settings.routes[route as usize].eject?;
-        let (first, last) = self.shape.routes[route as usize].endpoints;
+        let (first, end) = self.shape.routes[route as usize].endpoints;
         let state = &mut self.routes[self.shape.load_balancer(process, route)].ejection;
-        let state =
-            state.get_or_insert_with(|| Ejection::new(settings, first, last - first).into());
+        let state = state.get_or_insert_with(|| Ejection::new(settings, first, end - first).into());
         state.configure(settings);
         state.set_rules(rules);
         state.set_unlisted(listings.unlisted(&self.shape, route));
         Some(state)
     }
 
-    /// The processes that a call has tried, if its retries depend on them.
+    /// The instances that a call has tried; empty unless its retry rules need them.
     pub(crate) fn tried(&self, call: CallId) -> &[u32] {
         self.tried.get(&call).map_or(&[], |tried| &tried.processes)
     }
@@ -228,14 +227,14 @@ impl CallPolicies {
         self.tried.entry(call).or_default().processes.push(callee);
     }
 
-    /// Counts a call as outstanding at its last process until [`Self::release_slot`].
+    /// Keeps a call counted as outstanding at the instance that it last tried, until [`Self::release_slot`].
     pub(crate) fn keep_slot(&mut self, id: CallId, call: &Call, tickets: Tickets) {
         self.load_balancer(call.process, call.route)
             .bind(call.callee);
         self.tried.entry(id).or_default().slot = Some(tickets);
     }
 
-    /// Returns the tickets of the slot that a call has kept, if any.
+    /// Undoes [`Self::keep_slot`], and returns the permits that the call kept, if any.
     #[inline(never)]
     pub(crate) fn release_slot(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
         let tickets = self.tried.get_mut(&id)?.slot.take()?;
@@ -244,7 +243,7 @@ impl CallPolicies {
         Some(tickets)
     }
 
-    /// Forgets a call that has ended, and releases its slot.
+    /// Drops the attempt history of a finished call, and returns any permits that it kept for a retry.
     #[inline]
     pub(crate) fn forget_tried(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
         if self.tried.is_empty() {
@@ -271,23 +270,23 @@ impl CallPolicies {
         handle: Option<u32>,
         expires: Instant,
     ) {
-        let listed = handle.and_then(|handle| self.lists.get(handle));
-        let listed = listed.map(Rc::as_ref).cloned();
+        let instances = handle.and_then(|handle| self.lists.get(handle));
+        let instances = instances.map(Rc::as_ref).cloned();
         if let Some(endpoints) = &mut self.route_mut(process, route).endpoints {
-            endpoints.update(listed, expires);
+            endpoints.update(instances, expires);
         }
     }
 
     /// The callee's replicas that are missing from the caller's endpoint list, in order.
     fn unlisted(&self, process: u32, route: u16) -> Vec<u32> {
-        let (first, last) = self.shape.routes[route as usize].endpoints;
+        let (first, end) = self.shape.routes[route as usize].endpoints;
         let endpoints = &self.routes[self.shape.load_balancer(process, route)].endpoints;
         let is_missing = |position: &u32| {
             endpoints
                 .as_ref()
                 .is_some_and(|list| !list.contains(*position))
         };
-        (first..last).filter(is_missing).collect()
+        (first..end).filter(is_missing).collect()
     }
 
     /// A caller's cached DNS response.
@@ -311,7 +310,7 @@ impl CallPolicies {
         self.gates[self.shape.load_balancer(process, route)][gate].is_some()
     }
 
-    /// Makes each gate take the current settings when it acts next. Retry limits that are switched off stop counting, and so are dropped.
+    /// Marks every admission policy for reconfiguration on its next use, and drops the state of retry limits that are now disabled.
     pub(crate) fn reconfigure(&mut self, settings: &Settings) {
         self.configured.fill([false; GATES]);
         let routes = self.shape.routes.iter().zip(&settings.routes);
@@ -322,7 +321,7 @@ impl CallPolicies {
         }
     }
 
-    /// The connection that a process's pool has given to the attempt with these tickets.
+    /// The pooled connection assigned to the attempt that holds these permits.
     pub(crate) fn connection_of(
         &self,
         process: u32,
@@ -334,7 +333,8 @@ impl CallPolicies {
         tickets.find_map(|(gate, ticket)| gates[gate].as_ref()?.connection_of(ticket))
     }
 
-    /// Takes a gate out while it acts, and says whether it has the current settings. [`Self::put_gate`] returns it.
+    /// Temporarily removes an admission policy so that it can run, and returns it with whether its settings are current. Restore it with
+    /// [`Self::put_gate`].
     #[inline]
     pub(crate) fn take_gate(
         &mut self,
@@ -342,9 +342,9 @@ impl CallPolicies {
         route: u16,
         gate: usize,
     ) -> Option<(Box<dyn Gate>, bool)> {
-        let caller = self.shape.load_balancer(process, route);
-        let is_configured = std::mem::replace(&mut self.configured[caller][gate], true);
-        Some((self.gates[caller][gate].take()?, is_configured))
+        let caller_index = self.shape.load_balancer(process, route);
+        let is_configured = std::mem::replace(&mut self.configured[caller_index][gate], true);
+        Some((self.gates[caller_index][gate].take()?, is_configured))
     }
 
     #[inline]
@@ -352,7 +352,7 @@ impl CallPolicies {
         self.gates[self.shape.load_balancer(process, route)][index] = Some(gate);
     }
 
-    /// Resets a route after its caller crashed, and returns its gates. Only the endpoint list is persistent.
+    /// Resets a crashed caller's policy state for a route, and returns its admission policies. Only the endpoint list survives.
     pub(crate) fn crash(
         &mut self,
         process: u32,
@@ -368,39 +368,40 @@ impl CallPolicies {
         std::mem::take(&mut self.gates[self.shape.load_balancer(process, route)])
     }
 
-    /// The replicas that load balancing avoids: the one that failed last, ejected ones and unlisted ones.
+    /// The replicas that load balancing should avoid: the previous attempt's replica, ejected replicas, and replicas missing from service discovery.
     pub(crate) fn excluded(
         &mut self,
         (settings, listings): (&Settings, &Listings),
         (process, route): (u32, u16),
-        last: Option<u32>,
+        previous_callee: Option<u32>,
         now: Instant,
     ) -> Vec<u32> {
-        let discovers = settings.routes[route as usize].discovery.is_some();
-        let unlisted = if discovers {
+        let uses_discovery = settings.routes[route as usize].discovery.is_some();
+        let unlisted = if uses_discovery {
             self.unlisted(process, route)
         } else {
             Vec::new()
         };
         let mut excluded = unlisted.clone();
-        let out = self.ejection((settings, listings), process, route);
-        for skipped in out
+        let ejection = self.ejection((settings, listings), process, route);
+        for replica in ejection
             .map_or(&[][..], |detector| detector.avoided(now))
             .iter()
-            .chain(&last)
+            .chain(&previous_callee)
         {
-            if let Err(position) = excluded.binary_search(skipped) {
-                excluded.insert(position, *skipped);
+            if let Err(position) = excluded.binary_search(replica) {
+                excluded.insert(position, *replica);
             }
         }
         let endpoints = self.shape.routes[route as usize].endpoints;
-        let count = (endpoints.1 - endpoints.0) as usize;
-        if excluded.len() >= count {
+        let endpoint_count = (endpoints.1 - endpoints.0) as usize;
+        if excluded.len() >= endpoint_count {
             // Prefer retrying the last replica to using an ejected or unlisted one.
-            excluded.retain(|process| Some(*process) != last || unlisted.contains(process));
+            excluded
+                .retain(|process| Some(*process) != previous_callee || unlisted.contains(process));
         }
         // If no replica remains, avoid only the unlisted ones.
-        if excluded.len() >= count {
+        if excluded.len() >= endpoint_count {
             unlisted
         } else {
             excluded
@@ -408,26 +409,30 @@ impl CallPolicies {
     }
 }
 
-/// One load balancer for each calling process of each route. Only a callee's sole caller starts at the first process, since it
-/// cannot fall into lockstep with another.
+/// Creates a load balancer for each calling process of each route. Balancers start at a random instance so that they do not move in lockstep. A
+/// callee's only caller starts at the first instance.
 fn load_balancers(plan: &Plan) -> Vec<LoadBalancer> {
     let shape = &plan.shape;
-    let initial = |node| plan.initial_processes(node).len();
-    let mut callers = vec![0; shape.traits.len()];
+    let initial_count = |node| plan.initial_processes(node).len();
+    let mut caller_counts = vec![0; shape.traits.len()];
     for route in shape.routes.iter().filter(|route| route.from != route.to) {
-        callers[route.to as usize] += initial(route.from);
+        caller_counts[route.to as usize] += initial_count(route.from);
     }
-    let of_routes = shape.routes.iter().flat_map(|route| {
+    let balancers = shape.routes.iter().flat_map(|route| {
         let balancer = LoadBalancer::new(route.endpoints.0..route.endpoints.1);
-        let is_sole = callers[route.to as usize] <= 1;
-        let from_first = if is_sole { initial(route.from) } else { 0 };
+        let is_sole_caller = caller_counts[route.to as usize] <= 1;
+        let fixed_start_count = if is_sole_caller {
+            initial_count(route.from)
+        } else {
+            0
+        };
         (0..shape.replicas(route.from) as usize).map(move |caller| {
-            if caller < from_first {
+            if caller < fixed_start_count {
                 balancer.clone()
             } else {
                 balancer.clone().with_random_start()
             }
         })
     });
-    of_routes.collect()
+    balancers.collect()
 }

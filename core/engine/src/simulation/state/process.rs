@@ -17,9 +17,9 @@ pub(crate) struct Process {
     pub(crate) up_since: Instant,
     /// The process's driver state, if it has a driver.
     pub(crate) machine: Option<Machine>,
-    /// The wall clock of its host, for timestamps and the expiry of stored data.
+    /// The host's wall clock, used for timestamps and for the expiry of stored data.
     pub(crate) wall_clock: Clock,
-    /// The monotonic clock of its host, for durations. It drifts, but never steps.
+    /// The host's monotonic clock, used for durations. It may drift, but never jumps.
     pub(crate) monotonic_clock: Clock,
     /// The process's timers, if a fault may change its clock rate.
     pub(crate) timers: Option<Timers>,
@@ -56,7 +56,7 @@ pub(crate) struct Machine {
     pub(crate) syncs: u64,
     /// Number of work items in progress that hold no thread.
     pub(crate) working: u32,
-    /// Number of records on its disk.
+    /// The number of records on the process's disk.
     pub(crate) records: u64,
 }
 
@@ -101,7 +101,7 @@ impl Connections {
         self.accepted.contains_key(&call)
     }
 
-    /// Returns true if the connection was open.
+    /// Closes a connection. Returns true if it was open.
     pub(crate) fn close(&mut self, call: CallId) -> bool {
         self.accepted.remove(&call).is_some()
     }
@@ -110,7 +110,7 @@ impl Connections {
         self.accepted.len() as u32
     }
 
-    /// Drops all connections. Returns those that the host closes at once: none if it is down.
+    /// Drops all connections, and returns the connections whose callers are notified immediately. A host that is down notifies no caller.
     pub(crate) fn crash(&mut self, host_is_up: bool) -> SortedMap<CallId, u32> {
         if !host_is_up {
             self.lost.append(&mut self.accepted);
@@ -122,7 +122,7 @@ impl Connections {
         std::mem::take(&mut self.lost)
     }
 
-    /// Numbers the next open or close, for its random draws.
+    /// Returns the next sequence number for a connection operation, from which its random numbers derive.
     pub(crate) fn next_number(&mut self) -> u32 {
         self.operation_count += 1;
         self.operation_count
@@ -132,68 +132,76 @@ impl Connections {
 /// The timers of a process whose clock may change its rate.
 #[derive(Default)]
 pub(crate) struct Timers {
-    /// By timer number: the expiry on the monotonic clock, and the event to fire.
+    /// The running timers by id, each with its expiry on the monotonic clock and the event to fire.
     running: SortedMap<u32, (Instant, Event)>,
     /// Number of timers started so far.
     count: u32,
-    /// Number of rate changes so far. An event scheduled before the last one is stale.
+    /// The number of clock rate changes so far. A timer event scheduled before the latest change is stale.
     version: u32,
 }
 
 impl Timers {
     /// Starts a timer. Returns its number and the current version.
-    pub(crate) fn start(&mut self, due: Instant, event: Event) -> (u32, u32) {
+    pub(crate) fn start(&mut self, expires_at: Instant, event: Event) -> (u32, u32) {
         self.count += 1;
-        self.running.insert(self.count, (due, event));
+        self.running.insert(self.count, (expires_at, event));
         (self.count, self.version)
     }
 
     /// The event of an expired timer, unless the clock rate changed after it was scheduled.
-    pub(crate) fn expire(&mut self, number: u32, version: u32) -> Option<Event> {
+    pub(crate) fn expire(&mut self, timer_id: u32, version: u32) -> Option<Event> {
         if self.version != version {
             return None;
         }
-        self.running.remove(&number).map(|(_, event)| event)
+        self.running.remove(&timer_id).map(|(_, event)| event)
     }
 
     /// Notes a change of the clock rate. Returns the new version and the remaining local time of each timer.
-    pub(crate) fn change_rate(&mut self, local: Instant) -> (u32, Vec<(u32, Span)>) {
+    pub(crate) fn change_rate(&mut self, local_now: Instant) -> (u32, Vec<(u32, Span)>) {
         self.version += 1;
-        let running = self.running.iter();
-        let left = running.map(|(number, (due, _))| (*number, *due - local));
-        (self.version, left.collect())
+        let timers = self.running.iter();
+        let remaining_times =
+            timers.map(|(timer_id, (expires_at, _))| (*timer_id, *expires_at - local_now));
+        (self.version, remaining_times.collect())
     }
 }
 
 impl Plan {
-    /// The time that all wall clocks show at the start. Local times are unsigned, so it is zero only if no fault can set a clock back that far.
+    /// The time that all wall clocks show at the start of the run. It is zero unless a fault could set a clock back below zero, which unsigned times
+    /// cannot represent.
     pub(super) fn clock_epoch(&self) -> Instant {
-        /// 1,001 days: a multiple of the usual window lengths, so that windows keep their phase.
-        const STEP: u64 = 1001 * 86_400 * netsplit_base::time::SECOND;
-        let (mut setback, mut first, mut slowest) = (0_u64, self.duration, 1.0_f64);
+        /// The epoch is a multiple of 1,001 days. Common window lengths divide this evenly, so time windows stay aligned.
+        const EPOCH_GRANULARITY: u64 = 1001 * 86_400 * netsplit_base::time::SECOND;
+        let (mut total_setback, mut first_setback_at, mut min_rate) =
+            (0_u64, self.duration, 1.0_f64);
         for fault in self
             .faults
             .iter()
             .filter(|fault| fault.from != Instant::NEVER)
         {
             if let Some(Effect::Clock { offset, rate }) = fault.effect {
-                slowest *= rate.min(1.0);
+                min_rate *= rate.min(1.0);
                 if offset < 0 {
-                    setback = setback.saturating_add(offset.unsigned_abs());
-                    first = first.min(fault.from - Instant::ZERO);
+                    total_setback = total_setback.saturating_add(offset.unsigned_abs());
+                    first_setback_at = first_setback_at.min(fault.from - Instant::ZERO);
                 }
             }
         }
-        let shortfall = setback.saturating_sub(first.scaled(slowest).0);
-        Instant(shortfall.div_ceil(STEP).saturating_mul(STEP))
+        let shortfall = total_setback.saturating_sub(first_setback_at.scaled(min_rate).0);
+        Instant(
+            shortfall
+                .div_ceil(EPOCH_GRANULARITY)
+                .saturating_mul(EPOCH_GRANULARITY),
+        )
     }
 
     /// True if a fault may change the rate of a process's clock.
     fn clock_may_drift(&self, process: u32) -> bool {
         let mut faults = self.faults.iter();
         faults.any(|fault| {
-            let changes = matches!(fault.effect, Some(Effect::Clock { rate, .. }) if rate != 1.0);
-            changes && (fault.dynamic_target.is_some() || fault.processes.contains(&process))
+            let changes_rate =
+                matches!(fault.effect, Some(Effect::Clock { rate, .. }) if rate != 1.0);
+            changes_rate && (fault.dynamic_target.is_some() || fault.processes.contains(&process))
         })
     }
 }

@@ -5,7 +5,7 @@ use slotmap::{Key, SlotMap};
 
 use crate::plan::Plan;
 
-/// The keys of each process's tasks or calls. Keys of finished ones are pruned when a list is full.
+/// The keys of each process's tasks or calls. Keys of finished work are pruned when a list reaches its capacity.
 pub(super) struct ProcessIndex<K>(Vec<Vec<K>>);
 
 impl<K: Key> ProcessIndex<K> {
@@ -22,12 +22,12 @@ impl<K: Key> ProcessIndex<K> {
                 .faults
                 .iter()
                 .any(|fault| fault.effect.is_some_and(crate::kernel::Effect::stops));
-        let processes = if may_stop {
+        let process_count = if may_stop {
             plan.shape.processes.len()
         } else {
             0
         };
-        Self(vec![Vec::new(); processes])
+        Self(vec![Vec::new(); process_count])
     }
 
     /// Indexes a new entry of `live` under its process.
@@ -74,9 +74,9 @@ mod tests {
             }
         }
         assert!(index.0[0].capacity() < 400, "ended work piles up");
-        let left = index.take(0, &tasks);
+        let remaining_keys = index.take(0, &tasks);
         let expected: Vec<_> = tasks.keys().collect();
-        assert_eq!(left, expected);
+        assert_eq!(remaining_keys, expected);
         assert!(index.take(0, &tasks).is_empty());
         assert!(index.take(1, &tasks).is_empty());
     }

@@ -75,13 +75,13 @@ impl Processes {
         self[process].machine.as_ref()?.driver.as_deref()
     }
 
-    /// Takes a driver out for one step. [`Self::put_driver`] returns it.
+    /// Temporarily removes a process's driver so that it can run a step. Restore it with [`Self::put_driver`].
     #[inline]
     pub(crate) fn take_driver(&mut self, process: u32) -> Option<Box<dyn Driver>> {
         self.machine(process)?.driver.take()
     }
 
-    /// Puts a driver back and counts its records.
+    /// Restores a driver after a step, and updates the total count of disk records.
     #[inline]
     pub(crate) fn put_driver(&mut self, process: u32, driver: Box<dyn Driver>) {
         if let Some(machine) = &mut self.all[process as usize].machine {
@@ -123,14 +123,15 @@ impl Processes {
         replicas: impl Iterator<Item = u32>,
         faults: &Faults,
     ) -> Option<u32> {
-        let running = replicas.filter(|process| faults.process(*process).is_running());
-        let leaders = running.filter_map(|process| Some((self.driver(process)?.leads()?, process)));
+        let running_replicas = replicas.filter(|process| faults.process(*process).is_running());
+        let leaders =
+            running_replicas.filter_map(|process| Some((self.driver(process)?.leads()?, process)));
         leaders.max().map(|(_, process)| process)
     }
 
-    /// The consumer lag of a node over all its brokers; `None` while one of them has no leader to report it.
+    /// The total consumer lag of a node over all its brokers; `None` if any broker has no leader to report the lag.
     pub(crate) fn consumer_lag(&self, node: u16, shape: &Shape, faults: &Faults) -> Option<u64> {
-        let mut total = 0;
+        let mut total_lag = 0;
         for (route, route_plan) in (0..)
             .zip(&shape.routes)
             .filter(|(_, route)| route.to == node)
@@ -138,10 +139,10 @@ impl Processes {
             let callers = shape.topology.nodes[route_plan.from as usize].processes();
             let lag = |process| self.driver(process)?.consumer_lag(route);
             if lag(callers.start).is_some() {
-                total += lag(self.leader(callers, faults)?)?;
+                total_lag += lag(self.leader(callers, faults)?)?;
             }
         }
-        Some(total)
+        Some(total_lag)
     }
 
     /// Records the work that drivers have in progress when the run ends.

@@ -12,7 +12,7 @@
 //! compensated    is declined          succeeds again
 //! ```
 //!
-//! That decides whether a handler runs. [`barrier`] then decides on each database transaction that the handler reaches.
+//! This table decides whether a handler runs. [`barrier`] then decides whether each of the handler's database transactions runs.
 
 mod barrier;
 
@@ -33,15 +33,15 @@ pub(crate) struct SagaSteps {
     calls: SortedMap<CallId, StepContext>,
     steps: SortedMap<Key, StepState>,
     pairings: Pairings,
-    /// The newest timeline of each database's log, by node.
+    /// The newest timeline (leadership epoch) of each database, by node index.
     timelines: SortedMap<u16, u32>,
 }
 
-/// The step that a call works for, as a header would propagate it.
+/// The saga step that a call belongs to. It propagates to downstream calls like a request header.
 #[derive(Clone, Copy)]
 struct StepContext {
     step: StepCall,
-    /// The attempt whose handler caused the call; `None` for the orchestrator's call itself, also when it is forwarded.
+    /// The attempt whose handler caused the call; `None` for the orchestrator's own call, even if a proxy forwards it.
     execution: Option<(CallId, u16)>,
     /// The write transaction that the call runs, if any.
     write: Option<WriteId>,
@@ -50,13 +50,13 @@ struct StepContext {
 /// The history of one step.
 #[derive(Default)]
 pub(crate) struct StepState {
-    /// The number of calls of the action, and of the compensation.
+    /// The number of calls so far, as `[action, compensation]`.
     calls: [u32; 2],
     /// The tasks that have started and not finished, including those lost in a crash.
     pub(crate) running: Vec<TaskId>,
-    /// True once the action, or the compensation, has started.
+    /// Whether the `[action, compensation]` has started.
     started: [bool; 2],
-    /// True once the action, or the compensation, has succeeded.
+    /// Whether the `[action, compensation]` has succeeded.
     succeeded: [bool; 2],
     is_rejected: bool,
     barrier: Barrier,
@@ -101,12 +101,12 @@ impl SagaSteps {
         }
     }
 
-    /// The step that a call executes or works for.
+    /// The saga step that a call belongs to, directly or as a downstream call.
     pub(crate) fn call(&self, id: CallId) -> Option<StepCall> {
         self.calls.get(&id).map(|context| context.step)
     }
 
-    /// The step that a call executes; `None` for the calls that its handler makes.
+    /// The saga step that a call executes directly, with its state; `None` for downstream calls made by the step's handler.
     pub(crate) fn get_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
         let context = self
             .calls
@@ -117,7 +117,8 @@ impl SagaSteps {
 }
 
 impl StepState {
-    /// Starts a task, or returns the response of an idempotent callee that does not run it, with any new effect.
+    /// Registers a task that executes the step, and returns `None`. If an idempotent callee skips the task instead, returns the response and any
+    /// change to the step's state.
     pub(crate) fn start(
         &mut self,
         task: TaskId,
@@ -144,7 +145,7 @@ impl StepState {
     }
 
     fn deduplicate(&mut self, call: &StepCall) -> Option<(Outcome, Option<Effect>)> {
-        let [applied, compensated] = self.succeeded;
+        let [is_applied, is_compensated] = self.succeeded;
         if !self.running.is_empty() {
             return Some((Outcome::Conflict, None));
         }
@@ -155,19 +156,20 @@ impl StepState {
             } else {
                 Outcome::Success
             };
-            return (is_closed || applied).then_some((outcome, None));
+            return (is_closed || is_applied).then_some((outcome, None));
         }
-        if compensated {
+        if is_compensated {
             return Some((Outcome::Success, None));
         }
-        if applied || self.started[0] && !self.is_rejected {
+        if is_applied || self.started[0] && !self.is_rejected {
             return None;
         }
         self.succeeded[1] = true;
         Some((Outcome::Success, Some(Effect::Compensated)))
     }
 
-    /// Ends a task and returns its effect. A callee that `deduplicates` by itself has only replayed any further success.
+    /// Ends a task and returns its effect on the step. If the callee `deduplicates` requests itself, a repeated success is only a replay and has no
+    /// effect.
     pub(crate) fn finish(
         &mut self,
         task: TaskId,
@@ -187,8 +189,9 @@ impl StepState {
             };
             return (!is_replay).then_some(effect);
         }
-        let rejects = !call.compensates && is_rejection(outcome) && self.succeeded == [false; 2];
-        self.is_rejected |= rejects;
-        rejects.then_some(Effect::Refused)
+        let is_step_rejected =
+            !call.compensates && is_rejection(outcome) && self.succeeded == [false; 2];
+        self.is_rejected |= is_step_rejected;
+        is_step_rejected.then_some(Effect::Refused)
     }
 }

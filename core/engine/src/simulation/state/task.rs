@@ -1,4 +1,4 @@
-//! The state of a single task: a request inside a process.
+//! The state of a single task, which is a request that a process is handling.
 
 use netsplit_base::luck::{Entity, Fortune};
 use netsplit_base::time::{Instant, Span};
@@ -73,7 +73,7 @@ pub(crate) enum Placement {
 }
 
 impl Task {
-    /// A task at its first instruction.
+    /// Creates a task positioned at its handler's first instruction.
     #[inline]
     pub(crate) fn new(
         process: u32,
@@ -123,18 +123,18 @@ impl Task {
         )
     }
 
-    /// The subtask with that number of the fork at the current instruction. It has random draws of its own.
-    pub(crate) fn subtask(&self, fork: &Fork, number: u32) -> Self {
-        const SUBTASK: Entity = Entity::named("subtask");
-        let key = u64::from(self.place) << 32 | u64::from(number);
+    /// Creates subtask `index` of the fork at the current instruction. Each subtask has its own random stream.
+    pub(crate) fn subtask(&self, fork: &Fork, index: u32) -> Self {
+        const SUBTASK_ENTITY: Entity = Entity::named("subtask");
+        let key = u64::from(self.place) << 32 | u64::from(index);
         let request = Request {
-            fortune: self.request.fortune.call(SUBTASK, key),
+            fortune: self.request.fortune.call(SUBTASK_ENTITY, key),
             ..self.request
         };
-        let lineage = self.lineage.call(SUBTASK, key);
+        let lineage = self.lineage.call(SUBTASK_ENTITY, key);
         let is_awaited = fork.waits && !self.is_detached();
         Self {
-            place: fork.bodies[number as usize % fork.bodies.len()],
+            place: fork.bodies[index as usize % fork.bodies.len()],
             placement: Placement::Subtask { is_awaited },
             deadline: if fork.waits {
                 self.deadline
@@ -148,7 +148,7 @@ impl Task {
         }
     }
 
-    /// Takes the result of a subtask. Returns false once any subtask has failed.
+    /// Merges a finished subtask's result into this task. Returns false once any subtask has failed.
     pub(crate) fn take_subtask(&mut self, subtask: &Self, outcome: Outcome) -> bool {
         self.used_fallback |= subtask.used_fallback;
         self.seen = self.seen.max(subtask.seen);
@@ -182,7 +182,7 @@ impl Task {
         )
     }
 
-    /// Context for the calls of an instruction: the operation of the request, unless the instruction says otherwise.
+    /// Builds the context for an instruction's calls. The calls forward the request's operation, unless the instruction specifies another.
     pub(crate) fn context(&self, op: &Op) -> CallContext {
         let request = &self.request;
         let (verb, payload) = match op {
@@ -243,16 +243,16 @@ impl Task {
         if verb.mutates() || token > 0 {
             return Payload::Transaction(Order { transaction, token });
         }
-        let read = Payload::ReadOnly {
+        let read_payload = Payload::ReadOnly {
             transaction,
             position: 0,
         };
-        read.in_session(self.request.payload().session())
+        read_payload.in_session(self.request.payload().session())
     }
 
     /// The payload to put into a cache; its value is 0 if none was loaded.
-    fn cache_payload(&self, what: Put) -> Payload {
-        match what {
+    fn cache_payload(&self, source: Put) -> Payload {
+        match source {
             Put::Found => match self.request.payload() {
                 loaded @ Payload::Loaded(_) => loaded,
                 _ => Payload::Value(self.value),
@@ -262,7 +262,7 @@ impl Task {
         }
     }
 
-    /// Takes the value or the failure of a completed call.
+    /// Records the value or the failure of a completed call.
     fn apply_response(&mut self, outcome: Outcome, value: u32, is_read: bool) {
         self.waiting = self.waiting.saturating_sub(1);
         self.used_fallback |= outcome == Outcome::Fallback;
@@ -304,8 +304,8 @@ impl Task {
         });
     }
 
-    /// Combines the failures of concurrent calls or subtasks. An error outweighs the caller's own mistakes; among those, the first
-    /// counts, except that any failure outweighs a declined transaction.
+    /// Combines the failures of concurrent calls or subtasks. Differing failures become [`Outcome::Error`] unless both are client errors. Among client
+    /// errors the earliest wins, except that any other replaces [`Outcome::Declined`].
     fn add_failure(&mut self, outcome: Outcome) {
         self.failure = Some(match self.failure {
             Some(first) if first == outcome => first,
@@ -325,14 +325,14 @@ impl Task {
         }
     }
 
-    /// Starts work that needs `span` and stops after `allowed`.
+    /// Starts a work step that needs `needed_time`. The deadline cuts it short if `allowed_time` is less.
     #[inline]
-    pub(crate) fn start_work(&mut self, now: Instant, span: Span, allowed: Span) {
-        (self.work, self.began) = (allowed, now);
-        self.ends_at_deadline = allowed < span;
+    pub(crate) fn start_work(&mut self, now: Instant, needed_time: Span, allowed_time: Span) {
+        (self.work, self.began) = (allowed_time, now);
+        self.ends_at_deadline = allowed_time < needed_time;
     }
 
-    /// Ends the current work with `remaining` left over. Returns the time at which it began.
+    /// Ends the current work step, deducting the `remaining` time that was not worked. Returns the step's start time.
     pub(crate) fn shorten_work(&mut self, remaining: Span) -> Instant {
         self.work = Span(self.work.0.saturating_sub(remaining.0));
         self.began
@@ -371,7 +371,8 @@ impl Task {
         self.waiting = 1;
     }
 
-    /// Takes the driver's reply and moves to the next instruction, the alternative or the end.
+    /// Applies the driver's reply. On success the task moves to the next instruction. On failure it moves to the fallback path, or ends if there is
+    /// none.
     pub(crate) fn take_reply(
         &mut self,
         outcome: Outcome,
@@ -391,28 +392,28 @@ impl Task {
         }
     }
 
-    /// Takes the result of a call. Returns the result of the instruction once no more calls are needed.
+    /// Applies the result of one call. Returns the instruction's result once it needs no more responses.
     #[inline]
     pub(crate) fn take_result(
         &mut self,
-        awaited: JoinPolicy,
+        join_policy: JoinPolicy,
         outcome: Outcome,
         value: u32,
     ) -> Option<Result<(), Outcome>> {
-        let value = if matches!(awaited, JoinPolicy::Lock) {
+        let value = if matches!(join_policy, JoinPolicy::Lock) {
             self.token = if outcome.is_success() { value } else { 0 };
             0
         } else {
             value
         };
-        self.apply_response(outcome, value, matches!(awaited, JoinPolicy::Read));
-        if let JoinPolicy::Quorum { need, at_once } = awaited {
+        self.apply_response(outcome, value, matches!(join_policy, JoinPolicy::Read));
+        if let JoinPolicy::Quorum { need, at_once } = join_policy {
             self.complete_if_quorum(need, at_once);
         }
         (self.waiting == 0).then(|| self.failure.take().map_or(Ok(()), Err))
     }
 
-    /// The fan-out at `place` stops waiting for all responses. Returns true if that completes it.
+    /// Makes the scatter-gather at instruction `place` settle for `need` successes. Returns true if it already has them.
     pub(crate) fn accept_partial(&mut self, place: u16, need: u16) -> bool {
         if self.place != place || self.waiting == 0 {
             return false;
@@ -455,11 +456,11 @@ impl Task {
 pub(crate) enum JoinPolicy {
     /// All calls must succeed.
     All,
-    /// The value replaces the task's value, even if it is empty.
+    /// The response's value replaces the task's value, even if it is empty.
     Read,
-    /// The value is a fencing token.
+    /// The response's value is a fencing token.
     Lock,
-    /// `need` successes are enough: at once, or after a timeout.
+    /// `need` successes complete the instruction: immediately if `at_once` is set, otherwise after a timeout.
     Quorum { need: u16, at_once: bool },
 }
 

@@ -20,7 +20,7 @@ use crate::plan::Plan;
 #[derive(Default)]
 struct Workers {
     pool: Pool<TaskId>,
-    /// Tasks that wait without holding a worker.
+    /// The number of parked tasks, which wait without holding a worker.
     parked: u32,
 }
 
@@ -34,11 +34,11 @@ pub(crate) struct Tasks {
     ready: VecDeque<TaskId>,
     /// The task of each attempt on a route with `cancel`.
     cancellable: SortedMap<(CallId, u16), TaskId>,
-    /// Writes that were executed, if any write may be repeated.
+    /// The executed writes, tracked only if the scenario can repeat a write.
     pub(crate) executions: Executions,
     may_be_tied: bool,
     pub(crate) forks: Forks,
-    /// The tasks inside a `locked` step, by lock service and key. Some may have crashed since.
+    /// The tasks inside a `locked` step, by `(lock service, key)`. May include tasks whose process has since crashed.
     lock_holders: SortedMap<(u16, u32), Vec<TaskId>>,
 }
 
@@ -144,7 +144,7 @@ impl Tasks {
         Some(task)
     }
 
-    /// Parks a task. Returns its process if that frees a worker.
+    /// Parks a task, so that it waits without holding a worker. Returns its process if a worker was freed.
     pub(crate) fn park(&mut self, id: TaskId) -> Option<u32> {
         let task = self.all.get_mut(id)?;
         if std::mem::replace(&mut task.placement, Placement::Parked) != Placement::Worker {

@@ -79,14 +79,14 @@ impl<'a> Path<'a> {
             answer: packet.kind.is_response(),
         };
         let mut condition = self.condition;
-        if let Some(longer) = self.settings.message_times[route].of(packet.kind) {
-            condition.extra = condition.extra + longer.sample(luck.draw(Purpose::Kind, 0));
+        if let Some(extra_delay) = self.settings.message_times[route].of(packet.kind) {
+            condition.extra = condition.extra + extra_delay.sample(luck.draw(Purpose::Kind, 0));
         }
         (luck, condition)
     }
 }
 
-/// Where the transport schedules deliveries and records them.
+/// The event queue and recorder through which the transport schedules and traces deliveries.
 pub(crate) struct Output<'a> {
     now: Instant,
     queue: &'a mut Queue<Event>,
@@ -108,9 +108,9 @@ impl<'a> Output<'a> {
     }
 
     #[inline(always)]
-    fn schedule_delivery(&mut self, packet: Packet, arrives: Instant) {
-        self.record_sent(&packet, arrives);
-        self.schedule(arrives, Event::Deliver(packet));
+    fn schedule_delivery(&mut self, packet: Packet, arrival_time: Instant) {
+        self.record_sent(&packet, arrival_time);
+        self.schedule(arrival_time, Event::Deliver(packet));
     }
 
     #[inline(always)]
@@ -119,9 +119,9 @@ impl<'a> Output<'a> {
     }
 
     #[inline(always)]
-    fn record_sent(&mut self, packet: &Packet, arrives: Instant) {
+    fn record_sent(&mut self, packet: &Packet, arrival_time: Instant) {
         if packet.traced {
-            self.recorder.sent(self.now, packet.note(), arrives);
+            self.recorder.sent(self.now, packet.note(), arrival_time);
             self.record_failure(packet);
         }
     }
@@ -184,11 +184,11 @@ impl Transport {
     #[inline]
     pub(crate) fn send(&mut self, packet: Packet, path: Path<'_>, mut out: Output<'_>) {
         let (shape, link) = (&self.shape, packet.link);
-        let (luck, condition) = path.of(&packet, shape);
+        let (rng, condition) = path.of(&packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);
         let network = &mut self.network;
-        match network.send(out.now, link, profile, condition, size, luck) {
+        match network.send(out.now, link, profile, condition, size, rng) {
             Transit::Arrives(at, second) => {
                 out.schedule_delivery(packet, at);
                 if let Some(second) = second {
@@ -200,7 +200,7 @@ impl Transport {
         }
     }
 
-    /// Sends a packet that travels with another one, so that it costs bandwidth but no latency. Datagrams travel alone.
+    /// Sends a packet as part of a batch, so that it uses bandwidth but adds no latency. Datagrams are not batched.
     #[cold]
     pub(crate) fn send_batched(&mut self, packet: Packet, path: Path<'_>, mut out: Output<'_>) {
         let (shape, link) = (&self.shape, packet.link);
@@ -223,7 +223,7 @@ impl Transport {
 
     /// Schedules a duplicate of a packet, with a copy of its payload.
     #[cold]
-    fn duplicate(&mut self, packet: Packet, arrives: Instant, mut out: Output<'_>) {
+    fn duplicate(&mut self, packet: Packet, arrival_time: Instant, mut out: Output<'_>) {
         let body = match packet.body {
             Body::Letter(letter) => self.payloads.copy(letter).map(Body::Letter),
             Body::Request { .. }
@@ -233,7 +233,7 @@ impl Transport {
             | Body::Close { .. } => Some(packet.body),
         };
         if let Some(body) = body {
-            out.schedule_delivery(Packet { body, ..packet }, arrives);
+            out.schedule_delivery(Packet { body, ..packet }, arrival_time);
         }
     }
 
@@ -242,7 +242,7 @@ impl Transport {
         self.discard(&packet);
     }
 
-    /// Loses a packet that no retransmission delivers.
+    /// Drops a packet that no retransmission can deliver. On a stream, its attempt times out at the retransmission limit.
     #[cold]
     pub(crate) fn drop_permanently(
         &mut self,
@@ -256,7 +256,7 @@ impl Transport {
         self.lose(packet, out);
     }
 
-    /// Fails the attempt of a packet when its connection gives up, unless the attempt has ended by then.
+    /// Schedules a timeout of the packet's attempt for time `at`, when its connection stops retransmitting.
     fn time_out_attempt(&self, packet: &Packet, at: Instant, out: &mut Output<'_>) {
         if let Body::Request { call, .. } | Body::Response { call, .. } = packet.body
             && at < self.end
@@ -282,9 +282,9 @@ impl Transport {
 
     /// Drops the packets that a crashed process was retransmitting.
     pub(crate) fn forget_held_by(&mut self, process: u32) {
-        let mut forgotten = self.streams.forget(process);
-        forgotten.extend(self.network.forget(process));
-        for packet in &forgotten {
+        let mut dropped_packets = self.streams.forget(process);
+        dropped_packets.extend(self.network.forget(process));
+        for packet in &dropped_packets {
             self.discard(packet);
         }
     }
@@ -297,10 +297,10 @@ impl Transport {
         out: &mut Output<'_>,
     ) {
         let shape = &self.shape;
-        let with_first_wait = |link: &u32| (*link, profile_of(shape, settings, *link).retransmit);
-        let healed = healed.iter().map(with_first_wait);
-        for (next, packet) in self.network.release(out.now, healed) {
-            match next {
+        let with_initial_rto = |link: &u32| (*link, profile_of(shape, settings, *link).retransmit);
+        let healed = healed.iter().map(with_initial_rto);
+        for (resend_at, packet) in self.network.release(out.now, healed) {
+            match resend_at {
                 Some(next) => out.schedule(next, Event::Resend(packet)),
                 None => self.discard(&packet),
             }
@@ -325,7 +325,7 @@ impl Transport {
         self.conversations.get_mut(&id)
     }
 
-    /// Opens a conversation, unless it exists.
+    /// Creates the message bookkeeping ([`Conversation`]) of a distributed transaction, unless it already exists.
     pub(crate) fn begin_conversation(&mut self, id: u64, fortune: Fortune, traced: bool) {
         self.conversations
             .entry(id)
@@ -336,21 +336,21 @@ impl Transport {
     pub(crate) fn conversation_packet(
         &mut self,
         id: u64,
-        (way, callee): (Way, u32),
+        (address, callee): (Way, u32),
         kind: MessageKind,
         payload: Letter,
     ) -> Option<Packet> {
-        let route = &self.shape.routes[way.route as usize];
+        let route = &self.shape.routes[address.route as usize];
         let Some(conversation) = self.conversations.get_mut(&id) else {
             self.payloads.discard(payload);
             return None;
         };
-        let count = &mut conversation.letters[usize::from(way.back)];
-        *count += 1;
-        let message_ordinal = u64::from(*count) << 1 | u64::from(way.back);
+        let message_count = &mut conversation.letters[usize::from(address.back)];
+        *message_count += 1;
+        let message_ordinal = u64::from(*message_count) << 1 | u64::from(address.back);
         Some(Packet {
             fortune: conversation.fortune.call(route.entity, message_ordinal),
-            link: route.link(way.caller, callee) ^ u32::from(way.back),
+            link: route.link(address.caller, callee) ^ u32::from(address.back),
             request: id as u32,
             attempt: conversation.attempt,
             kind,

@@ -11,25 +11,25 @@ use crate::packet::{Body, Packet};
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::Plan;
 
-/// A client and the number of one of its users.
+/// Identifies a user as `(client node index, user index)`.
 type User = (u16, u32);
 
 /// The version vectors of sessions. Empty unless a store gives session guarantees by key version.
 #[derive(Default)]
 pub(crate) struct Versions {
     is_enabled: bool,
-    /// The version at each store.
+    /// The interned version vectors, each of which maps a store to a version.
     vectors: Interned<Rc<SortedMap<u16, u64>>>,
     /// The payloads of requests that carry versions.
     payloads: Interned<(PayloadTag, u32, SessionVersions)>,
-    /// By user and key: the newest versions in any successful response.
+    /// For each user and key, the newest versions seen in any successful response.
     remembered: SortedMap<(User, u32), SessionVersions>,
-    /// Present only if a store tracks causal dependencies.
+    /// The causal dependency tracker; `None` unless a store tracks dependencies.
     dependencies: Option<Dependencies>,
 }
 
-/// True if a store gives a guarantee at any time.
-fn guarantees(plan: &Plan, guarantee: ReadPromise) -> bool {
+/// True if any store offers this read guarantee at some time in the run.
+fn has_guarantee(plan: &Plan, guarantee: ReadPromise) -> bool {
     let nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
     let mut machines = nodes.filter_map(|node| node.machine.as_ref());
     machines.any(|machine| machine.read_promise() == guarantee)
@@ -37,9 +37,10 @@ fn guarantees(plan: &Plan, guarantee: ReadPromise) -> bool {
 
 impl Versions {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let dependencies = guarantees(plan, ReadPromise::Dependencies).then(Dependencies::default);
+        let dependencies =
+            has_guarantee(plan, ReadPromise::Dependencies).then(Dependencies::default);
         Self {
-            is_enabled: dependencies.is_some() || guarantees(plan, ReadPromise::Session),
+            is_enabled: dependencies.is_some() || has_guarantee(plan, ReadPromise::Session),
             dependencies,
             ..Self::default()
         }
@@ -55,7 +56,7 @@ impl Versions {
         self.is_enabled
     }
 
-    /// The version at a store; 0 if there is none.
+    /// The version that the vector `versions` holds for `store`; 0 if it holds none.
     pub(crate) fn at(&self, versions: SessionVersions, store: u16) -> u64 {
         let vector = self.vectors.get(versions.0);
         vector
@@ -63,17 +64,17 @@ impl Versions {
             .map_or(0, |version| *version)
     }
 
-    /// The same versions, raised to at least the given version at each given store.
+    /// Returns a copy of the vector `versions`, raised to at least each `(store, version)` in `minimums`.
     pub(crate) fn raised(
         &mut self,
         versions: SessionVersions,
-        newer: impl IntoIterator<Item = (u16, u64)>,
+        minimums: impl IntoIterator<Item = (u16, u64)>,
     ) -> SessionVersions {
         let vector = self.vectors.get(versions.0).map(Rc::as_ref);
         let mut vector = vector.cloned().unwrap_or_default();
-        for (store, version) in newer {
-            let newest = vector.entry(store).or_default();
-            *newest = version.max(*newest);
+        for (store, version) in minimums {
+            let stored_version = vector.entry(store).or_default();
+            *stored_version = version.max(*stored_version);
         }
         SessionVersions(self.vectors.intern(Rc::new(vector)))
     }
@@ -87,20 +88,25 @@ impl Versions {
         if left == right {
             return left;
         }
-        let newer = self.vectors.get(right.0).map(Rc::clone).unwrap_or_default();
+        let right_vector = self.vectors.get(right.0).map(Rc::clone).unwrap_or_default();
         self.raised(
             left,
-            newer.iter().map(|(store, version)| (*store, *version)),
+            right_vector
+                .iter()
+                .map(|(store, version)| (*store, *version)),
         )
     }
 
     /// The versions that a returning user sends with a new request.
     #[inline(never)]
     pub(crate) fn begin(&mut self, request: u32, user: User, key: u32) -> SessionVersions {
-        let remembered = self.remembered.get(&(user, key)).copied();
-        let causes = self.dependencies.as_mut();
-        let causes = causes.map(|dependencies| dependencies.begin(request, user, key));
-        self.raised(remembered.unwrap_or_default(), causes.unwrap_or_default())
+        let seen_versions = self.remembered.get(&(user, key)).copied();
+        let tracker = self.dependencies.as_mut();
+        let required_versions = tracker.map(|dependencies| dependencies.begin(request, user, key));
+        self.raised(
+            seen_versions.unwrap_or_default(),
+            required_versions.unwrap_or_default(),
+        )
     }
 
     /// Records the versions and value of a successful response in the user's session.
@@ -113,8 +119,8 @@ impl Versions {
                 dependencies.advance_session((user, key, *store), *version, value);
             }
         }
-        let before = self.remembered.get(&(user, key)).copied();
-        let merged = self.merged(before.unwrap_or_default(), versions);
+        let previous_versions = self.remembered.get(&(user, key)).copied();
+        let merged = self.merged(previous_versions.unwrap_or_default(), versions);
         self.remembered.insert((user, key), merged);
     }
 
@@ -159,10 +165,10 @@ mod tests {
         let Body::Request { tag, value, .. } = packet.body else {
             panic!("expected a request");
         };
-        let (tag, value, arrived) = table.unpack(tag, value);
+        let (tag, value, received_versions) = table.unpack(tag, value);
         assert_eq!(Payload::join(tag, value), Payload::Unlock(9));
         assert_eq!(
-            [1, 2, 3].map(|store| table.at(arrived, store)),
+            [1, 2, 3].map(|store| table.at(received_versions, store)),
             [u64::MAX, 7, 0]
         );
         assert_eq!(table.at(left, 2), 5, "messages in flight do not change");

@@ -1,10 +1,10 @@
-//! Numbers the writes of each client request to each store. All retries of a write have the same ordinal.
+//! Assigns each write an ordinal: its index among its client request's writes to the same store. All retries of a write share one ordinal.
 
 use crate::plan::Plan;
 use crate::write_values::{MAX_ORDINAL, has_idempotency_keys, has_ordinals};
 
-/// The end of a request's list.
-const NONE: u32 = u32::MAX;
+/// The sentinel index that ends a request's linked list of writes.
+const END_OF_LIST: u32 = u32::MAX;
 
 struct Write {
     /// Identifies the execution of a handler step, across retries.
@@ -18,7 +18,7 @@ struct Write {
 pub(crate) struct Writes {
     /// Whether each node has idempotency keys.
     has_keys: Vec<bool>,
-    /// By request: the index of its last write.
+    /// The index in `all` of each request's latest write.
     last: Vec<u32>,
     all: Vec<Write>,
     has_several: bool,
@@ -35,23 +35,24 @@ impl Writes {
         }
     }
 
-    /// The ordinal of a write, from 0. The writes from [`MAX_ORDINAL`] on share that ordinal.
+    /// Returns the 0-based ordinal of a write, capped at [`MAX_ORDINAL`].
     pub(crate) fn ordinal(&mut self, request: u32, store: u16, step: u64) -> u8 {
         if self.has_keys[usize::from(store)] || !has_ordinals(request) {
             return 0;
         }
         let request = request as usize;
         if request >= self.last.len() {
-            self.last.resize((request + 1).next_multiple_of(256), NONE);
+            self.last
+                .resize((request + 1).next_multiple_of(256), END_OF_LIST);
         }
         let previous = self.last[request];
-        let (mut next, mut ordinal) = (previous, 0);
-        while let Some(write) = self.all.get(next as usize) {
+        let (mut cursor, mut ordinal) = (previous, 0);
+        while let Some(write) = self.all.get(cursor as usize) {
             if (write.store, write.step) == (store, step) {
                 return write.ordinal;
             }
             ordinal += u8::from(write.store == store);
-            next = write.previous;
+            cursor = write.previous;
         }
         if ordinal < MAX_ORDINAL {
             self.last[request] = self.all.len() as u32;

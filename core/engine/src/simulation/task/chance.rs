@@ -1,4 +1,4 @@
-//! Instructions with random draws of their own: weighted branches and correlated durations.
+//! Handler instructions that make random choices: weighted branches, correlated durations and poison messages.
 
 use netsplit_base::luck::{DrawKey, Entity, Purpose, Sampler};
 use netsplit_base::time::Span;
@@ -7,37 +7,39 @@ use crate::simulation::run::Simulation;
 use crate::simulation::state::task::Task;
 use crate::vocabulary::NO_REQUEST;
 
-/// The random entity of the common factor, which correlates a request's durations across nodes.
+/// The random stream of the shared factor that correlates a request's durations across nodes.
 const COMMON_FACTOR: Entity = Entity::named("common factor");
 
 impl Simulation {
-    /// The first instruction of the arm that a task takes.
+    /// Picks a branch arm at random, and returns the index of its first instruction.
     pub(super) fn choose_arm(&self, task: &Task, arms: &[(f64, u16)]) -> u16 {
         let draw = self
             .luck
             .draw(self.entity_of(task), Purpose::Branch, task.draw_key());
         let uniform = draw.uniform();
-        let arm = arms.iter().find(|(up_to, _)| uniform < *up_to);
+        let arm = arms
+            .iter()
+            .find(|(cumulative_weight, _)| uniform < *cumulative_weight);
         arm.or(arms.last()).map_or(task.place + 1, |arm| arm.1)
     }
 
-    /// The duration of a `wait` step or a correlated step, under the slow faults of its process.
+    /// Samples the duration of a `wait` step or a correlated step, scaled by any slowdown fault on the process.
     pub(super) fn duration(&self, task: &Task, time: &Sampler, correlation: f64) -> Span {
         if correlation == 0.0 {
             return self.sample_service_time(task.process, task.draw_key(), time);
         }
-        let independent = self
+        let independent_draw = self
             .luck
             .draw(self.entity_of(task), Purpose::Work, task.draw_key());
-        let common = self
+        let common_draw = self
             .luck
             .draw(COMMON_FACTOR, Purpose::Work, task.origin_key());
         let slowness = self.faults.process(task.process).slowness;
-        time.sample_correlated(independent, common, correlation)
+        time.sample_correlated(independent_draw, common_draw, correlation)
             .scaled(slowness)
     }
 
-    /// True if the client's request of a task is among the poison messages of its node. A probe never is.
+    /// True if the task's client request is a poison message for this node. Probes are never poison messages.
     pub(super) fn is_poison(&self, task: &Task, ratio: f64) -> bool {
         let draw = self
             .luck

@@ -1,5 +1,5 @@
-//! Work on a process that has `cpu` settings. A throttled process stands still like a paused one: its events are held back until
-//! the next period.
+//! CPU scheduling for processes that have `cpu` settings. A throttled process behaves like a paused process: its events are deferred until the next
+//! quota period.
 
 use netsplit_base::time::{Instant, Span};
 
@@ -13,7 +13,7 @@ use crate::simulation::state::task::Task;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
-    /// The CPU time that a process has used since the start of the run. Without `cpu` settings, the time that its threads were busy.
+    /// The CPU time that a process has used since the start of the run. For a process without `cpu` settings, this is its threads' total busy time.
     pub fn cpu_time(&self, process: u32) -> Span {
         match &self.processes[process].cpu {
             Some(cpu) => cpu.used(self.now),
@@ -26,13 +26,13 @@ impl Simulation {
         cpu.is_some_and(|cpu| cpu.holds_events)
     }
 
-    /// Makes a task runnable until it has received `demand`, or until its deadline.
+    /// Makes a task runnable until it has received `demand` of CPU time, or until its deadline.
     pub(super) fn start_on_cpu(&mut self, id: TaskId, task: &Task, demand: Span) {
         if let Some(task) = self.tasks.get_mut(id) {
             task.start_work(self.now, demand, demand);
         }
-        if let Some(left) = self.time_left(task) {
-            self.schedule(self.now + left, Event::CpuDeadline(id));
+        if let Some(remaining) = self.time_left(task) {
+            self.schedule(self.now + remaining, Event::CpuDeadline(id));
         }
         self.change_cpu(task.process, |cpu| cpu.add(id, demand));
     }
@@ -53,10 +53,10 @@ impl Simulation {
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        let began = task.shorten_work(remaining);
+        let started_at = task.shorten_work(remaining);
         let until = self.now;
         let step = Stepped::Works { task: id, until };
-        self.recorder.step(began, task.request.request, step);
+        self.recorder.step(started_at, task.request.request, step);
     }
 
     pub(in crate::simulation) fn cpu_deadline(&mut self, id: TaskId) {
@@ -94,11 +94,15 @@ impl Simulation {
         }
     }
 
-    /// A paused process makes no progress, and a crashed one loses its threads.
-    pub(in crate::simulation) fn apply_to_cpu(&mut self, process: u32, new: &ProcessCondition) {
+    /// Applies a process's fault state to its CPU. A pause freezes the threads, and a crash drops them.
+    pub(in crate::simulation) fn apply_to_cpu(
+        &mut self,
+        process: u32,
+        condition: &ProcessCondition,
+    ) {
         self.change_cpu(process, |cpu| {
-            cpu.is_frozen = new.paused || !new.is_running();
-            if !new.is_running() {
+            cpu.is_frozen = condition.paused || !condition.is_running();
+            if !condition.is_running() {
                 cpu.clear();
             }
         });
@@ -128,11 +132,12 @@ impl Simulation {
         let Some(cpu) = self.cpu(process) else {
             return;
         };
-        let busy = cpu.busy_cores();
-        let since = cpu.advance(now);
+        let busy_cores = cpu.busy_cores();
+        let last_update = cpu.advance(now);
         if !cpu.is_frozen {
             let capacity = cpu.settings.capacity();
-            self.recorder.cpu_used(node, (since, now), busy, capacity);
+            self.recorder
+                .cpu_used(node, (last_update, now), busy_cores, capacity);
         }
     }
 
@@ -142,27 +147,27 @@ impl Simulation {
         let Some(cpu) = self.cpu(process) else {
             return;
         };
-        let (next, throttled) = (cpu.next_change(), cpu.is_throttled());
-        let is_earlier = next < cpu.wake_at;
-        cpu.wake_at = cpu.wake_at.min(next);
-        // Threads that finish at this instant are not throttled. The wake-up decides once they have left.
-        if next == now {
+        let (next_change, is_throttled) = (cpu.next_change(), cpu.is_throttled());
+        let is_earlier = next_change < cpu.wake_at;
+        cpu.wake_at = cpu.wake_at.min(next_change);
+        // Threads that finish at this instant must not be throttled, so leave the decision to the wake-up that removes them.
+        if next_change == now {
             if is_earlier {
-                self.schedule(next, Event::WakeCpu { process });
+                self.schedule(next_change, Event::WakeCpu { process });
             }
             return;
         }
-        let was_throttled = std::mem::replace(&mut cpu.holds_events, throttled);
-        let counted = cpu.count_period();
-        self.recorder.cpu_period(node, now, counted);
+        let was_throttled = std::mem::replace(&mut cpu.holds_events, is_throttled);
+        let period_changes = cpu.count_period();
+        self.recorder.cpu_period(node, now, period_changes);
         if is_earlier {
-            self.schedule(next, Event::WakeCpu { process });
+            self.schedule(next_change, Event::WakeCpu { process });
         }
-        if was_throttled != throttled && self.recorder.follows_any() {
-            let change = Annotation::Throttled(process, throttled);
+        if was_throttled != is_throttled && self.recorder.follows_any() {
+            let change = Annotation::Throttled(process, is_throttled);
             self.recorder.annotate(now, change);
         }
-        match (was_throttled, throttled) {
+        match (was_throttled, is_throttled) {
             (false, true) => self.faults.count_pause(),
             (true, false) => {
                 for event in self.faults.resume(process) {

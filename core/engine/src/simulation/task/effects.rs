@@ -13,23 +13,23 @@ impl Simulation {
     pub(super) fn record_handled_event(&mut self, task: &Task) {
         if let Some(event) = task.request.event() {
             let change = EventChange::Handled;
-            let what = Observed::Event { event, change };
-            self.recorder.observe(self.now, task.process, what);
+            let observation = Observed::Event { event, change };
+            self.recorder.observe(self.now, task.process, observation);
         }
     }
 
-    /// Records a successful task if it was part of a forged request.
+    /// Records a violation if a successful task served a forged request (one without valid credentials).
     pub(super) fn record_forged_request(&mut self, task: &Task) {
         let node = self.processes[task.process].node;
-        let forged = &self.settings.nodes[node as usize].forged;
+        let forged_types = &self.settings.nodes[node as usize].forged;
         let request = task.request.request;
-        if !forged.is_empty() && forged.contains(&self.recorder.kind_of(request)) {
+        if !forged_types.is_empty() && forged_types.contains(&self.recorder.kind_of(request)) {
             self.recorder
                 .observe(self.now, task.process, Observed::Forged { request });
         }
     }
 
-    /// True if a task is a write, and the run counts duplicate writes. A sampled run has no room for that.
+    /// True if a task is a write and the run counts duplicate writes. Sampled runs do not count them, to save memory.
     #[inline(always)]
     pub(super) fn may_be_duplicate(&self, task: &Task) -> bool {
         self.calls.may_arrive_twice() && task.request.verb.mutates() && self.recorder.keeps_all()
@@ -45,7 +45,8 @@ impl Simulation {
                 .is_none_or(|settings| settings.changes_data(&task.request))
     }
 
-    /// Records a write that reaches the driver of a replicated store. A log also lists a failed compare-and-set, so those are left out.
+    /// Records a write that reaches the driver of a replicated store. Compare-and-sets are excluded, because they appear in the log even when they
+    /// fail.
     pub(super) fn record_submission(&mut self, task: &Task) {
         let store = self.processes[task.process].node;
         let node = usize::from(store);
@@ -59,7 +60,8 @@ impl Simulation {
         }
     }
 
-    /// Records a successful write. A node with idempotency keys reports its duplicates itself, since its success may be a replay.
+    /// Records a successful write, and reports it if it is a duplicate. Nodes with idempotency keys report duplicates themselves, because their
+    /// success may be a replayed response.
     pub(super) fn record_execution(&mut self, task: &Task) {
         if !self.saga_steps.is_empty() && self.saga_steps.was_skipped(task.request.call) {
             return;
@@ -82,8 +84,8 @@ impl Simulation {
             return;
         };
         task.enclose(topic);
-        let next = task.place + 1;
-        self.jump_to(id, next);
+        let next_op = task.place + 1;
+        self.jump_to(id, next_op);
     }
 
     /// Records the work of a task's current step.
@@ -106,10 +108,10 @@ impl Simulation {
         if task.is_job() {
             return self.recorder.worked(process, work, true);
         }
-        let waits = is_async
+        let is_useful = is_async
             || self.calls.awaits(&request)
                 && (!self.recorder.has_ended(request.request)
                     || self.calls.is_detached(request.call, &self.tasks));
-        self.recorder.worked(process, work, waits);
+        self.recorder.worked(process, work, is_useful);
     }
 }

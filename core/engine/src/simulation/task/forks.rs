@@ -1,7 +1,7 @@
 //! Subtasks: the iterations of a `repeat` step and the step lists of `parallel` and `async` steps.
 //!
-//! A subtask runs a part of its parent's program and holds no slot. The parent waits for all of its running subtasks. After a
-//! failure it starts no more of them.
+//! A subtask runs part of its parent's handler and holds no thread. The parent waits for all running subtasks, and starts no new subtasks after one
+//! fails.
 
 use crate::driver::TaskId;
 use crate::plan::{Fork, Op};
@@ -24,42 +24,42 @@ impl Simulation {
         let Some(fork) = self.fork_of(task) else {
             return;
         };
-        let (first, next) = (fork.count.min(fork.concurrency), fork.next);
-        let waits = fork.waits && first > 0;
-        if waits && let Some(task) = self.tasks.get_mut(id) {
+        let (initial_count, next_op) = (fork.count.min(fork.concurrency), fork.next);
+        let should_wait = fork.waits && initial_count > 0;
+        if should_wait && let Some(task) = self.tasks.get_mut(id) {
             task.await_reply();
             self.tasks.forks.begin(id);
         }
-        for number in 0..first {
-            self.start_subtask(id, task, number);
+        for index in 0..initial_count {
+            self.start_subtask(id, task, index);
         }
-        if !waits {
-            self.jump_to(id, next);
+        if !should_wait {
+            self.jump_to(id, next_op);
         }
     }
 
-    /// Starts the subtask with that number. Returns false if the fork has no more.
-    fn start_subtask(&mut self, parent: TaskId, task: &Task, number: u32) -> bool {
-        let Some(fork) = self.fork_of(task).filter(|fork| number < fork.count) else {
+    /// Starts subtask `index` of the current fork. Returns false if the fork has no such subtask.
+    fn start_subtask(&mut self, parent: TaskId, task: &Task, index: u32) -> bool {
+        let Some(fork) = self.fork_of(task).filter(|fork| index < fork.count) else {
             return false;
         };
-        let (subtask, waits) = (task.subtask(fork, number), fork.waits);
+        let (subtask, is_awaited) = (task.subtask(fork, index), fork.waits);
         let id = self.tasks.insert(subtask);
         self.tasks.push_ready(id);
-        if waits {
+        if is_awaited {
             let request = &task.request;
             let is_cancellable = !request.is_probe() && self.cancels(self.route_of(request.link));
             self.tasks.forks.add(parent, id, is_cancellable);
-            let forked = Stepped::Forked { task: id, parent };
-            self.recorder.step(self.now, request.request, forked);
+            let trace_step = Stepped::Forked { task: id, parent };
+            self.recorder.step(self.now, request.request, trace_step);
         }
         true
     }
 
-    /// A subtask has ended: its parent starts the next one, waits for others, or continues.
+    /// Handles the end of a subtask. The parent starts another subtask, keeps waiting, or continues its handler.
     pub(super) fn join(&mut self, id: TaskId, subtask: &Task, outcome: Outcome) {
         self.calls.forget_cancellable(id);
-        let Some((parent, started, running)) = self.tasks.forks.finish(id) else {
+        let Some((parent, started_count, running_count)) = self.tasks.forks.finish(id) else {
             return;
         };
         if subtask.request.versions.is_some() {
@@ -70,12 +70,12 @@ impl Simulation {
         };
         let may_continue = task.take_subtask(subtask, outcome);
         let task = *task;
-        if (may_continue && self.start_subtask(parent, &task, started)) || running > 0 {
+        if (may_continue && self.start_subtask(parent, &task, started_count)) || running_count > 0 {
             return;
         }
-        let next = self.fork_of(&task).map_or(u16::MAX, |fork| fork.next);
+        let next_op = self.fork_of(&task).map_or(u16::MAX, |fork| fork.next);
         match self.tasks.get_mut(parent).and_then(Task::end_fork) {
-            None => self.jump_to(parent, next),
+            None => self.jump_to(parent, next_op),
             failure => self.continue_or_fail(parent, failure),
         }
     }

@@ -22,11 +22,11 @@ impl Simulation {
     }
 
     /// See [`crate::driver::Runtime::start_job`].
-    pub(in crate::simulation) fn start_job(&mut self, process: u32, number: u32, job: Job) -> bool {
+    pub(in crate::simulation) fn start_job(&mut self, process: u32, job_id: u32, job: Job) -> bool {
         let entity = self.shape.processes[process as usize].entity;
-        let fortune = Fortune::of_request(entity, NO_REQUEST - 1, number);
+        let fortune = Fortune::of_request(entity, NO_REQUEST - 1, job_id);
         let request = Request {
-            key: number,
+            key: job_id,
             ..Request::internal(fortune)
         };
         let mut pool = self.settings.nodes[self.processes[process].node as usize].pool;
@@ -44,7 +44,7 @@ impl Simulation {
         true
     }
 
-    /// Fails a job that has left the queue. It ends through the run queue, because its driver may be acting right now.
+    /// Fails a job that load shedding removed from the queue. The job ends via the run queue, because its driver may be in the middle of a step.
     pub(super) fn shed_job(&mut self, id: TaskId) {
         if let Some(task) = self.tasks.get_mut(id) {
             task.take_reply(Outcome::Rejected, 0, None);

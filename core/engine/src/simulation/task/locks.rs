@@ -1,4 +1,4 @@
-//! Tracks the tasks inside `locked` steps, and records those that hold one lock at the same time.
+//! Tracks the tasks inside `locked` steps, and records when two tasks hold the same lock at once.
 
 use crate::driver::{MachineSettings, TaskId};
 use crate::plan::Op;
@@ -41,44 +41,45 @@ impl Simulation {
     /// Releases the lock of a task that a cancellation or a deadline has ended, as a `finally` block does.
     #[cold]
     pub(super) fn abort_locked_step(&mut self, id: TaskId, task: Task) {
-        let mut rest = self
+        let mut remaining_ops = self
             .program_of(&task)
             .ops()
             .iter()
             .enumerate()
             .skip(usize::from(task.place));
-        let Some((place, &Op::Unlock(route))) = rest.find(|(_, op)| matches!(op, Op::Unlock(_)))
+        let Some((op_index, &Op::Unlock(route))) =
+            remaining_ops.find(|(_, op)| matches!(op, Op::Unlock(_)))
         else {
             return;
         };
         let lock = (self.shape.routes[route as usize].to, task.request.key);
-        // A subtask has its parent's token, but does not hold the lock.
+        // A subtask inherits its parent's fencing token, but does not hold the lock.
         if self.tasks.holds_lock(lock, id) {
             self.tasks.leave_lock(lock, id);
-            let place = u64::from(task.request.attempt) << 32 | (place as u64) << 16;
+            let call_site = u64::from(task.request.attempt) << 32 | (op_index as u64) << 16;
             let context = task.context(&Op::Unlock(route));
-            self.call(Caller::Detached, task.process, route, place, context);
+            self.call(Caller::Detached, task.process, route, call_site, context);
         }
     }
 
     /// True if the task's `locked` step writes, and only through transactions whose database checks fencing tokens.
     fn is_fenced(&self, task: &Task) -> bool {
         let ops = self.program_of(task).ops();
-        let mut passed = ops.iter().take(usize::from(task.place) + 1);
-        let start = passed.rposition(|op| matches!(op, Op::Lock(_)));
-        let body = ops.iter().skip(start.map_or(0, |lock| lock + 1));
+        let mut ops_so_far = ops.iter().take(usize::from(task.place) + 1);
+        let lock_index = ops_so_far.rposition(|op| matches!(op, Op::Lock(_)));
+        let body = ops.iter().skip(lock_index.map_or(0, |lock| lock + 1));
         let callee = |route: &u16| self.shape.routes[*route as usize].to;
-        let stores = |route: &u16| self.shape.traits[callee(route) as usize].keeps_writes;
+        let persists_writes = |route: &u16| self.shape.traits[callee(route) as usize].keeps_writes;
         let mut is_fenced = false;
         for op in body.take_while(|op| !matches!(op, Op::Unlock(_))) {
             if let Op::Transaction { route, verb, .. } = op {
                 let database = self.settings.database(&self.shape, callee(route));
-                let fences = database.is_some_and(MachineSettings::fences);
-                if verb.mutates() && !fences {
+                let checks_tokens = database.is_some_and(MachineSettings::fences);
+                if verb.mutates() && !checks_tokens {
                     return false;
                 }
-                is_fenced |= fences;
-            } else if !matches!(op, Op::Read(_)) && op.routes().iter().any(stores) {
+                is_fenced |= checks_tokens;
+            } else if !matches!(op, Op::Read(_)) && op.routes().iter().any(persists_writes) {
                 return false;
             }
         }

@@ -1,4 +1,4 @@
-//! Tasks: requests inside a process, from the queue through the steps of a handler to the response.
+//! Executes tasks (requests inside a process), from queueing through the handler's steps to the response.
 //!
 //! ```text
 //! accept -> [queue] -> worker -> step -> step -> ... -> respond, free the worker
@@ -56,14 +56,18 @@ impl Simulation {
         self.tasks.push_ready(id);
     }
 
-    /// True if a fault or the node's error rate fails the operation with this draw key.
+    /// Decides at random whether an operation fails, given the node's error rate and any injected errors. `key` selects the random number.
     #[inline(always)]
     pub(super) fn errs(&self, process: u32, key: DrawKey) -> bool {
         let ProcessPlan { node, entity, .. } = self.shape.processes[process as usize];
         let base_rate = self.settings.nodes[node as usize].error_rate;
-        let injected = self.faults.process(process).errors;
-        let share = injected + base_rate - injected * base_rate;
-        share > 0.0 && self.luck.draw(entity, Purpose::Error, key).chance(share)
+        let injected_rate = self.faults.process(process).errors;
+        let error_rate = injected_rate + base_rate - injected_rate * base_rate;
+        error_rate > 0.0
+            && self
+                .luck
+                .draw(entity, Purpose::Error, key)
+                .chance(error_rate)
     }
 
     /// The program that a task runs.
@@ -85,8 +89,9 @@ impl Simulation {
             return;
         };
         if task.place == 0 {
-            let begun = Stepped::Begun { task: id };
-            self.recorder.step(self.now, task.request.request, begun);
+            let trace_step = Stepped::Begun { task: id };
+            self.recorder
+                .step(self.now, task.request.request, trace_step);
             if !self.saga_steps.is_empty() && self.deduplicate_step(id, &task) {
                 return;
             }
@@ -158,7 +163,7 @@ impl Simulation {
     }
 
     /// Sends a cache operation to the process's driver and waits for its reply.
-    fn consult(&mut self, id: TaskId, task: &Task, deed: Deed) {
+    fn consult(&mut self, id: TaskId, task: &Task, cache_op: Deed) {
         let request = task.request.with_payload(if task.request.verb.mutates() {
             task.request.written_payload()
         } else {
@@ -168,7 +173,7 @@ impl Simulation {
             task.await_reply();
         }
         self.drive(task.process, |driver, run| {
-            driver.consult(id, deed, &request, run);
+            driver.consult(id, cache_op, &request, run);
         });
     }
 
@@ -192,18 +197,18 @@ impl Simulation {
     /// Draws the outcome of a `fail` step. Permanent failures are the same for every attempt.
     fn draw_failure(&self, task: &Task, failures: &Failures) -> Option<Outcome> {
         let node = self.processes[task.process].node;
-        let find = |outcomes: &[(Outcome, f64)], fortune, attempt| {
+        let draw_outcome = |outcomes: &[(Outcome, f64)], fortune, attempt| {
             let key = DrawKey::leg(fortune, attempt, task.place);
             let entity = self.shape.entities[node as usize];
-            let share = self.luck.draw(entity, Purpose::Fail, key).uniform();
-            let drawn = outcomes.iter().find(|(_, up_to)| share < *up_to);
-            drawn.map(|(outcome, _)| *outcome)
+            let uniform = self.luck.draw(entity, Purpose::Fail, key).uniform();
+            let selected_entry = outcomes.iter().find(|(_, threshold)| uniform < *threshold);
+            selected_entry.map(|(outcome, _)| *outcome)
         };
         let fortune = task.request.fortune;
         // Key the draw by event, so that every redelivery has the same outcome.
         let permanent_key = task.request.event().map_or(fortune, |_| task.lineage);
-        let lasting = find(&failures.lasting, permanent_key, 0);
-        lasting.or_else(|| find(&failures.passing, fortune, task.request.attempt))
+        let permanent_failure = draw_outcome(&failures.lasting, permanent_key, 0);
+        permanent_failure.or_else(|| draw_outcome(&failures.passing, fortune, task.request.attempt))
     }
 
     /// Continues after an instruction, or handles its failure.
@@ -220,9 +225,9 @@ impl Simulation {
     }
 
     /// Jumps to another instruction.
-    fn jump_to(&mut self, id: TaskId, place: u16) {
+    fn jump_to(&mut self, id: TaskId, op_index: u16) {
         if let Some(task) = self.tasks.get_mut(id) {
-            task.place = place;
+            task.place = op_index;
             self.advance_task(id);
         }
     }
@@ -230,10 +235,12 @@ impl Simulation {
     /// Works for `span`, or until the request's deadline.
     #[inline(always)]
     fn work(&mut self, id: TaskId, task: &Task, span: Span) {
-        let worked = self.time_left(task).map_or(span, |left| left.min(span));
+        let work_time = self
+            .time_left(task)
+            .map_or(span, |remaining| remaining.min(span));
         if let Some(task) = self.tasks.get_mut(id) {
-            task.start_work(self.now, span, worked);
-            let (request, until) = (task.request.request, self.now + worked);
+            task.start_work(self.now, span, work_time);
+            let (request, until) = (task.request.request, self.now + work_time);
             let step = Stepped::Works { task: id, until };
             self.recorder.step(self.now, request, step);
             self.schedule(until, Event::Worked(id));
@@ -245,8 +252,8 @@ impl Simulation {
         if task.deadline == Deadline::NONE {
             return None;
         }
-        let left = task.deadline.left(self.local_now(task.process))?;
-        Some(self.faults.process(task.process).true_span(left))
+        let remaining = task.deadline.left(self.local_now(task.process))?;
+        Some(self.faults.process(task.process).true_span(remaining))
     }
 
     /// Starts CPU work, slowed by contention and warm-up.
@@ -265,7 +272,7 @@ impl Simulation {
         }
     }
 
-    /// Duration of a piece of work in a process.
+    /// Samples a service time, scaled by any slowdown fault on the process.
     #[inline(always)]
     pub(super) fn sample_service_time(
         &self,
@@ -299,7 +306,8 @@ impl Simulation {
         }
     }
 
-    /// A service names the endpoint in its step. Any other node, such as a load balancer, forwards the endpoint of its request.
+    /// The API endpoint that an instruction calls. A service uses the endpoint named in its step. Any other node, such as a load balancer, forwards
+    /// its request's endpoint.
     fn endpoint_of_call(&self, task: &Task, op: &Op) -> u16 {
         let node = self.processes[task.process].node;
         if self.shape.traits[node as usize].takes_events {
@@ -318,30 +326,30 @@ impl Simulation {
         if !self.shape.endpoints.is_empty() {
             context.endpoint = self.endpoint_of_call(task, op);
         }
-        let waits = !matches!(
+        let is_awaited = !matches!(
             op,
             Op::Async(_)
                 | Op::Unlock(_)
                 | Op::Put { waits: false, .. }
                 | Op::Publish { waits: false, .. }
         );
-        let unlocks = matches!(op, Op::Unlock(_));
-        let within = match op {
+        let is_unlock = matches!(op, Op::Unlock(_));
+        let gather_timeout = match op {
             Op::Gather { within, .. } => *within,
             _ => None,
         };
-        let mut next = op.routes().first().copied();
-        if let (true, Some(task)) = (waits, self.tasks.get_mut(id)) {
+        let mut next_route = op.routes().first().copied();
+        if let (true, Some(task)) = (is_awaited, self.tasks.get_mut(id)) {
             task.await_calls(count as u16);
         }
-        if let (true, Some(route)) = (unlocks, next) {
+        if let (true, Some(route)) = (is_unlock, next_route) {
             self.leave_locked_step(id, route);
         }
         // Each retry of the incoming request gets its own random draws downstream.
-        let place = u64::from(task.request.attempt) << 32 | u64::from(task.place) << 16;
+        let call_site = u64::from(task.request.attempt) << 32 | u64::from(task.place) << 16;
         let mut index = 0;
-        while let Some(route) = next {
-            let caller = if waits {
+        while let Some(route) = next_route {
+            let caller = if is_awaited {
                 Caller::Task {
                     task: id,
                     place: task.place,
@@ -349,46 +357,52 @@ impl Simulation {
             } else {
                 Caller::Detached
             };
-            let call = self.call(caller, task.process, route, place | index as u64, context);
+            let call = self.call(
+                caller,
+                task.process,
+                route,
+                call_site | index as u64,
+                context,
+            );
             if !self.saga_steps.is_empty() {
                 self.propagate_step(id, call);
             }
             index += 1;
             // Most instructions make one call, and so skip this second program lookup.
-            next = if index < count {
+            next_route = if index < count {
                 let op = self.program_of(task).op(task.place);
                 op.map(|op| op.routes()[index])
             } else {
                 None
             };
         }
-        if let Some(within) = within {
+        if let Some(timeout) = gather_timeout {
             let event = Event::WaitedForAll {
                 task: id,
                 place: task.place,
             };
-            self.schedule_locally(task.process, within, event);
+            self.schedule_locally(task.process, timeout, event);
         }
-        if count == 0 || !waits {
+        if count == 0 || !is_awaited {
             self.worked(id);
         }
     }
 
     /// Handles the result of a task's call. The handler resumes once enough calls of its instruction have ended.
-    pub(super) fn resume(&mut self, id: TaskId, place: u16, outcome: Outcome, value: u32) {
-        let Some(task) = self.tasks.get(id).filter(|task| task.place == place) else {
+    pub(super) fn resume(&mut self, id: TaskId, op_index: u16, outcome: Outcome, value: u32) {
+        let Some(task) = self.tasks.get(id).filter(|task| task.place == op_index) else {
             return;
         };
         let program = self.program_of(task);
-        let awaited = JoinPolicy::of(program.op(place));
-        let alternative = program.on_outcome(place, outcome);
+        let join_policy = JoinPolicy::of(program.op(op_index));
+        let alternative = program.on_outcome(op_index, outcome);
         let Some(task) = self.tasks.get_mut(id) else {
             return;
         };
-        let Some(result) = task.take_result(awaited, outcome, value) else {
+        let Some(result) = task.take_result(join_policy, outcome, value) else {
             return;
         };
-        match awaited {
+        match join_policy {
             JoinPolicy::Quorum { .. } => self.cancel_outstanding(id),
             JoinPolicy::Lock if result.is_ok() => self.enter_locked_step(id),
             JoinPolicy::Lock | JoinPolicy::All | JoinPolicy::Read => {}
@@ -401,16 +415,16 @@ impl Simulation {
     }
 
     /// Ends a scatter-gather's wait for all responses, so that the required minimum suffices.
-    pub(super) fn gather_timed_out(&mut self, id: TaskId, place: u16) {
+    pub(super) fn gather_timed_out(&mut self, id: TaskId, op_index: u16) {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
-        let Some(Op::Gather { need, .. }) = self.program_of(task).op(place) else {
+        let Some(Op::Gather { need, .. }) = self.program_of(task).op(op_index) else {
             return;
         };
         let need = *need;
         if let Some(task) = self.tasks.get_mut(id)
-            && task.accept_partial(place, need)
+            && task.accept_partial(op_index, need)
         {
             self.cancel_outstanding(id);
             self.worked(id);

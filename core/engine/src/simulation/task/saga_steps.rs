@@ -1,4 +1,4 @@
-//! Tasks that execute a saga step: deduplication before the first instruction, and the effect after the last.
+//! Tasks that execute a saga step. Duplicates are detected before the handler runs, and the step's effect is recorded after it ends.
 
 use netsplit_machines::transactions::saga::Effect;
 
@@ -38,12 +38,12 @@ impl Simulation {
         true
     }
 
-    /// Store verdicts must not take the response to a skipped transaction for an acknowledged write.
+    /// Leaves a skipped transaction unanswered in the store's history, so that correctness checks do not count it as an acknowledged write.
     fn hide_skipped_write(&mut self, task: &Task) {
         if self.saga_steps.was_skipped(task.request.call)
-            && let Some(waiting) = self.calls.get_mut(task.request.call)
+            && let Some(call) = self.calls.get_mut(task.request.call)
         {
-            waiting.number = None;
+            call.number = None;
         }
     }
 
@@ -82,29 +82,33 @@ impl Simulation {
     /// Records the effect of a finished task, if it executed a saga step. Returns the outcome to respond with.
     #[cold]
     pub(super) fn finish_step(&mut self, id: TaskId, task: &Task, outcome: Outcome) -> Outcome {
-        let received = task.request.call;
-        self.saga_steps.end_transaction(received, id, outcome);
+        let call_id = task.request.call;
+        self.saga_steps.end_transaction(call_id, id, outcome);
         self.hide_skipped_write(task);
         let is_forwarded = self.forwards(task);
-        let Some((call, _)) = self.saga_steps.get_mut(received).filter(|_| !is_forwarded) else {
+        let Some((call, _)) = self.saga_steps.get_mut(call_id).filter(|_| !is_forwarded) else {
             return outcome;
         };
-        // A rejection says that nothing needs to be undone, so it cannot follow a commit.
-        let is_late = call.step.idempotent
+        // A rejection tells the orchestrator that nothing needs compensating. If the step may have committed, report an error instead.
+        let is_unsafe_rejection = call.step.idempotent
             && !call.compensates
             && is_rejection(outcome)
             && self.saga_steps.may_have_written(&call);
-        let outcome = if is_late { Outcome::Error } else { outcome };
+        let outcome = if is_unsafe_rejection {
+            Outcome::Error
+        } else {
+            outcome
+        };
         let node = self.processes[task.process].node;
         let deduplicates = self.shape.traits[node as usize].remembers_requests;
-        if let Some((_, state)) = self.saga_steps.get_mut(received) {
+        if let Some((_, state)) = self.saga_steps.get_mut(call_id) {
             let effect = state.finish(id, &call, outcome, deduplicates);
             self.observe_step(&call, effect);
         }
         outcome
     }
 
-    /// The first process of the action's callee stands for all replicas, so that a step has one lane in a figure.
+    /// Records a step's effect. It is always attributed to the first process of the action's callee, so that the step occupies one row in a diagram.
     fn observe_step(&mut self, call: &StepCall, effect: Option<Effect>) {
         let Some(effect) = effect else {
             return;

@@ -27,7 +27,8 @@ impl Simulation {
         self.queue_task(task, priority);
     }
 
-    /// True for a redirected request that no fault fails. It has already faced its node's error rate at the process that redirected it.
+    /// True for a redirected request, unless an injected fault fails it. The node's base error rate was already applied by the process that redirected
+    /// it.
     #[cold]
     fn is_exempt_from_error_rate(&self, process: u32, request: &Request, key: DrawKey) -> bool {
         let call = self.calls.get(request.call);
@@ -80,20 +81,22 @@ impl Simulation {
         if !request.is_probe() && self.cancels(self.route_of(request.link)) {
             self.tasks.track_cancellable(id, &request);
         }
-        let entered = Stepped::Entered {
+        let trace_step = Stepped::Entered {
             task: id,
             call: request.call,
             attempt: request.attempt,
         };
         if self.recorder.follows(request.request) {
-            self.recorder.step(self.now, request.request, entered);
-            let received = Annotation::Received(id, request.verb, request.payload());
-            self.recorder.annotate(self.now, received);
+            self.recorder.step(self.now, request.request, trace_step);
+            let annotation = Annotation::Received(id, request.verb, request.payload());
+            self.recorder.annotate(self.now, annotation);
         }
         self.recorder.entered(process);
-        if let Some(max) = self.settings.nodes[self.processes[process].node as usize].max_requests {
+        if let Some(max_requests) =
+            self.settings.nodes[self.processes[process].node as usize].max_requests
+        {
             let (busy, queued, parked) = self.tasks.load(process);
-            if busy + queued + parked > max {
+            if busy + queued + parked > max_requests {
                 self.schedule_crash(process, CrashCause::OutOfMemory);
             }
         }
@@ -149,10 +152,11 @@ impl Simulation {
         }
     }
 
-    /// Records that a task has responded, for a followed request.
+    /// Records that a task has responded, if its request is selected for detailed tracing.
     pub(super) fn record_response(&mut self, id: TaskId, task: &Task) {
-        let left = Stepped::Left { task: id };
-        self.recorder.step(self.now, task.request.request, left);
+        let trace_step = Stepped::Left { task: id };
+        self.recorder
+            .step(self.now, task.request.request, trace_step);
     }
 
     /// Responds to a request and passes its thread to the next task.
@@ -165,8 +169,8 @@ impl Simulation {
         }
         if self.recorder.follows(task.request.request) {
             self.record_response(id, &task);
-            let responded = Annotation::Responded(id, outcome, value);
-            self.recorder.annotate(self.now, responded);
+            let annotation = Annotation::Responded(id, outcome, value);
+            self.recorder.annotate(self.now, annotation);
         }
         if self.may_be_duplicate(&task) && outcome.is_success() {
             self.record_execution(&task);

@@ -23,7 +23,7 @@ const KINDS: [&str; 11] = [
 
 fn read(text: &str) -> Distribution {
     text.parse()
-        .unwrap_or_else(|sentence| panic!("{text}: {sentence}"))
+        .unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
 fn draw(ordinal: u64) -> Draw {

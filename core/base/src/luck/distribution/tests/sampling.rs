@@ -2,19 +2,19 @@
 
 use super::*;
 
-const DRAWS: u64 = 200_000;
+const SAMPLE_COUNT: u64 = 200_000;
 
 /// The mean of samples is within five standard deviations of the computed mean.
 #[test]
 fn sample_means_match_the_computed_mean() {
     for text in KINDS.into_iter().filter(|text| !text.contains("1.5")) {
         let sampler = read(text).sampler();
-        let times: Vec<f64> = (0..DRAWS)
+        let samples: Vec<f64> = (0..SAMPLE_COUNT)
             .map(|n| sampler.sample(draw(n)).as_secs())
             .collect();
-        let count = DRAWS as f64;
-        let mean = times.iter().sum::<f64>() / count;
-        let variance = times.iter().map(|x| (x - mean) * (x - mean)).sum::<f64>() / count;
+        let count = SAMPLE_COUNT as f64;
+        let mean = samples.iter().sum::<f64>() / count;
+        let variance = samples.iter().map(|x| (x - mean) * (x - mean)).sum::<f64>() / count;
         let expected = read(text).mean().unwrap();
         assert!(
             (mean - expected).abs() <= 5.0 * (variance / count).sqrt() + 1e-9,
@@ -51,16 +51,17 @@ fn sample_percentiles_match_the_computed_percentiles() {
     for text in KINDS.into_iter().filter(|text| *text != "250ms") {
         let distribution = read(text);
         let sampler = distribution.sampler();
-        let spans: Vec<Span> = (0..DRAWS).map(|n| sampler.sample(draw(n))).collect();
+        let samples: Vec<Span> = (0..SAMPLE_COUNT).map(|n| sampler.sample(draw(n))).collect();
         for p in [0.01, 0.1, 0.5, 0.9, 0.99, 0.999] {
-            let limit = distribution.quantile(p);
-            let share = spans.iter().filter(|span| **span <= limit).count() as f64 / DRAWS as f64;
+            let quantile = distribution.quantile(p);
+            let fraction_below = samples.iter().filter(|span| **span <= quantile).count() as f64
+                / SAMPLE_COUNT as f64;
             // At a point mass (a clamped normal, a constant component), the CDF exceeds p.
-            let expected = distribution.cdf(limit);
-            let tolerance = 5.0 * (expected * (1.0 - expected) / DRAWS as f64).sqrt();
+            let expected = distribution.cdf(quantile);
+            let tolerance = 5.0 * (expected * (1.0 - expected) / SAMPLE_COUNT as f64).sqrt();
             assert!(
-                (share - expected).abs() < tolerance,
-                "{text} at {p}: {share}"
+                (fraction_below - expected).abs() < tolerance,
+                "{text} at {p}: {fraction_below}"
             );
         }
     }
@@ -131,10 +132,10 @@ fn samples_are_capped_at_one_hour() {
     assert_eq!(read("exp(5ms)").quantile(0.0), Span::ZERO);
 }
 
-/// A distribution that was constructed without validation must not crash the page.
+/// A distribution that was constructed without validation must not panic, which would crash the web app.
 #[test]
 fn unchecked_parameters_give_samples_without_panic() {
-    for wrong in [
+    for invalid_distribution in [
         Distribution::Mixture(Vec::new()),
         Distribution::Quantiles(Vec::new()),
         Distribution::Mixture(vec![(f64::NAN, Distribution::Constant(Span(1)))]),
@@ -151,22 +152,25 @@ fn unchecked_parameters_give_samples_without_panic() {
             high: Span(3),
         },
     ] {
-        assert!(wrong.check().is_err(), "{wrong:?}");
-        assert!(wrong.sampler().sample(draw(0)) <= Span(3600 * SECOND));
+        assert!(
+            invalid_distribution.check().is_err(),
+            "{invalid_distribution:?}"
+        );
+        assert!(invalid_distribution.sampler().sample(draw(0)) <= Span(3600 * SECOND));
     }
 }
 
-/// Samples are the same nanoseconds natively and in the browser, in this version and in every later one.
+/// Samples must be identical to the nanosecond in native and browser builds, and across releases.
 #[test]
 fn samples_match_golden_values() {
-    for (text, expected) in GOLDEN {
+    for (text, expected) in GOLDEN_SAMPLES {
         let sampler = read(text).sampler();
         let samples: [u64; 10] = std::array::from_fn(|n| sampler.sample(draw(n as u64)).0);
         assert_eq!(samples, expected, "{text}");
     }
 }
 
-const GOLDEN: [(&str, [u64; 10]); 9] = [
+const GOLDEN_SAMPLES: [(&str, [u64; 10]); 9] = [
     (
         "250ms",
         [

@@ -8,10 +8,10 @@ fn canonical_text_round_trips() {
     for text in KINDS {
         assert_eq!(read(text).to_string(), text);
     }
-    for share in [0.07, 0.29, 0.57, 1e-9, 0.123_456_789_012_345_67, 1.0 / 3.0] {
+    for weight in [0.07, 0.29, 0.57, 1e-9, 0.123_456_789_012_345_67, 1.0 / 3.0] {
         let mixture = Distribution::Mixture(vec![
-            (share, Distribution::Constant(Span(1))),
-            (1.0 - share, Distribution::Constant(Span(2))),
+            (weight, Distribution::Constant(Span(1))),
+            (1.0 - weight, Distribution::Constant(Span(2))),
         ]);
         assert_eq!(read(&mixture.to_string()), mixture, "{mixture}");
     }
@@ -19,7 +19,7 @@ fn canonical_text_round_trips() {
 
 #[test]
 fn parsing_ignores_whitespace() {
-    for (loose, canonical) in [
+    for (input, canonical) in [
         (" uniform( 5 ms,10ms ) ", "uniform(5ms, 10ms)"),
         (
             "lognormal(p50 = 20ms,p99= 90ms)",
@@ -29,13 +29,13 @@ fn parsing_ignores_whitespace() {
         ("mix(7 %:exp(5ms),93%:1ms)", "mix(7%: exp(5ms), 93%: 1ms)"),
         ("mix(050.0%: 1ms, 50%: 2ms)", "mix(50%: 1ms, 50%: 2ms)"),
     ] {
-        assert_eq!(read(loose).to_string(), canonical);
+        assert_eq!(read(input).to_string(), canonical);
     }
 }
 
 #[test]
 fn invalid_distributions_are_rejected_with_an_explanation() {
-    for (text, part) in [
+    for (text, expected_fragment) in [
         ("", "250ms"),
         ("5", "time such as"),
         ("-5ms", "250ms"),
@@ -76,18 +76,18 @@ fn invalid_distributions_are_rejected_with_an_explanation() {
         ),
         ("é(5ms)", "250ms"),
     ] {
-        let sentence = text.parse::<Distribution>().unwrap_err();
+        let error = text.parse::<Distribution>().unwrap_err();
         assert!(
-            sentence.starts_with("expected ") && sentence.contains(", found "),
-            "{text}: {sentence}"
+            error.starts_with("expected ") && error.contains(", found "),
+            "{text}: {error}"
         );
-        assert!(sentence.contains(part), "{text}: {sentence}");
+        assert!(error.contains(expected_fragment), "{text}: {error}");
     }
 }
 
 #[test]
 fn size_and_depth_are_limited() {
-    let nested = |levels| {
+    let nested_mixture = |levels| {
         format!(
             "{}exp(1ms){}",
             "mix(100%: ".repeat(levels),
@@ -95,53 +95,57 @@ fn size_and_depth_are_limited() {
         )
     };
     assert_eq!(
-        read(&nested(4)).quantile(0.5),
+        read(&nested_mixture(4)).quantile(0.5),
         read("exp(1ms)").quantile(0.5)
     );
     assert!(
-        nested(5)
+        nested_mixture(5)
             .parse::<Distribution>()
             .unwrap_err()
             .contains("nested at most 4 levels deep")
     );
     assert!(
-        nested(100_000)
+        nested_mixture(100_000)
             .parse::<Distribution>()
             .unwrap_err()
             .contains("nested at most 4 levels deep")
     );
-    let wide = |parts: usize| {
+    let wide_mixture = |parts: usize| {
         format!(
             "mix({})",
             vec![format!("{}%: 1ms", 100.0 / parts as f64); parts].join(", ")
         )
     };
-    assert_eq!(read(&wide(32)).parts(), 32);
+    assert_eq!(read(&wide_mixture(32)).parts(), 32);
     assert!(
-        wide(33)
+        wide_mixture(33)
             .parse::<Distribution>()
             .unwrap_err()
             .contains("components or quantiles, found 33")
     );
-    let sentence = format!("exp({})", "é".repeat(1000))
+    let error = format!("exp({})", "é".repeat(1000))
         .parse::<Distribution>()
         .unwrap_err();
-    assert!(sentence.len() < 300, "{sentence}");
+    assert!(error.len() < 300, "{error}");
 }
 
 /// The input is corrupted by deleting or duplicating parts of it.
 #[test]
 fn corrupted_text_never_panics_the_parser() {
     for text in KINDS {
-        for (index, letter) in text.char_indices() {
-            let (before, after) = (&text[..index], &text[index + letter.len_utf8()..]);
-            for damaged in [
+        for (index, character) in text.char_indices() {
+            let (before, after) = (&text[..index], &text[index + character.len_utf8()..]);
+            for corrupted_text in [
                 format!("{before}{after}"),
-                format!("{before}{letter}{letter}{after}"),
+                format!("{before}{character}{character}{after}"),
                 before.to_owned(),
             ] {
-                if let Ok(read_back) = damaged.parse::<Distribution>() {
-                    assert_eq!(read(&read_back.to_string()), read_back, "{damaged}");
+                if let Ok(distribution) = corrupted_text.parse::<Distribution>() {
+                    assert_eq!(
+                        read(&distribution.to_string()),
+                        distribution,
+                        "{corrupted_text}"
+                    );
                 }
             }
         }

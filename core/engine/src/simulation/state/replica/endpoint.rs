@@ -1,4 +1,4 @@
-//! The entry of a replica in its callers' endpoint lists. It follows the replica's state, but a removal takes time to propagate.
+//! A replica's entry in its callers' endpoint lists. The entry tracks the replica's state, but a removal takes time to propagate.
 
 use netsplit_base::time::{Instant, Span};
 
@@ -7,23 +7,23 @@ use crate::simulation::event::ReplicaTimer;
 use crate::simulation::state::listings::Unlisted;
 
 /// The time after which Kubernetes marks the pods of a silent node as not ready (`node-monitor-grace-period`).
-const NODE_GRACE: Span = Span::from_millis(50_000);
+const NODE_GRACE_PERIOD: Span = Span::from_millis(50_000);
 
-const REASONS: [Unlisted; 4] = [
+const UNLIST_REASONS: [Unlisted; 4] = [
     Unlisted::Absent,
     Unlisted::NotReady,
     Unlisted::Terminating,
     Unlisted::Idle,
 ];
 
-/// Whether each of [`REASONS`] applies.
-type Reasons = [bool; 4];
+/// Whether each of [`UNLIST_REASONS`] applies.
+type ReasonFlags = [bool; 4];
 
-const LISTED: Reasons = [false; 4];
+const NO_REASONS: ReasonFlags = [false; 4];
 
 pub(super) struct Endpoint {
-    /// The state that callers know.
-    published: Reasons,
+    /// The reasons for removal that have propagated to the callers.
+    published: ReasonFlags,
     /// The time at which a removal in progress reaches the callers.
     removal: Instant,
 }
@@ -31,7 +31,7 @@ pub(super) struct Endpoint {
 impl Endpoint {
     pub(super) fn new(exists: bool) -> Self {
         Self {
-            published: REASONS.map(|reason| !exists && reason == Unlisted::Absent),
+            published: UNLIST_REASONS.map(|reason| !exists && reason == Unlisted::Absent),
             removal: Instant::NEVER,
         }
     }
@@ -40,12 +40,12 @@ impl Endpoint {
 impl Replica {
     /// True while callers send the replica requests.
     pub(crate) fn is_listed(&self) -> bool {
-        self.endpoint.published == LISTED
+        self.endpoint.published == NO_REASONS
     }
 
-    /// Each reason for being unlisted, and whether it applies as far as callers know.
+    /// Iterates over the reasons for removal from load balancing, each with whether callers currently see it as applying.
     pub(crate) fn published(&self) -> impl Iterator<Item = (Unlisted, bool)> + use<> {
-        REASONS.into_iter().zip(self.endpoint.published)
+        UNLIST_REASONS.into_iter().zip(self.endpoint.published)
     }
 
     pub(super) fn update_endpoint(&mut self, cx: &mut Context<'_>) {
@@ -53,8 +53,8 @@ impl Replica {
             return;
         }
         let is_leaving = self.is_terminating() || self.is_absent();
-        let is_pod = self.settings.remove_exited || cx.node.readiness.is_some();
-        let has_exited = is_pod && !self.has_started();
+        let unlists_on_exit = self.settings.remove_exited || cx.node.readiness.is_some();
+        let has_exited = unlists_on_exit && !self.has_started();
         let is_unready = !self.passes_readiness();
         let reasons = [
             self.is_new,
@@ -62,13 +62,18 @@ impl Replica {
             is_leaving,
             self.is_idle,
         ];
-        if self.is_listed() && reasons != LISTED && !self.is_idle {
-            let is_noticed = self.is_new || is_unready || is_leaving || !cx.condition.host_down;
-            let detection = if is_noticed { Span::ZERO } else { NODE_GRACE };
-            let wait = detection + self.settings.endpoint_delay;
-            if cx.now + wait < self.endpoint.removal {
-                self.endpoint.removal = cx.now + wait;
-                self.set_timer(wait, ReplicaTimer::Unlist, cx);
+        if self.is_listed() && reasons != NO_REASONS && !self.is_idle {
+            let is_detected_at_once =
+                self.is_new || is_unready || is_leaving || !cx.condition.host_down;
+            let detection_delay = if is_detected_at_once {
+                Span::ZERO
+            } else {
+                NODE_GRACE_PERIOD
+            };
+            let removal_delay = detection_delay + self.settings.endpoint_delay;
+            if cx.now + removal_delay < self.endpoint.removal {
+                self.endpoint.removal = cx.now + removal_delay;
+                self.set_timer(removal_delay, ReplicaTimer::Unlist, cx);
             }
             if cx.now < self.endpoint.removal {
                 return;
@@ -77,10 +82,10 @@ impl Replica {
         self.publish(reasons, cx);
     }
 
-    fn publish(&mut self, reasons: Reasons, cx: &mut Context<'_>) {
+    fn publish(&mut self, reasons: ReasonFlags, cx: &mut Context<'_>) {
         self.endpoint.removal = Instant::NEVER;
-        let known = std::mem::replace(&mut self.endpoint.published, reasons);
-        if known == reasons {
+        let previous_reasons = std::mem::replace(&mut self.endpoint.published, reasons);
+        if previous_reasons == reasons {
             return;
         }
         cx.emit(Effect::Publish);

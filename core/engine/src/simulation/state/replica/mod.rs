@@ -1,12 +1,12 @@
-//! The lifecycle of a replica, as that of a Kubernetes pod: a state machine that takes an [`Input`] and returns [`Effect`]s.
+//! The lifecycle of a replica, modelled on a Kubernetes pod. It is a state machine that takes an [`Input`] and returns [`Effect`]s.
 //!
 //! ```text
 //! phase      absent -> pending -> running -> terminating -> absent, or running again if it is replaced in place
 //! container  down -> booting -> connecting -> serving -> draining; any exit leads back to down
 //! ```
 //!
-//! `startup` starts and restarts the container, `probes` checks it, `shutdown` stops it, and `endpoint` tells its callers.
-//! Every process has this machine. Without lifecycle settings, its container is only ever down or serving.
+//! The `startup` module starts and restarts the container, `probes` checks it, `shutdown` stops it, and `endpoint` publishes its state to callers.
+//! Every process has this state machine. Without lifecycle settings, a container is always either down or serving.
 
 mod endpoint;
 mod probes;
@@ -43,11 +43,11 @@ enum Container {
     Booting,
     /// The process has booted, opens its connections and awaits its startup probe.
     Connecting,
-    /// After SIGTERM: the process refuses new requests and finishes the others.
+    /// The process has received SIGTERM. It refuses new requests and finishes those in progress.
     Draining,
 }
 
-/// An input of a [`Replica`]. An input with `starts` is ignored if the process has started or stopped since.
+/// An input of a [`Replica`]. A `starts` field holds the process's start/stop count, and the input is ignored if that count is out of date.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Input {
     /// The run begins. `connected` is true if the process holds its initial connections.
@@ -90,23 +90,23 @@ pub(crate) enum Input {
     Timer(ReplicaTimer),
 }
 
-/// An action for the simulator. Those that start or stop the process lead to [`Input::Started`] or [`Input::Exited`].
+/// An action for the simulator. An effect that starts or stops the process leads to [`Input::Started`] or [`Input::Exited`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Effect {
     Schedule(Span, Event),
     Observe(Observed),
     Status(Status),
-    /// Shows callers the [published](Replica::published) state of the endpoint.
+    /// Updates the callers' endpoint lists with the replica's [published](Replica::published) state.
     Publish,
-    /// Starts the first process of a replica, with the defects of its version.
+    /// Starts a new replica's process, with the error rate and slowdown of its version.
     Launch,
     /// Stops the process until the next launch.
     Remove,
     Start,
     Stop,
-    /// Ends `pause` faults, because the successor of a killed process does not inherit a hang.
+    /// Ends the process's `pause` faults, because a hang does not survive a restart.
     EndPauses,
-    /// Resets the connections of the previous process, and starts the health checks of its callees.
+    /// Resets the connections left over from before the restart, and starts health checks of the callees.
     Initialise,
     OpenConnections,
     CloseConnections,
@@ -117,7 +117,7 @@ pub(crate) enum Effect {
     LeaveGroup,
     /// Queues an HTTP probe for an endpoint.
     SendProbe(ProbeId, u16),
-    /// The phase or the readiness has changed.
+    /// Tells the controllers that the replica's phase or readiness has changed.
     NotifyControllers,
 }
 
@@ -127,7 +127,7 @@ pub(crate) struct Context<'a> {
     pub(crate) node: &'a NodeSettings,
     pub(crate) condition: &'a ProcessCondition,
     pub(crate) up_since: Instant,
-    /// Requests that are running or queued.
+    /// The number of requests that are running or queued.
     pub(crate) requests: u32,
     /// See [`Driver::must_hand_over`](crate::driver::Driver::must_hand_over).
     pub(crate) must_hand_over: Option<bool>,
@@ -156,14 +156,14 @@ pub(crate) struct Replica {
     phase: Phase,
     container: Container,
     version: u32,
-    /// The number of completed shutdowns. It invalidates the timers of a predecessor.
+    /// The number of completed shutdowns. Timers set in an earlier generation are ignored.
     generation: u32,
     /// The number of starts and stops of the process.
     starts: u32,
     /// True from the replica's creation or replacement until its first completed startup.
     is_new: bool,
     is_idle: bool,
-    /// While the replica shuts down to be replaced in place: the boot time of its successor.
+    /// The boot time of the replacement, if the replica is shutting down to be replaced in place.
     replacement: Option<Span>,
     /// The replica's creation time; `None` if that was before the run.
     created: Option<Instant>,
@@ -175,7 +175,7 @@ pub(crate) struct Replica {
 }
 
 impl Replica {
-    /// The replica at the start of a run: ready, or absent.
+    /// Creates a replica in its state at the start of the run, which is either ready or absent.
     pub(crate) fn new(plan: &Plan, process: u32) -> Self {
         let process_plan = plan.shape.processes[process as usize];
         let deployment = plan.deployment_of(process_plan.node);
@@ -255,16 +255,17 @@ impl Replica {
         self.set_timer(boot, ReplicaTimer::Launch(self.generation), cx);
     }
 
-    fn set_timer(&self, wait: Span, timer: ReplicaTimer, cx: &mut Context<'_>) {
+    fn set_timer(&self, delay: Span, timer: ReplicaTimer, cx: &mut Context<'_>) {
         let event = DeploymentEvent::Replica(self.process, timer);
-        cx.emit(Effect::Schedule(wait, Event::Deployment(event)));
+        cx.emit(Effect::Schedule(delay, Event::Deployment(event)));
     }
 
     pub(crate) fn version(&self) -> u32 {
         self.version
     }
 
-    /// The version that answers the replica's requests. Until a new replica has started, they were meant for its predecessor.
+    /// The version that serves the replica's requests. Returns `None` until a new replica has started, because earlier requests were meant for its
+    /// predecessor.
     pub(crate) fn serving_version(&self) -> Option<u32> {
         (!self.is_new).then_some(self.version)
     }
@@ -336,11 +337,11 @@ impl Replica {
 
     /// The replica as the autoscaler sees it.
     pub(crate) fn pod(&self, now: Instant, usage: f64) -> Pod {
-        let since = |time: Option<Instant>| time.map_or(Span(u64::MAX), |time| now - time);
+        let elapsed_since = |time: Option<Instant>| time.map_or(Span(u64::MAX), |time| now - time);
         let mut pod = Pod::ready((self.container != Container::Down).then_some(usage));
-        pod.age = self.is_launched().then(|| since(self.created));
+        pod.age = self.is_launched().then(|| elapsed_since(self.created));
         pod.is_ready = self.is_ready();
-        pod.unchanged_for = since(self.changed);
+        pod.unchanged_for = elapsed_since(self.changed);
         pod
     }
 }

@@ -5,8 +5,8 @@
 //!         HTTP: a task, queued like others                                      liveness: restart it
 //! ```
 //!
-//! The kubelet runs on the host of the process, so a probe uses no link and crosses no partition. Its request has a loopback link
-//! number, which names the process and the probe. Only a startup probe holds these probes back while the process boots.
+//! The kubelet runs on the process's own host, so probes use no network link and are unaffected by partitions. A probe request has a loopback link
+//! number that encodes the process and the probe kind. Both probes also run during boot, unless a startup probe is configured.
 
 use netsplit_base::luck::{DrawKey, Entity, Fortune, Purpose};
 use netsplit_base::time::{Instant, Span};
@@ -18,13 +18,13 @@ use crate::plan::CheckSettings;
 use crate::simulation::event::{Event, ProbeId, ProbeKind, ProbeStage};
 use crate::vocabulary::{HealthChange, Observed};
 
-const KINDS: [ProbeKind; 2] = [ProbeKind::Readiness, ProbeKind::Liveness];
+const PROBE_KINDS: [ProbeKind; 2] = [ProbeKind::Readiness, ProbeKind::Liveness];
 
-/// One probe of one process. Its checks never overlap. A probe that is not configured always passes.
+/// The state of a process's readiness or liveness probe. Its checks never overlap, and an unconfigured probe always passes.
 #[derive(Clone, Copy)]
 pub(super) struct Prober {
     state: Probe,
-    /// The number of the check that is due or in flight. Events of other numbers are stale.
+    /// The sequence number of the scheduled or in-flight check. Events with any other number are stale.
     number: u32,
     /// When the latest check started.
     started: Instant,
@@ -51,10 +51,10 @@ impl ProbeId {
         }
     }
 
-    /// The result in the response to an HTTP probe, unless that check has ended.
+    /// Converts the response to an HTTP probe into a result event; `None` if that check has already ended.
     pub(crate) fn result(packet: &Packet, replicas: &[Replica]) -> Option<Event> {
         let index = ((packet.link - LOOPBACK) / 2) as usize;
-        let id = replicas[index / 2].current_probe(KINDS[index % 2]);
+        let id = replicas[index / 2].current_probe(PROBE_KINDS[index % 2]);
         let stage = match packet.body {
             Body::Response { outcome, .. } if outcome.is_success() => ProbeStage::Passed,
             Body::Response { .. } => ProbeStage::Failed,
@@ -84,9 +84,9 @@ impl Replica {
         }
     }
 
-    /// Starts the probes of a process that was running before the run began: it is ready, and each probe has a random phase.
+    /// Starts the probes of a process that was running before the run began. The process begins as ready, and each probe starts at a random offset.
     pub(super) fn resume_probes(&mut self, cx: &mut Context<'_>) {
-        for kind in KINDS {
+        for kind in PROBE_KINDS {
             let Some(settings) = settings(kind, cx) else {
                 continue;
             };
@@ -94,14 +94,18 @@ impl Replica {
                 self.record_health(HealthChange::Ready, cx);
             }
             let key = DrawKey::ordinal(kind as u64);
-            let phase = cx.luck.draw(cx.entity, Purpose::Probe, key).uniform();
-            self.schedule_probe(kind, cx.now + settings.interval.scaled(phase), cx);
+            let interval_fraction = cx.luck.draw(cx.entity, Purpose::Probe, key).uniform();
+            self.schedule_probe(
+                kind,
+                cx.now + settings.interval.scaled(interval_fraction),
+                cx,
+            );
         }
     }
 
     /// Starts the probes. The initial delay counts from the start of the process.
     pub(super) fn start_probes(&mut self, cx: &mut Context<'_>) {
-        for kind in KINDS {
+        for kind in PROBE_KINDS {
             if let Some(settings) = settings(kind, cx) {
                 self.probers[kind as usize].state = Probe::new(kind == ProbeKind::Liveness);
                 self.schedule_probe(kind, cx.up_since + settings.delay, cx);
@@ -111,7 +115,7 @@ impl Replica {
 
     /// Stops the probes of a process that has exited or restarts.
     ///
-    /// The kubelet is lost with its host, so it reports no exit then, and the last result of the readiness probe stands.
+    /// If the host is down, so is the kubelet. No exit is reported in that case, and the last readiness result stays in effect.
     pub(super) fn stop_probes(&mut self, cx: &mut Context<'_>) {
         self.probers[ProbeKind::Liveness as usize].number += 1;
         if cx.node.readiness.is_none() {
@@ -129,13 +133,13 @@ impl Replica {
         }
     }
 
-    fn schedule_probe(&mut self, kind: ProbeKind, due: Instant, cx: &mut Context<'_>) {
+    fn schedule_probe(&mut self, kind: ProbeKind, probe_at: Instant, cx: &mut Context<'_>) {
         self.probers[kind as usize].number += 1;
         let event = Event::Kubelet(self.current_probe(kind), ProbeStage::Due);
-        cx.emit(Effect::Schedule(due.max(cx.now) - cx.now, event));
+        cx.emit(Effect::Schedule(probe_at.max(cx.now) - cx.now, event));
     }
 
-    /// Advances a check, unless it has ended.
+    /// Moves a probe check to its next stage, unless the check has already ended.
     pub(super) fn advance_probe(&mut self, id: ProbeId, stage: ProbeStage, cx: &mut Context<'_>) {
         let is_current = self.probers[id.kind as usize].number == id.number;
         let Some(settings) = settings(id.kind, cx).filter(|_| is_current) else {
@@ -178,8 +182,8 @@ impl Replica {
     ) {
         let prober = &mut self.probers[kind as usize];
         let has_changed = prober.state.ended(settings.probe, passed);
-        let due = prober.started + settings.interval;
-        self.schedule_probe(kind, due, cx);
+        let next_probe_at = prober.started + settings.interval;
+        self.schedule_probe(kind, next_probe_at, cx);
         if !has_changed {
             return;
         }
@@ -196,9 +200,9 @@ impl Replica {
     }
 
     fn record_health(&self, change: HealthChange, cx: &mut Context<'_>) {
-        let checked = self.process;
+        let process = self.process;
         cx.emit(Effect::Observe(Observed::Health {
-            of: checked,
+            of: process,
             change,
         }));
     }

@@ -11,24 +11,24 @@ use super::{Container, Context, Effect, Phase, Replica};
 use crate::simulation::event::ReplicaTimer;
 use crate::vocabulary::{DeploymentChange, Status};
 
-/// Bounds of the interval at which a draining process looks for requests in flight. It doubles, as in Go's `http.Server.Shutdown`.
+/// The minimum and maximum interval at which a draining process polls for in-flight requests. The interval doubles, as in Go's `http.Server.Shutdown`.
 const DRAIN_POLL_RANGE: (Span, Span) = (Span::from_millis(1), Span::from_millis(100));
 
 /// The time that the kubelet leaves between SIGTERM and SIGKILL when the preStop hook has used up the grace period.
-const MIN_DRAIN: Span = Span::from_millis(2_000);
+const MIN_DRAIN_TIME: Span = Span::from_millis(2_000);
 
-/// The shutdown of a replica that hands over its role: the time for which it still redirects its callers, and the grace period.
-const HANDOVER: (Span, Span) = (Span::from_millis(1_000), Span::from_millis(30_000));
+/// The default shutdown timing of a replica that hands over its role: `(time spent redirecting callers, grace period)`.
+const HANDOVER_SHUTDOWN: (Span, Span) = (Span::from_millis(1_000), Span::from_millis(30_000));
 
 impl Replica {
     /// The times from the start of a graceful shutdown to SIGTERM and to SIGKILL.
-    fn signals(&self) -> Option<(Span, Span)> {
+    fn signal_delays(&self) -> Option<(Span, Span)> {
         let (delay, grace) = self.shutdown?;
         let sigterm = delay.min(grace);
-        Some((sigterm, grace.max(sigterm + MIN_DRAIN.min(grace))))
+        Some((sigterm, grace.max(sigterm + MIN_DRAIN_TIME.min(grace))))
     }
 
-    /// Starts the shutdown. Without graceful shutdown, or if the process does not serve, it ends at once.
+    /// Starts the shutdown. It completes immediately if graceful shutdown is disabled or the process is not serving.
     pub(super) fn terminate(&mut self, replacement: Option<Span>, cx: &mut Context<'_>) {
         if replacement.is_some() && self.phase != Phase::Running {
             return;
@@ -38,10 +38,10 @@ impl Replica {
             return;
         }
         if cx.must_hand_over.is_some() {
-            self.shutdown.get_or_insert(HANDOVER);
+            self.shutdown.get_or_insert(HANDOVER_SHUTDOWN);
         }
-        let serves = self.container == Container::Serving;
-        let Some((sigterm, _)) = self.signals().filter(|_| serves) else {
+        let is_serving = self.container == Container::Serving;
+        let Some((sigterm, _)) = self.signal_delays().filter(|_| is_serving) else {
             return self.finish_shutdown(cx);
         };
         self.phase = Phase::Terminating(cx.now);
@@ -55,7 +55,8 @@ impl Replica {
 
     /// Refuses new requests, and ends the shutdown once the process is idle, has crashed or has used up its grace period.
     pub(super) fn drain(&mut self, cx: &mut Context<'_>) {
-        let (Phase::Terminating(since), Some((sigterm, sigkill))) = (self.phase, self.signals())
+        let (Phase::Terminating(since), Some((sigterm, sigkill))) =
+            (self.phase, self.signal_delays())
         else {
             return;
         };
@@ -77,12 +78,12 @@ impl Replica {
         if elapsed >= sigkill {
             return self.finish_shutdown(cx);
         }
-        let wait = match cx.must_hand_over {
-            Some(true) => HANDOVER.0,
+        let poll_delay = match cx.must_hand_over {
+            Some(true) => HANDOVER_SHUTDOWN.0,
             Some(false) | None => (elapsed - sigterm).clamp(DRAIN_POLL_RANGE.0, DRAIN_POLL_RANGE.1),
         };
-        let wait = wait.min(sigkill - elapsed);
-        self.set_timer(wait, ReplicaTimer::Drain(self.generation), cx);
+        let poll_delay = poll_delay.min(sigkill - elapsed);
+        self.set_timer(poll_delay, ReplicaTimer::Drain(self.generation), cx);
     }
 
     fn finish_shutdown(&mut self, cx: &mut Context<'_>) {

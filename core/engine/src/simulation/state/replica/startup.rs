@@ -10,21 +10,21 @@ use super::{Container, Context, Effect, Replica};
 use crate::simulation::event::{Event, ReplicaTimer};
 use crate::vocabulary::{Observed, StartupChange};
 
-fn note(change: StartupChange, cx: &mut Context<'_>) {
+fn record_startup(change: StartupChange, cx: &mut Context<'_>) {
     if cx.node.startup.is_some() {
         cx.emit(Effect::Observe(Observed::Startup(change)));
     }
 }
 
 impl Replica {
-    /// The process was up before the run began. It restarts if it could not have passed its startup probe.
+    /// Initialises a process that was up before the run began. The process restarts if it could not have passed its startup probe.
     pub(super) fn resume(&mut self, connected: bool, cx: &mut Context<'_>) {
         self.resume_probes(cx);
         cx.emit(Effect::Initialise);
         if !connected && cx.node.startup.is_some() && self.settings.startup_probe {
             return self.restart_after(Span::ZERO, cx);
         }
-        note(StartupChange::Done, cx);
+        record_startup(StartupChange::Done, cx);
         if !connected {
             cx.emit(Effect::OpenConnections);
         }
@@ -42,13 +42,16 @@ impl Replica {
         };
         self.container = Container::Booting;
         cx.emit(Effect::Initialise);
-        note(StartupChange::Begun, cx);
+        record_startup(StartupChange::Begun, cx);
         let (process, starts) = (self.process, self.starts);
         let key = DrawKey::ordinal(u64::from(starts));
-        let boot = startup
+        let boot_time = startup
             .takes
             .sample(cx.luck.draw(cx.entity, Purpose::Boot, key));
-        cx.emit(Effect::Schedule(boot, Event::Booted { process, starts }));
+        cx.emit(Effect::Schedule(
+            boot_time,
+            Event::Booted { process, starts },
+        ));
         if self.settings.startup_probe {
             let delay = self.startup.started(cx.now, &startup.probe);
             self.schedule_startup_probe(delay, cx);
@@ -60,7 +63,7 @@ impl Replica {
     pub(super) fn exited(&mut self, cx: &mut Context<'_>) {
         self.starts += 1;
         self.container = Container::Down;
-        note(StartupChange::Stopped, cx);
+        record_startup(StartupChange::Stopped, cx);
         self.stop_probes(cx);
         if self.is_terminating() {
             self.set_timer(Span::ZERO, ReplicaTimer::Drain(self.generation), cx);
@@ -75,12 +78,12 @@ impl Replica {
         }
     }
 
-    fn schedule_startup_probe(&self, wait: Span, cx: &mut Context<'_>) {
+    fn schedule_startup_probe(&self, delay: Span, cx: &mut Context<'_>) {
         let (process, starts) = (self.process, self.starts);
-        cx.emit(Effect::Schedule(wait, Event::Probe { process, starts }));
+        cx.emit(Effect::Schedule(delay, Event::Probe { process, starts }));
     }
 
-    /// True for a probe that finds the process booting when its initial delay ends. That probe does not count, so a boot may take
+    /// True if the process is booting and is still within the probe's initial delay. Such a probe does not count as a failure, so a boot may take
     /// `delay + period x failures`, the limit that the Kubernetes documentation states.
     pub(super) fn is_early(&self, delay: Span, cx: &Context<'_>) -> bool {
         self.container == Container::Booting && cx.now <= cx.up_since + delay
@@ -91,10 +94,10 @@ impl Replica {
         if self.is_early(settings.delay, cx) {
             return self.schedule_startup_probe(settings.period, cx);
         }
-        let responds = self.container == Container::Connecting && !cx.condition.stands_still();
+        let is_responsive = self.container == Container::Connecting && !cx.condition.stands_still();
         match self
             .startup
-            .probed(responds && connected, cx.now, &settings)
+            .probed(is_responsive && connected, cx.now, &settings)
         {
             Probed::Serves => {
                 self.finish_startup(cx);
@@ -102,14 +105,14 @@ impl Replica {
             }
             Probed::Again(wait) => self.schedule_startup_probe(wait, cx),
             Probed::Restart(wait) => {
-                note(StartupChange::GivenUp, cx);
+                record_startup(StartupChange::GivenUp, cx);
                 cx.emit(Effect::EndPauses);
                 self.restart_after(wait, cx);
             }
         }
     }
 
-    /// Hands the process over to its readiness and liveness probes.
+    /// Marks the startup as complete, and starts the readiness and liveness probes.
     fn finish_startup(&mut self, cx: &mut Context<'_>) {
         self.is_new = false;
         self.start_probes(cx);
@@ -118,27 +121,27 @@ impl Replica {
     fn listen(&mut self, cx: &mut Context<'_>) {
         self.container = Container::Serving;
         cx.emit(Effect::Status(cx.condition.status()));
-        note(StartupChange::Done, cx);
+        record_startup(StartupChange::Done, cx);
         cx.emit(Effect::Register);
     }
 
     /// Kills the process, and restarts it after the backoff.
     pub(super) fn kill(&mut self, cx: &mut Context<'_>) {
-        let wait = self
+        let backoff = self
             .startup
             .killed(cx.now - cx.up_since, &probe_settings(cx));
         cx.emit(Effect::EndPauses);
-        self.restart_after(wait, cx);
+        self.restart_after(backoff, cx);
     }
 
-    pub(super) fn restart_after(&mut self, wait: Span, cx: &mut Context<'_>) {
-        // The exit counts as a stop. A process that is already down counts one too, which cancels its earlier restart.
+    pub(super) fn restart_after(&mut self, delay: Span, cx: &mut Context<'_>) {
+        // The coming exit will increment `starts`. If the process is already down, increment it here, which cancels any earlier restart.
         let (process, starts) = (self.process, self.starts + 1);
         if self.container == Container::Down {
             self.starts = starts;
         }
         cx.emit(Effect::Stop);
-        cx.emit(Effect::Schedule(wait, Event::Restart { process, starts }));
+        cx.emit(Effect::Schedule(delay, Event::Restart { process, starts }));
     }
 }
 

@@ -1,7 +1,7 @@
-//! Makes each database transaction of an idempotent saga step take effect once, and be undone only if it committed.
+//! Ensures that each database transaction of an idempotent saga step takes effect at most once, and is compensated only if it committed.
 //!
-//! This is a subtransaction barrier: a row with the step's key that commits with the transaction. It therefore survives a crash or a
-//! failover exactly when the transaction does, whatever responses were lost.
+//! This models a subtransaction barrier: a row that holds the step's idempotency key and commits with the transaction. The row survives a crash or
+//! failover exactly when the transaction does, even if responses are lost.
 //!
 //! ```text
 //! the transaction      in an action                          in a compensation
@@ -21,7 +21,7 @@ use crate::protocols::saga::pairing::{Pairing, Procedure, Scope};
 use crate::recording::SagaWrite;
 use crate::vocabulary::{Outcome, RequestKind};
 
-/// A transaction of a step. It is the same in every execution of the handler.
+/// Identifies one transaction of a saga step. The id is the same in every execution of the step's handler.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct WriteId {
     compensates: bool,
@@ -31,25 +31,25 @@ pub(super) struct WriteId {
 }
 
 /// An attempt that a primary has begun, and whose outcome is unknown.
-struct InDoubt {
+struct InDoubtAttempt {
     task: TaskId,
     node: u16,
     timeline: u32,
 }
 
 #[derive(Default)]
-struct Write {
-    /// The database's node and the number of each commit.
+struct WriteState {
+    /// The `(database node index, commit number)` of each commit.
     commits: Vec<(u16, u32)>,
     lost: usize,
-    in_doubt: Vec<InDoubt>,
-    /// True once an attempt has succeeded without running.
+    in_doubt: Vec<InDoubtAttempt>,
+    /// True once an attempt has been answered with a success without running the transaction.
     was_skipped: bool,
 }
 
 type Timelines = SortedMap<u16, u32>;
 
-impl Write {
+impl WriteState {
     fn is_committed(&self) -> bool {
         self.commits.len() > self.lost
     }
@@ -57,27 +57,27 @@ impl Write {
     /// True if the transaction has not committed, but still may.
     fn is_in_doubt(&self, timelines: &Timelines) -> bool {
         let is_current =
-            |attempt: &InDoubt| timelines.get(&attempt.node) == Some(&attempt.timeline);
+            |attempt: &InDoubtAttempt| timelines.get(&attempt.node) == Some(&attempt.timeline);
         !self.is_committed() && self.in_doubt.iter().any(is_current)
     }
 }
 
-/// The calls of one procedure in one execution of a handler.
-type Calls = ((CallId, u16), Procedure);
+/// Identifies the calls of one procedure within one execution of a handler.
+type ProcedureCallKey = ((CallId, u16), Procedure);
 
 /// The transactions of one step.
 #[derive(Default)]
 pub(super) struct Barrier {
-    writes: SortedMap<WriteId, Write>,
-    /// The lineage of each call, in order. A retry further down has the lineage of the call that it repeats.
-    lineages: SortedMap<Calls, Vec<Fortune>>,
+    writes: SortedMap<WriteId, WriteState>,
+    /// The lineage (retry identity) of each distinct call, in order. A downstream retry shares the lineage of the call that it repeats.
+    lineages: SortedMap<ProcedureCallKey, Vec<Fortune>>,
 }
 
 impl Barrier {
-    /// The number of selected transactions that have committed, and of those in doubt.
+    /// Counts the transactions that match `select`, as `(committed, in doubt)`.
     fn count(&self, timelines: &Timelines, select: impl Fn(&WriteId) -> bool) -> (usize, usize) {
-        let selected = self.writes.iter().filter(|(id, _)| select(id));
-        selected.fold((0, 0), |(committed, in_doubt), (_, write)| {
+        let matching_writes = self.writes.iter().filter(|(id, _)| select(id));
+        matching_writes.fold((0, 0), |(committed, in_doubt), (_, write)| {
             (
                 committed + usize::from(write.is_committed()),
                 in_doubt + usize::from(write.is_in_doubt(timelines)),
@@ -87,7 +87,7 @@ impl Barrier {
 }
 
 impl StepState {
-    /// The response to a transaction that must not run.
+    /// Returns the response for a transaction that must be skipped, or `None` if it may run.
     fn check(&self, id: WriteId, pairing: &Pairing, timelines: &Timelines) -> Option<Outcome> {
         let write = self.barrier.writes.get(&id)?;
         if write.is_committed() {
@@ -116,18 +116,19 @@ impl StepState {
             let is_inverse = id.compensates && undo.scope == Scope::Commit;
             is_inverse && pairing.compensations.get(&id.procedure) == Some(undo)
         };
-        let (done, outputs) = self.barrier.count(timelines, is_action);
-        let (undone, undoing) = self.barrier.count(timelines, is_equivalent);
-        if outputs == 0 && done <= undone {
+        let (committed_actions, pending_actions) = self.barrier.count(timelines, is_action);
+        let (committed_undos, pending_undos) = self.barrier.count(timelines, is_equivalent);
+        if pending_actions == 0 && committed_actions <= committed_undos {
             Some(Outcome::Success)
         } else {
-            (outputs > 0 || done <= undone + undoing).then_some(Outcome::Conflict)
+            (pending_actions > 0 || committed_actions <= committed_undos + pending_undos)
+                .then_some(Outcome::Conflict)
         }
     }
 }
 
 impl SagaSteps {
-    /// Registers a call of a transaction, if it works for a step and writes.
+    /// Registers a transaction call, if it belongs to a saga step and writes data.
     pub(crate) fn call_transaction(
         &mut self,
         (id, lineage): (CallId, Fortune),
@@ -151,11 +152,11 @@ impl SagaSteps {
         }
         let barrier = &mut self.steps.entry(key).or_default().barrier;
         let occurrence = context.execution.map_or(0, |execution| {
-            let earlier = barrier.lineages.entry((execution, procedure)).or_default();
-            let known = earlier.iter().position(|earlier| *earlier == lineage);
-            known.unwrap_or_else(|| {
-                earlier.push(lineage);
-                earlier.len() - 1
+            let known_lineages = barrier.lineages.entry((execution, procedure)).or_default();
+            let existing_index = known_lineages.iter().position(|other| *other == lineage);
+            existing_index.unwrap_or_else(|| {
+                known_lineages.push(lineage);
+                known_lineages.len() - 1
             })
         });
         let write = WriteId {
@@ -167,7 +168,7 @@ impl SagaSteps {
         context.write = Some(write);
     }
 
-    fn write_mut(&mut self, id: CallId) -> Option<&mut Write> {
+    fn write_mut(&mut self, id: CallId) -> Option<&mut WriteState> {
         let context = self.calls.get(&id)?;
         let barrier = &mut self.steps.get_mut(&context.step.key)?.barrier;
         barrier.writes.get_mut(&context.write?)
@@ -190,7 +191,7 @@ impl SagaSteps {
         let write = self.write_mut(id)?;
         write.was_skipped |= response == Some(Outcome::Success);
         if response.is_none() {
-            write.in_doubt.push(InDoubt {
+            write.in_doubt.push(InDoubtAttempt {
                 task,
                 node,
                 timeline,
@@ -208,7 +209,7 @@ impl SagaSteps {
 
     pub(crate) fn commit(&mut self, id: CallId, node: u16, commit: u32) {
         match self.write_mut(id) {
-            // A second failover has brought back a lost commit.
+            // A second failover has restored a commit that the first failover lost.
             Some(write) if commit > 0 && write.commits.contains(&(node, commit)) => {
                 write.lost = write.lost.saturating_sub(1);
             }
@@ -234,7 +235,7 @@ impl SagaSteps {
         self.timelines.insert(node, timeline);
     }
 
-    /// True if a successful response to a call may stand for no write.
+    /// True if a call may have been answered with a success although its write was skipped.
     pub(crate) fn was_skipped(&mut self, id: CallId) -> bool {
         let step = self.get_mut(id);
         step.is_some_and(|(call, state)| call.compensates && state.has_skipped_compensation())

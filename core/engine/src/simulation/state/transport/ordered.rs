@@ -1,4 +1,5 @@
-//! Packets that share a connection: schedules and records what [`Streams`](crate::kernel::Streams) decides.
+//! Transport for packets that share a connection. It schedules and records the deliveries and retransmissions that [`Streams`](crate::kernel::Streams)
+//! computes.
 
 use netsplit_base::luck::Purpose;
 use netsplit_base::time::Instant;
@@ -17,14 +18,15 @@ pub(crate) enum Sharing {
     Exclusive,
     /// Each connection of the caller's pool carries several attempts.
     Multiplexed,
-    /// One connection carries all messages between two replicas. A network partition breaks it, and their protocol recovers.
+    /// One connection carries all messages between two replicas. A network partition breaks the connection, and the replication protocol must recover
+    /// the lost messages.
     Replication,
 }
 
 impl Sharing {
     pub(super) fn of_links(plan: &Plan) -> Vec<Self> {
         let shape = &plan.shape;
-        let of_profile = |(profile, &(route, _)): (usize, &(u16, _))| {
+        let sharing_of = |(profile, &(route, _)): (usize, &(u16, _))| {
             let routes = plan
                 .settings
                 .iter()
@@ -40,7 +42,7 @@ impl Sharing {
                 Self::Exclusive
             }
         };
-        let by_profile: Vec<_> = shape.distances.iter().enumerate().map(of_profile).collect();
+        let by_profile: Vec<_> = shape.distances.iter().enumerate().map(sharing_of).collect();
         let links = shape.link_profiles.iter();
         links.map(|profile| by_profile[*profile as usize]).collect()
     }
@@ -52,7 +54,7 @@ impl Transport {
         self.sharing[link as usize]
     }
 
-    /// The stream of a pool's connection on a link, or the only stream of that link.
+    /// The stream id of a pooled `connection` on a link, or of the link's only stream if `connection` is `None`.
     #[inline]
     pub(crate) fn stream(&self, link: u32, connection: Option<CallId>) -> StreamId {
         StreamId {
@@ -85,12 +87,12 @@ impl Transport {
             None if self.is_broken(stream, path) => self.lose(packet, out),
             arrives => {
                 let id = self.streams.push(stream, packet);
-                self.track(id, &packet, arrives, path, &mut out);
+                self.track_transmission(id, &packet, arrives, path, &mut out);
             }
         }
     }
 
-    /// Handles an expired retransmission timer. Returns true if the stream gives the message up.
+    /// Handles an expired retransmission timer. Returns true if the stream abandons the message.
     pub(crate) fn retransmit(
         &mut self,
         id: SegmentId,
@@ -100,8 +102,8 @@ impl Transport {
         match self.streams.expire(id, out.now) {
             None => {}
             Some(Expiry::Retransmit(packet, losses)) if !self.is_broken(id.stream, path) => {
-                let arrives = self.transmit(&packet, losses, path, out.now);
-                self.track(id, &packet, arrives, path, &mut out);
+                let arrival_time = self.transmit(&packet, losses, path, out.now);
+                self.track_transmission(id, &packet, arrival_time, path, &mut out);
             }
             Some(Expiry::Retransmit(..) | Expiry::GiveUp) => {
                 if let Some(packet) = self.streams.remove(id) {
@@ -144,32 +146,32 @@ impl Transport {
         now: Instant,
     ) -> Option<Instant> {
         let (shape, link) = (&self.shape, packet.link);
-        let (luck, condition) = path.of(packet, shape);
+        let (rng, condition) = path.of(packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);
         self.network
-            .transmit(now, link, (profile, condition), size, (luck, losses))
+            .transmit(now, link, (profile, condition), size, (rng, losses))
     }
 
     /// Handles the arrival or loss of a transmission from the backlog.
     #[cold]
-    fn track(
+    fn track_transmission(
         &mut self,
         id: SegmentId,
         packet: &Packet,
-        arrives: Option<Instant>,
+        arrival: Option<Instant>,
         path: Path<'_>,
         out: &mut Output<'_>,
     ) {
-        let Some(arrives) = arrives else {
+        let Some(arrival_time) = arrival else {
             return self.start_timeout(id, packet, path.settings, out);
         };
-        out.record_sent(packet, arrives);
+        out.record_sent(packet, arrival_time);
         let draw = path.of(packet, &self.shape).0.draw(Purpose::Latency, 1);
         let latency = &profile_of(&self.shape, path.settings, packet.link).latency;
-        let acknowledged = arrives + path.condition.extra + latency.sample(draw);
-        for lost in self.streams.arrive(id, arrives, acknowledged) {
-            out.schedule(acknowledged, TimerOwner::Segment(lost).into());
+        let acked_at = arrival_time + path.condition.extra + latency.sample(draw);
+        for lost_segment in self.streams.arrive(id, arrival_time, acked_at) {
+            out.schedule(acked_at, TimerOwner::Segment(lost_segment).into());
         }
         self.deliver_unblocked(id.stream, out);
     }
@@ -183,8 +185,8 @@ impl Transport {
     ) {
         out.record_lost(packet);
         let timeout = profile_of(&self.shape, settings, packet.link).retransmit;
-        if let Some(expires) = self.streams.lose(id, out.now, timeout) {
-            out.schedule(expires, TimerOwner::Segment(id).into());
+        if let Some(expires_at) = self.streams.lose(id, out.now, timeout) {
+            out.schedule(expires_at, TimerOwner::Segment(id).into());
         }
     }
 
