@@ -20,7 +20,7 @@ type Result<T = (), E = Box<dyn std::error::Error>> = std::result::Result<T, E>;
 
 const CALL_TIMEOUT: Duration = Duration::from_millis(800);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
-const OPEN_FOR: Duration = Duration::from_millis(200);
+const OPEN_DURATION: Duration = Duration::from_millis(200);
 const FAILING_REQUESTS: usize = 5;
 const GET: CallKind = CallKind {
     method: Method::Get,
@@ -41,7 +41,7 @@ impl Client {
 
     /// Makes a call with retries. Each attempt needs a permit, so an open breaker also stops the retries.
     fn call(&mut self) -> Result {
-        let random = Luck::new(Seed(fastrand::u64(..)));
+        let rng = Luck::new(Seed(fastrand::u64(..)));
         let (mut attempt, mut delay) = (0, Span::ZERO);
         loop {
             let permit = self.breaker.allow(self.now())?;
@@ -53,7 +53,7 @@ impl Client {
             attempt += 1;
             println!("  attempt {attempt}: {failure}");
             let key = DrawKey::ordinal(u64::from(attempt));
-            let jitter = random.draw(Entity::named("client"), Purpose::Jitter, key);
+            let jitter = rng.draw(Entity::named("client"), Purpose::Jitter, key);
             delay = self
                 .retry
                 .next(attempt, delay, failure, GET, jitter)
@@ -80,10 +80,10 @@ fn start_server() -> io::Result<SocketAddr> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
     let address = listener.local_addr()?;
     thread::spawn(move || {
-        for (served, mut stream) in listener.incoming().flatten().enumerate() {
+        for (request_index, mut stream) in listener.incoming().flatten().enumerate() {
             let lines = BufReader::new(&stream).lines().map_while(Result::ok);
             lines.take_while(|line| !line.is_empty()).for_each(drop);
-            let status = if served < FAILING_REQUESTS {
+            let status = if request_index < FAILING_REQUESTS {
                 "503 Service Unavailable"
             } else {
                 "200 OK"
@@ -97,7 +97,7 @@ fn start_server() -> io::Result<SocketAddr> {
 fn main() -> Result {
     let settings = BreakerSettings {
         trip: Trip::consecutive(3),
-        open_for: OPEN_FOR.into(),
+        open_for: OPEN_DURATION.into(),
         ..BreakerSettings::default()
     };
     let breaker = CircuitBreaker::new(settings, Instant::ZERO);
@@ -112,14 +112,14 @@ fn main() -> Result {
     assert_eq!(client.breaker.window().failures, 3);
     println!("three failed attempts opened the breaker");
 
-    thread::sleep(OPEN_FOR);
+    thread::sleep(OPEN_DURATION);
     let now = client.now();
-    let _abandoned = client.breaker.allow(now)?;
+    let _abandoned_permit = client.breaker.allow(now)?;
     assert!(client.breaker.allow(now).is_err());
     println!("a probe was abandoned, as in a cancelled task");
 
     for _ in 0..1_000 {
-        thread::sleep(OPEN_FOR);
+        thread::sleep(OPEN_DURATION);
         match client.call() {
             Ok(()) if client.breaker.state(client.now()) == State::Closed => break,
             Ok(()) => println!("a probe succeeded too late"),
@@ -131,7 +131,7 @@ fn main() -> Result {
 
     let transitions = client.breaker.take_transitions();
     assert_eq!(first_illegal(&transitions, settings.open_for), None);
-    // On a slow machine, timeouts cause more openings.
+    // On a slow machine, timeouts may open the breaker more often, so this is only a lower bound.
     let openings = transitions.iter().filter(|change| change.to == State::Open);
     assert!(openings.count() >= 4, "{transitions:?}");
     Ok(())

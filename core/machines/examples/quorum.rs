@@ -36,19 +36,19 @@ enum Packet {
 
 #[derive(Serialize, Deserialize)]
 enum LogRecord {
-    /// Counts the starts, so that a restarted coordinator does not reuse an operation's identifier.
+    /// Logged on every start. The number of these records keeps a restarted coordinator from reusing an operation's identifier.
     Started,
     Quorum(netsplit_machines::replication::quorum::Record),
 }
 
-fn recover(folder: &Path, me: u32) -> Result<(Wal, Quorum<Caller>)> {
+fn recover(folder: &Path, replica_id: u32) -> Result<(Wal, Quorum<Caller>)> {
     let settings = QuorumSettings {
         // The replicas' clocks have different origins, so timestamps alone cannot order writes.
         read_before_write: true,
         timeout: Span::from_secs(20.0),
         ..QuorumSettings::default()
     };
-    let (mut wal, log) = Wal::open(folder, me)?;
+    let (mut wal, log) = Wal::open(folder, replica_id)?;
     let (mut incarnation, mut records) = (0, Vec::new());
     for record in log {
         match record {
@@ -57,26 +57,31 @@ fn recover(folder: &Path, me: u32) -> Result<(Wal, Quorum<Caller>)> {
         }
     }
     wal.append(&LogRecord::Started)?;
-    Ok((wal, Quorum::recover(settings, me, incarnation, &records)))
+    Ok((
+        wal,
+        Quorum::recover(settings, replica_id, incarnation, &records),
+    ))
 }
 
-/// The driver of one replica.
-fn serve(folder: &Path, me: u32) -> Result {
-    let (mut wal, mut quorum) = recover(folder, me)?;
+/// Runs the event loop of one replica.
+fn serve(folder: &Path, replica_id: u32) -> Result {
+    let (mut wal, mut quorum) = recover(folder, replica_id)?;
     let (mut timers, mut peers, mut out) = (Timers::new(), Peers::default(), Vec::new());
-    let inbox = network::listen(folder, me)?;
+    let inbox = network::listen(folder, replica_id)?;
     quorum.start(&mut out);
     loop {
         for output in out.drain(..) {
             match output {
                 Output::Persist(record) => wal.append(&LogRecord::Quorum(record))?,
-                Output::Send { to, message } => peers.send(folder, to, &Packet::Peer(me, message)),
+                Output::Send { to, message } => {
+                    peers.send(folder, to, &Packet::Peer(replica_id, message))
+                }
                 Output::Reply { request, answer } => request.reply(&answer),
                 Output::SetTimer { timer, min, max } => timers.set(timer, min, max),
                 Output::CancelTimer(timer) => timers.cancel(timer),
             }
         }
-        // The clients have no sessions.
+        // The clients have no sessions, so they report no previously seen version.
         let seen = 0;
         let input = match timers.wait(&inbox)? {
             Event::Timer(timer) => Input::Timer(timer),
@@ -100,11 +105,11 @@ fn serve(folder: &Path, me: u32) -> Result {
 }
 
 /// Starts a replica, and returns its local version of the key.
-fn start(folder: &Path, me: u32) -> io::Result<Option<Versioned>> {
-    let owned = folder.to_owned();
-    thread::spawn(move || serve(&owned, me).expect("the replica failed"));
+fn start(folder: &Path, replica_id: u32) -> io::Result<Option<Versioned>> {
+    let owned_folder = folder.to_owned();
+    thread::spawn(move || serve(&owned_folder, replica_id).expect("the replica failed"));
     network::poll("a replica to start", || {
-        network::call(folder, me, &Packet::ReadLocal { key: KEY }).ok()
+        network::call(folder, replica_id, &Packet::ReadLocal { key: KEY }).ok()
     })
 }
 
@@ -124,18 +129,18 @@ fn main() -> Result {
     let QuorumReply::Written(version) = request(folder, 0, &Packet::Write { key, value })? else {
         return Err("expected the write to be acknowledged".into());
     };
-    let written = Versioned { version, value };
+    let written_value = Versioned { version, value };
     println!("wrote {value} while replica 2 was down");
 
     assert_eq!(start(folder, 2)?, None);
     println!("replica 2 started without the value");
 
-    let repaired: Versioned = network::poll("read repair", || {
+    let repaired_value: Versioned = network::poll("read repair", || {
         let reply = request(folder, 2, &Packet::Read { key }).ok()?;
-        assert_eq!(reply, QuorumReply::Value(Some(written)));
+        assert_eq!(reply, QuorumReply::Value(Some(written_value)));
         network::call(folder, 2, &Packet::ReadLocal { key }).ok()?
     })?;
-    assert_eq!(repaired, written);
+    assert_eq!(repaired_value, written_value);
     println!("a quorum read returned {value} and repaired replica 2");
     Ok(())
 }

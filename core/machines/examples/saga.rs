@@ -24,8 +24,8 @@ use wal::Wal;
 
 type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 
-const SAGA: u64 = 1;
-/// The banks are nodes 0 and 1.
+const SAGA_ID: u64 = 1;
+/// The orchestrator's node ID. The banks are nodes 0 and 1.
 const ORCHESTRATOR: u32 = 2;
 /// The only account at each bank. It opens with a balance of 100.
 const ACCOUNT: u32 = 7;
@@ -76,7 +76,7 @@ fn drive(
                 Output::Reply { .. } => {}
             }
         }
-        let phase = orchestrator.state(SAGA).phase;
+        let phase = orchestrator.state(SAGA_ID).phase;
         if let Phase::Ended(outcome) = phase.ok_or("the saga is not in the log")? {
             return Ok((outcome, banks.map(|(_, bank)| bank.total())));
         }
@@ -90,12 +90,12 @@ fn drive(
 
 fn transfer_and_crash(folder: &Path, payee: u32, mut records_left: u32) -> Result {
     let steps = transfer((0, ACCOUNT), (1, payee), 30);
-    let begin = Input::Begin {
+    let begin_input = Input::Begin {
         request: (),
-        saga: SAGA,
+        saga: SAGA_ID,
         steps,
     };
-    drive(folder, Some(begin), || {
+    drive(folder, Some(begin_input), || {
         records_left -= 1;
         if records_left == 0 {
             process::exit(CRASH_EXIT_CODE);
@@ -109,11 +109,11 @@ fn main() -> Result {
         return transfer_and_crash(&folder, payee, records);
     }
     // A saga logs its start. Each action or compensation then adds a record at the bank and one at the orchestrator.
-    for (payee, records, expected) in [
+    for (payee, record_count, expected) in [
         (ACCOUNT, 5, (SagaOutcome::Completed, [70, 130])),
         (UNKNOWN_ACCOUNT, 7, (SagaOutcome::Compensated, [100, 100])),
     ] {
-        for crash_after in 1..=records {
+        for crash_after in 1..=record_count {
             let folder = tempfile::tempdir()?;
             let status = child::command(&(folder.path(), payee, crash_after))?.status()?;
             assert_eq!(status.code(), Some(CRASH_EXIT_CODE));

@@ -41,7 +41,7 @@
 //! assert_eq!(bucket.take(start + interval, Span::ZERO), Grant::Now);
 //! ```
 
-// Determinism: no module may make an exception to `clippy.toml`.
+// To keep the machines deterministic, no module may opt out of the bans in `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[doc(hidden)]

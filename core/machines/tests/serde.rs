@@ -1,4 +1,4 @@
-//! The `serde` feature.
+//! Tests of the `serde` feature.
 
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
 use netsplit_machines::consensus::{Sessions, Stamp, multi_paxos, paxos, raft};
@@ -41,14 +41,14 @@ fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
             unanswered: 1,
         })
     };
-    let create = Command::CompareAndSet {
+    let create_command = Command::CompareAndSet {
         key: 1,
         expected: None,
         value: 5,
     };
     let mut state = Sessions::default();
     for session in [u64::MAX, 0, 1, 4, 1 << 63] {
-        state.apply(stamp(session), &create);
+        state.apply(stamp(session), &create_command);
     }
     let snapshot = raft::Snapshot::<Command, KeyValue> {
         last: raft::Position { term: 2, index: 9 },
@@ -69,11 +69,11 @@ fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
         assert_eq!(copy, durable);
         let mut state = copy.snapshot.unwrap().state.clone();
         assert_eq!(
-            state.apply(stamp(u64::MAX), &create),
+            state.apply(stamp(u64::MAX), &create_command),
             Some(CommandResult::Written)
         );
         assert_eq!(
-            state.apply(stamp(2), &create),
+            state.apply(stamp(2), &create_command),
             Some(CommandResult::Differs(Some(5)))
         );
     }

@@ -1,16 +1,16 @@
-//! Runs the example again as a child process. Its settings travel in the environment, because a test harness parses the arguments.
+//! Runs the example again as a child process. Settings are passed in an environment variable, because the test harness parses the arguments.
 
 use serde::{Serialize, de::DeserializeOwned};
 use std::process::{Command, Stdio};
 use std::{env, io};
 
-const SETTINGS: &str = "NETSPLIT_EXAMPLE_CHILD";
+const SETTINGS_ENV_VAR: &str = "NETSPLIT_EXAMPLE_CHILD";
 
 pub(crate) fn command(settings: &impl Serialize) -> io::Result<Command> {
     let mut command = Command::new(env::current_exe()?);
-    command.env(SETTINGS, serde_json::to_string(settings)?);
+    command.env(SETTINGS_ENV_VAR, serde_json::to_string(settings)?);
     if cfg!(test) {
-        // This test calls `main`.
+        // Under the test harness, the child reaches `main` by running the `end_to_end` test.
         command.args(["--exact", "end_to_end", "--nocapture"]);
         command.stdout(Stdio::null());
     }
@@ -19,6 +19,6 @@ pub(crate) fn command(settings: &impl Serialize) -> io::Result<Command> {
 
 /// The settings of this process, or `None` in the parent.
 pub(crate) fn settings<S: DeserializeOwned>() -> serde_json::Result<Option<S>> {
-    let json = env::var(SETTINGS).ok();
+    let json = env::var(SETTINGS_ENV_VAR).ok();
     json.map(|json| serde_json::from_str(&json)).transpose()
 }

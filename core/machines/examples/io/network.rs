@@ -11,7 +11,7 @@ use std::{fs, thread};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The connection on which a request arrived. The machines use it as the request's identifier.
+/// The connection on which a request arrived. The protocol state machines use the connection as the request's identifier.
 #[derive(Clone)]
 pub(crate) struct Caller(Arc<TcpStream>);
 
@@ -42,14 +42,14 @@ pub(crate) fn port_file(folder: &Path, node: u32) -> PathBuf {
 }
 
 /// Accepts connections in the background, and returns the queue of their messages.
-pub(crate) fn listen<M>(folder: &Path, me: u32) -> io::Result<mpsc::Receiver<(M, Caller)>>
+pub(crate) fn listen<M>(folder: &Path, node_id: u32) -> io::Result<mpsc::Receiver<(M, Caller)>>
 where
     M: DeserializeOwned + Send + 'static,
 {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
-    let draft = port_file(folder, me).with_extension("tmp");
-    fs::write(&draft, listener.local_addr()?.port().to_string())?;
-    fs::rename(draft, port_file(folder, me))?;
+    let temp_path = port_file(folder, node_id).with_extension("tmp");
+    fs::write(&temp_path, listener.local_addr()?.port().to_string())?;
+    fs::rename(temp_path, port_file(folder, node_id))?;
     let (sender, inbox) = mpsc::channel();
     thread::spawn(move || {
         for stream in listener.incoming().flatten() {

@@ -1,4 +1,4 @@
-//! A machine's timers, on the monotonic clock.
+//! Runs a protocol state machine's timers on the monotonic clock.
 
 #![expect(clippy::disallowed_types, reason = "a real driver needs a real clock")]
 
@@ -39,7 +39,9 @@ impl<T: Ord + Copy> Timers<T> {
 
     /// Waits for a message or a timer. Queued messages come first, so a stalled process does not mistake its own delay for a timeout.
     pub(crate) fn wait<M>(&mut self, inbox: &Receiver<M>) -> Result<Event<T, M>, RecvTimeoutError> {
-        let Some((&timer, &deadline)) = self.deadlines.iter().min_by_key(|(_, at)| **at) else {
+        let Some((&timer, &deadline)) =
+            self.deadlines.iter().min_by_key(|(_, deadline)| **deadline)
+        else {
             return Ok(Event::Message(inbox.recv()?));
         };
         match inbox.recv_timeout((deadline - self.now()).into()) {

@@ -23,8 +23,8 @@ impl Wal {
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
         // A line without a newline is a torn write, which was never acknowledged.
-        let newline = bytes.iter().rposition(|byte| *byte == b'\n');
-        bytes.truncate(newline.map_or(0, |at| at + 1));
+        let last_newline = bytes.iter().rposition(|byte| *byte == b'\n');
+        bytes.truncate(last_newline.map_or(0, |index| index + 1));
         file.set_len(bytes.len() as u64)?;
         file.seek(SeekFrom::End(0))?;
         // The previous process may have died between its last write and the sync.
@@ -33,7 +33,8 @@ impl Wal {
         Ok((Self(file), records.collect::<Result<_, _>>()?))
     }
 
-    /// Blocks until the record is durable. A driver that executes outputs in order therefore obeys the durability rule.
+    /// Appends a record and blocks until it is durable. If the driver executes outputs in order, no message is sent before the records it depends on
+    /// are on disk.
     pub(crate) fn append(&mut self, record: &impl Serialize) -> io::Result<()> {
         let line = serde_json::to_string(record)? + "\n";
         self.0.write_all(line.as_bytes())?;

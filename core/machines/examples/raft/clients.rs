@@ -16,8 +16,8 @@ const WRITES_PER_CLIENT: u32 = 5;
 /// Runs a few clients to completion.
 pub(crate) fn run(folder: &Path, history: &Sender<String>) -> io::Result<()> {
     thread::scope(|scope| {
-        let spawn = |process| scope.spawn(move || session(folder, process, history));
-        let clients: Vec<_> = (0..CLIENTS).map(spawn).collect();
+        let spawn_client = |process| scope.spawn(move || session(folder, process, history));
+        let clients: Vec<_> = (0..CLIENTS).map(spawn_client).collect();
         clients
             .into_iter()
             .try_for_each(|client| client.join().expect("a client panicked"))
@@ -27,36 +27,36 @@ pub(crate) fn run(folder: &Path, history: &Sender<String>) -> io::Result<()> {
 /// Reads each key before overwriting it, so that a lost write shows in the history.
 fn session(folder: &Path, process: u32, history: &Sender<String>) -> io::Result<()> {
     let (session, mut leader) = (fastrand::u64(..), 0);
-    for number in 0..WRITES_PER_CLIENT {
-        let (key, value) = (number % KEYS, fastrand::u32(..));
-        let record = |kind: &str, f: &str, value: Option<u32>| {
-            let event =
-                json!({ "process": process, "type": kind, "f": f, "key": key, "value": value });
+    for write_index in 0..WRITES_PER_CLIENT {
+        let (key, value) = (write_index % KEYS, fastrand::u32(..));
+        let record_event = |kind: &str, function: &str, value: Option<u32>| {
+            let event = json!({ "process": process, "type": kind, "f": function, "key": key, "value": value });
             history.send(format!("{event}\n")).map_err(io::Error::other)
         };
 
-        record("invoke", "read", None)?;
-        let CommandResult::Value(found) = execute(folder, &mut leader, ClientCommand::Read(key))?
+        record_event("invoke", "read", None)?;
+        let CommandResult::Value(read_value) =
+            execute(folder, &mut leader, ClientCommand::Read(key))?
         else {
             return Err(io::Error::other("expected a value in reply to a read"));
         };
-        record("ok", "read", found)?;
+        record_event("ok", "read", read_value)?;
 
-        // Every retry carries the same stamp, so the write is applied once.
-        let sequence = number.into();
+        // Every retry carries the same deduplication ID (`stamp`), so the write is applied once.
+        let sequence = write_index.into();
         let stamp = Some(Stamp {
             session,
             sequence,
             unanswered: sequence,
         });
         let command = Command::Write { key, value };
-        record("invoke", "write", Some(value))?;
+        record_event("invoke", "write", Some(value))?;
         execute(
             folder,
             &mut leader,
             ClientCommand::Execute { stamp, command },
         )?;
-        record("ok", "write", Some(value))?;
+        record_event("ok", "write", Some(value))?;
     }
     Ok(())
 }

@@ -29,13 +29,13 @@ type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 const NODES: u32 = 3;
 
 fn main() -> Result {
-    if let Some((folder, me)) = child::settings::<(PathBuf, u32)>()? {
+    if let Some((folder, node_id)) = child::settings::<(PathBuf, u32)>()? {
         // Standard input closes when the parent dies, so no server outlives it.
         thread::spawn(|| {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
             process::exit(0);
         });
-        return server::serve(&folder, me);
+        return server::serve(&folder, node_id);
     }
 
     let folder = tempfile::tempdir()?;
@@ -56,26 +56,28 @@ fn main() -> Result {
 fn fail_over(folder: &Path, history: &Sender<String>) -> Result {
     let mut nodes = start_all(folder)?;
     let leader = thread::scope(|scope| -> Result<u32> {
-        let load = scope.spawn(|| clients::run(folder, history));
+        let client_thread = scope.spawn(|| clients::run(folder, history));
         let is_busy_leader = |status: Status| status.is_leader && status.applied >= 4;
-        let find = || {
+        let find_leader = || {
             nodes
                 .iter()
                 .position(|node| node.status().is_ok_and(is_busy_leader))
         };
-        let leader = nodes.remove(network::poll("a leader", find)?).id;
+        let leader = nodes.remove(network::poll("a leader", find_leader)?).id;
         println!("killed the leader, node {leader}");
-        load.join().expect("a client panicked")?;
+        client_thread.join().expect("a client panicked")?;
         Ok(leader)
     })?;
 
     // Write until both survivors have compacted an entry that the old leader lacks.
     clients::run(folder, history)?;
-    let missed = nodes[0].status()?.applied.max(nodes[1].status()?.applied);
+    let missed_index = nodes[0].status()?.applied.max(nodes[1].status()?.applied);
     network::poll("log compaction", || {
         clients::run(folder, history).ok()?;
-        let has_compacted =
-            |node: &Node<'_>| node.status().is_ok_and(|status| status.compacted >= missed);
+        let has_compacted = |node: &Node<'_>| {
+            node.status()
+                .is_ok_and(|status| status.compacted >= missed_index)
+        };
         nodes.iter().all(has_compacted).then_some(())
     })?;
 
@@ -96,16 +98,21 @@ fn restart_all(folder: &Path, history: &Sender<String>) -> Result {
 
 /// Waits until all replicas have applied the same entries, and compares their states.
 fn converge(nodes: &[Node<'_>]) -> Result {
-    let all = network::poll("the replicas to catch up", || {
-        let all: Vec<_> = nodes
+    let statuses = network::poll("the replicas to catch up", || {
+        let statuses: Vec<_> = nodes
             .iter()
             .map(|node| node.status().ok())
             .collect::<Option<_>>()?;
-        all.iter()
-            .all(|status| status.applied == all[0].applied)
-            .then_some(all)
+        statuses
+            .iter()
+            .all(|status| status.applied == statuses[0].applied)
+            .then_some(statuses)
     })?;
-    assert!(all.iter().all(|status| status.state == all[0].state));
+    assert!(
+        statuses
+            .iter()
+            .all(|status| status.state == statuses[0].state)
+    );
     Ok(())
 }
 
@@ -141,7 +148,7 @@ impl<'a> Node<'a> {
 
 impl Drop for Node<'_> {
     fn drop(&mut self) {
-        // Withdraw the port first, because another program may reuse it.
+        // Remove the port file first, because another program may reuse the port once the process is dead.
         let _ = fs::remove_file(network::port_file(self.folder, self.id));
         let _ = self.process.kill();
         let _ = self.process.wait();

@@ -31,17 +31,23 @@ pub(crate) struct Status {
     pub(crate) state: KeyValue,
 }
 
-pub(crate) fn serve(folder: &Path, me: u32) -> Result {
+pub(crate) fn serve(folder: &Path, node_id: u32) -> Result {
     let parameters = Parameters {
         pre_vote: true,
         snapshot_after: Some(8),
         ..Parameters::default()
     };
-    let (mut wal, log) = Wal::open(folder, me)?;
+    let (mut wal, log) = Wal::open(folder, node_id)?;
     let (mut timers, mut peers, mut out) = (Timers::new(), Peers::default(), Vec::new());
     let durable = Durable::restored(&log);
-    let mut raft = Replica::recover(me, Members::first(NODES), parameters, durable, &mut out);
-    let inbox = network::listen(folder, me)?;
+    let mut raft = Replica::recover(
+        node_id,
+        Members::first(NODES),
+        parameters,
+        durable,
+        &mut out,
+    );
+    let inbox = network::listen(folder, node_id)?;
     let mut has_received_snapshot = false;
     loop {
         let mut records = 0;
@@ -51,11 +57,13 @@ pub(crate) fn serve(folder: &Path, me: u32) -> Result {
                     wal.append(&record)?;
                     records += 1;
                 }
-                Output::Send { to, message } => peers.send(folder, to, &Packet::Peer(me, message)),
+                Output::Send { to, message } => {
+                    peers.send(folder, to, &Packet::Peer(node_id, message))
+                }
                 Output::Reply { request, answer } => request.reply(&answer),
                 Output::SetTimer { timer, min, max } => {
-                    let factor = backoff(&raft, timer);
-                    timers.set(timer, min * factor, max * factor);
+                    let backoff_factor = backoff(&raft, timer);
+                    timers.set(timer, min * backoff_factor, max * backoff_factor);
                 }
                 Output::CancelTimer(timer) => timers.cancel(timer),
             }

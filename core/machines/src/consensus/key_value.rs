@@ -7,7 +7,7 @@
 //! read            nothing                            Value(current value)
 //! ```
 //!
-//! Compare-and-set makes it a universal object: Herlihy 1991, "Wait-free synchronization".
+//! Compare-and-set makes the store a universal object (it can solve consensus); see Herlihy 1991, "Wait-free synchronization".
 
 use netsplit_base::internal::SortedMap;
 
@@ -82,11 +82,11 @@ impl StateMachine<Command> for KeyValue {
                 expected,
                 value,
             } => {
-                let found = self.get(key);
-                if found == expected {
+                let current_value = self.get(key);
+                if current_value == expected {
                     self.write(key, value)
                 } else {
-                    CommandResult::Differs(found)
+                    CommandResult::Differs(current_value)
                 }
             }
         }
@@ -126,8 +126,8 @@ mod tests {
     #[test]
     fn compare_and_set_writes_only_if_the_value_matches() {
         let mut store = KeyValue::default();
-        let refused = store.apply(&compare_and_set(Some(1), 2));
-        assert_eq!(refused, CommandResult::Differs(None));
+        let result = store.apply(&compare_and_set(Some(1), 2));
+        assert_eq!(result, CommandResult::Differs(None));
         assert_eq!(
             store.apply(&compare_and_set(None, 1)),
             CommandResult::Written
@@ -136,9 +136,9 @@ mod tests {
             store.apply(&compare_and_set(Some(1), 2)),
             CommandResult::Written
         );
-        let refused = store.apply(&compare_and_set(None, 3));
+        let result = store.apply(&compare_and_set(None, 3));
         assert_eq!(
-            (refused, store.get(1)),
+            (result, store.get(1)),
             (CommandResult::Differs(Some(2)), Some(2))
         );
     }

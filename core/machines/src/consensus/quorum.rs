@@ -38,19 +38,19 @@ pub fn reached(marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
 ///
 /// Returns `u64::MAX` if there are too few replicas.
 pub fn reached_by(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
-    let at_least = |mark: u64| marks.clone().filter(|other| *other >= mark).count() as u64;
-    let reached = marks.clone().filter(|mark| at_least(*mark) >= needed);
-    reached.max().unwrap_or(u64::MAX)
+    let count_at_least = |mark: u64| marks.clone().filter(|other| *other >= mark).count() as u64;
+    let quorum_marks = marks.clone().filter(|mark| count_at_least(*mark) >= needed);
+    quorum_marks.max().unwrap_or(u64::MAX)
 }
 
 /// Tallies a majority vote. `answers` has one item per replica, `None` if it has not voted yet. An empty set of voters counts as won.
 pub fn vote(answers: &(impl Iterator<Item = Option<bool>> + Clone)) -> Vote {
-    let count = |answer| answers.clone().filter(|given| *given == answer).count() as u64;
-    let (yes, no, open) = (count(Some(true)), count(Some(false)), count(None));
-    let replicas = yes + no + open;
-    if replicas == 0 || yes >= majority(replicas) {
+    let count = |answer| answers.clone().filter(|vote| *vote == answer).count() as u64;
+    let (yes_votes, no_votes, pending_votes) = (count(Some(true)), count(Some(false)), count(None));
+    let replicas = yes_votes + no_votes + pending_votes;
+    if replicas == 0 || yes_votes >= majority(replicas) {
         Vote::Won
-    } else if yes + open >= majority(replicas) {
+    } else if yes_votes + pending_votes >= majority(replicas) {
         Vote::Pending
     } else {
         Vote::Lost

@@ -38,8 +38,8 @@ impl<A> Session<A> {
 
     fn forget_below(&mut self, unanswered: u64) {
         self.unanswered = self.unanswered.max(unanswered);
-        let first = self.unanswered;
-        self.answers.retain(|sequence, _| *sequence >= first);
+        let min_sequence = self.unanswered;
+        self.answers.retain(|sequence, _| *sequence >= min_sequence);
     }
 }
 
@@ -130,16 +130,16 @@ mod tests {
         }
     }
 
-    /// Another attempt at a command.
+    /// Applies a compare-and-set with the given deduplication ID, and returns the reply.
     fn attempt(
         store: &mut Sessions<KeyValue, CommandResult>,
         stamp: Stamp,
         expected: Option<u32>,
     ) -> Option<CommandResult> {
-        store.apply(Some(stamp), &take(expected))
+        store.apply(Some(stamp), &compare_and_set(expected))
     }
 
-    fn take(expected: Option<u32>) -> Command {
+    fn compare_and_set(expected: Option<u32>) -> Command {
         Command::CompareAndSet {
             key: 1,
             expected,
@@ -150,19 +150,19 @@ mod tests {
     #[test]
     fn a_retry_gets_the_first_answer() {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
-        let first = attempt(&mut store, stamp(0, 0), None);
-        assert_eq!(first, Some(CommandResult::Written));
-        assert_eq!(attempt(&mut store, stamp(0, 0), None), first);
-        let other = attempt(&mut store, stamp(1, 0), None);
-        assert_eq!(other, Some(CommandResult::Differs(Some(5))));
+        let first_reply = attempt(&mut store, stamp(0, 0), None);
+        assert_eq!(first_reply, Some(CommandResult::Written));
+        assert_eq!(attempt(&mut store, stamp(0, 0), None), first_reply);
+        let other_reply = attempt(&mut store, stamp(1, 0), None);
+        assert_eq!(other_reply, Some(CommandResult::Differs(Some(5))));
     }
 
     #[test]
     fn a_retry_without_a_deduplication_id_is_applied_again() {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
-        store.apply(None, &take(None));
-        let again = store.apply(None, &take(None));
-        assert_eq!(again, Some(CommandResult::Differs(Some(5))));
+        store.apply(None, &compare_and_set(None));
+        let retry_reply = store.apply(None, &compare_and_set(None));
+        assert_eq!(retry_reply, Some(CommandResult::Differs(Some(5))));
     }
 
     #[test]
@@ -172,8 +172,8 @@ mod tests {
             attempt(&mut store, stamp(1, 0), None),
             Some(CommandResult::Written)
         );
-        let late = attempt(&mut store, stamp(0, 0), Some(5));
-        assert_eq!(late, Some(CommandResult::Written));
+        let late_reply = attempt(&mut store, stamp(0, 0), Some(5));
+        assert_eq!(late_reply, Some(CommandResult::Written));
     }
 
     #[test]

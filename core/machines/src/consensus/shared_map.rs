@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-/// Bits of a key per level.
+/// The number of key bits consumed at each level of the trie.
 const DIGIT_BITS: u32 = 2;
 
 const FAN_OUT: usize = 1 << DIGIT_BITS;
@@ -34,19 +34,19 @@ impl<V: Clone> SharedMap<V> {
         self.len
     }
 
-    /// The value of a key, which `new` supplies if the key is missing.
-    pub(super) fn get_or_insert_with(&mut self, key: u64, new: impl Fn() -> V) -> &mut V {
+    /// Returns the value of `key`, inserting `make_value()` first if the key is missing.
+    pub(super) fn get_or_insert_with(&mut self, key: u64, make_value: impl Fn() -> V) -> &mut V {
         let (mut slot, mut level) = (&mut self.root, 0);
         loop {
             let node = slot.get_or_insert_with(|| {
                 self.len += 1;
-                Arc::new(Node::Leaf(key, new()))
+                Arc::new(Node::Leaf(key, make_value()))
             });
-            if let Node::Leaf(other, _) = **node
-                && other != key
+            if let Node::Leaf(leaf_key, _) = **node
+                && leaf_key != key
             {
                 let mut children = [const { None }; FAN_OUT];
-                children[digit(other, level)] = Some(Arc::clone(node));
+                children[digit(leaf_key, level)] = Some(Arc::clone(node));
                 *node = Arc::new(Node::Branch(children));
             }
             match Arc::make_mut(node) {
@@ -100,10 +100,10 @@ mod serialization {
 mod tests {
     use super::*;
 
-    /// Includes keys that differ only in their last digit.
+    /// Test keys, including some that differ only in the digit at the deepest level of the trie.
     const KEYS: [u64; 6] = [0, 1, 4, 1 << 63, u64::MAX >> 1, u64::MAX];
 
-    fn filled(keys: impl Iterator<Item = u64>) -> SharedMap<u64> {
+    fn map_with_keys(keys: impl Iterator<Item = u64>) -> SharedMap<u64> {
         let mut map = SharedMap::default();
         for key in keys {
             map.get_or_insert_with(key, || key);
@@ -113,7 +113,7 @@ mod tests {
 
     #[test]
     fn a_change_leaves_clones_unchanged() {
-        let mut map = filled(KEYS.into_iter());
+        let mut map = map_with_keys(KEYS.into_iter());
         let mut clone = map.clone();
         for key in KEYS {
             *map.get_or_insert_with(key, || 7) ^= 1;
@@ -127,6 +127,9 @@ mod tests {
 
     #[test]
     fn the_order_of_insertion_does_not_affect_equality() {
-        assert_eq!(filled(KEYS.into_iter()), filled(KEYS.into_iter().rev()));
+        assert_eq!(
+            map_with_keys(KEYS.into_iter()),
+            map_with_keys(KEYS.into_iter().rev())
+        );
     }
 }

@@ -8,18 +8,18 @@
 //! a quorum has answered: answer the read
 //! ```
 //!
-//! No newer leader existed when a quorum answered a round that began after the read arrived, so the leader lacks nothing that the
-//! read must show. Reads that arrive during a round share the next one.
+//! If a quorum acknowledges a round that began after the read arrived, no newer leader existed at that time, so this leader has every write that the
+//! read must reflect. Reads that arrive during a round share the next round.
 //!
 //! Source: Ongaro 2014 (dissertation), section 6.4.
 
 use netsplit_base::internal::SortedMap;
 use std::collections::VecDeque;
 
-/// A read that waits until its leader is confirmed.
+/// A read that waits until a quorum confirms the leader's leadership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Read<Q, R> {
-    /// The round that a quorum must acknowledge first.
+struct PendingRead<Q, R> {
+    /// The heartbeat round that a quorum must acknowledge before the read is answered.
     round: u64,
     request: R,
     query: Q,
@@ -28,12 +28,12 @@ struct Read<Q, R> {
 /// Pending requests: commands wait for their entry to commit, and reads wait for a confirmation round.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Waiting<Q, R> {
-    /// Number of rounds so far.
+    /// Number of heartbeat rounds started so far.
     round: u64,
-    /// Commands by index.
+    /// Pending write requests, by log index.
     writes: SortedMap<u64, R>,
-    /// Reads in order of arrival, and so of rounds.
-    reads: VecDeque<Read<Q, R>>,
+    /// Pending reads in arrival order, which is also ascending round order.
+    reads: VecDeque<PendingRead<Q, R>>,
 }
 
 impl<Q, R> Default for Waiting<Q, R> {
@@ -47,7 +47,7 @@ impl<Q, R> Default for Waiting<Q, R> {
 }
 
 impl<Q, R> Waiting<Q, R> {
-    /// The current round, which every message to the others carries.
+    /// The current heartbeat round, which the leader includes in every message to a follower.
     pub(super) fn round(&self) -> u64 {
         self.round
     }
@@ -65,7 +65,7 @@ impl<Q, R> Waiting<Q, R> {
     /// Queues a read for the next round.
     pub(super) fn add_read(&mut self, request: R, query: Q) {
         let round = self.round + 1;
-        self.reads.push_back(Read {
+        self.reads.push_back(PendingRead {
             round,
             request,
             query,
@@ -89,12 +89,12 @@ impl<Q, R> Waiting<Q, R> {
         self.round += 1;
     }
 
-    /// Begins another round if reads wait for one. Returns true if it did.
-    pub(super) fn begin_round(&mut self, confirmed: u64) -> bool {
-        let last = self.reads.back();
-        let waits = last.is_some_and(|read| read.round > confirmed);
-        self.round += u64::from(waits);
-        waits
+    /// Begins another heartbeat round if any read needs a round later than `confirmed_round`. Returns true if a round began.
+    pub(super) fn begin_round(&mut self, confirmed_round: u64) -> bool {
+        let newest_read = self.reads.back();
+        let needs_round = newest_read.is_some_and(|read| read.round > confirmed_round);
+        self.round += u64::from(needs_round);
+        needs_round
     }
 
     /// Returns the pending writes and the pending reads, when the leader steps down.

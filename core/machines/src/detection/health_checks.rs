@@ -20,7 +20,7 @@ use super::{Probe, ProbeSettings};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct HealthChecks {
     probes: Vec<Probe>,
-    /// In ascending order.
+    /// The backends that are marked down, in ascending order.
     down: Vec<u32>,
 }
 
@@ -58,14 +58,15 @@ impl HealthChecks {
     /// `count` is the total number of backends. If fewer than `threshold` thousandths of the listed ones are up (panic
     /// mode), returns only `unlisted`.
     pub fn avoided(&self, unlisted: &[u32], count: u32, threshold: u32) -> Vec<u32> {
-        let mut all = [unlisted, &self.down].concat();
-        sort::ascending(&mut all);
-        all.dedup();
-        let (listed, up) = (count - unlisted.len() as u32, count - all.len() as u32);
-        if up * 1000 < listed * threshold {
+        let mut excluded = [unlisted, &self.down].concat();
+        sort::ascending(&mut excluded);
+        excluded.dedup();
+        let (listed_count, healthy_count) =
+            (count - unlisted.len() as u32, count - excluded.len() as u32);
+        if healthy_count * 1000 < listed_count * threshold {
             unlisted.to_vec()
         } else {
-            all
+            excluded
         }
     }
 
@@ -91,11 +92,11 @@ mod tests {
     fn only_consecutive_results_change_the_state() {
         let mut checks = HealthChecks::new(3);
         let results = [0, 0, 1, 0, 0, 0, 1, 0, 1, 1];
-        let down = results.map(|passed| {
+        let down_counts = results.map(|passed| {
             checks.report(SETTINGS, 1, passed == 1);
             checks.down().len()
         });
-        assert_eq!(down, [0, 0, 0, 0, 0, 1, 1, 1, 1, 0]);
+        assert_eq!(down_counts, [0, 0, 0, 0, 0, 1, 1, 1, 1, 0]);
     }
 
     #[test]

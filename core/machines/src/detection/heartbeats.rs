@@ -47,11 +47,11 @@ impl<S: Silence> Heartbeats<S> {
     }
 
     fn send_heartbeats(&self, out: &mut Vec<Output<Heartbeat>>) {
-        let beat = |to| Output::Send {
+        let heartbeat_to = |to| Output::Send {
             to,
             message: Heartbeat,
         };
-        out.extend(others(self.size, self.me).map(beat));
+        out.extend(others(self.size, self.me).map(heartbeat_to));
         schedule_next_interval(self.pace, out);
     }
 }

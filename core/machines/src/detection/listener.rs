@@ -37,14 +37,14 @@ pub trait Silence {
 #[derive(Clone, Debug)]
 pub struct Listener<S: Silence> {
     settings: S::Settings,
-    members: Vec<Monitored<S>>,
+    members: Vec<MonitoredMember<S>>,
     size: u32,
     suspicions: Suspicions,
 }
 
 /// A monitored member.
 #[derive(Clone, Debug)]
-struct Monitored<S> {
+struct MonitoredMember<S> {
     silence: S,
     /// When the member's timer fires, if it is set.
     expires_at: Option<Instant>,
@@ -53,7 +53,7 @@ struct Monitored<S> {
 }
 
 /// The minimum timer duration, so that the local clock always advances before a timer fires.
-const MIN_TIMER: Span = Span(1_000);
+const MIN_TIMER_DELAY: Span = Span(1_000);
 
 impl<S: Silence> Listener<S> {
     /// Creates a monitor for up to `size` members. A suspected member is marked as failed after `grace`.
@@ -95,12 +95,12 @@ impl<S: Silence> Listener<S> {
         to: impl Iterator<Item = u32>,
         out: &mut Vec<Output<M>>,
     ) {
-        let heard = |_| Monitored {
+        let new_member = |_| MonitoredMember {
             silence: S::begin(self.settings, now),
             expires_at: None,
             settings: 0,
         };
-        self.members = (0..self.size).map(heard).collect();
+        self.members = (0..self.size).map(new_member).collect();
         for member in to {
             if self.opinion(member) != Opinion::Failed {
                 self.suspicions.change(member, Opinion::Up, out);
@@ -141,26 +141,26 @@ impl<S: Silence> Listener<S> {
         self.suspicions.of(of)
     }
 
-    /// Sets the member's timer, unless one already fires in time. An adaptive timeout may have become shorter.
+    /// Sets the member's timer, unless the existing timer fires early enough. It may not, because an adaptive timeout can shrink.
     fn arm_timer<M>(&mut self, now: Instant, member: u32, out: &mut Vec<Output<M>>) {
         let monitored = &mut self.members[member as usize];
-        let at = monitored.silence.suspects_at().max(now + MIN_TIMER);
+        let deadline = monitored.silence.suspects_at().max(now + MIN_TIMER_DELAY);
         if monitored
             .expires_at
-            .is_some_and(|expires_at| expires_at <= at)
+            .is_some_and(|expires_at| expires_at <= deadline)
         {
             return;
         }
-        monitored.expires_at = Some(at);
+        monitored.expires_at = Some(deadline);
         monitored.settings += 1;
         let wake = Wake {
             reason: member,
             setting: monitored.settings,
         };
-        wake_after(at - now, wake, out);
+        wake_after(deadline - now, wake, out);
     }
 
-    /// Suspects an overdue member, or sets the timer again if a heartbeat has arrived since.
+    /// Suspects an overdue member, or rearms the timer if a heartbeat has arrived since the timer was set.
     fn check_timeout<M>(&mut self, now: Instant, wake: Wake, out: &mut Vec<Output<M>>) {
         let member = wake.reason;
         let monitored = &mut self.members[member as usize];

@@ -151,7 +151,7 @@ fn others(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
 
 /// Schedules the first interval.
 fn begin<M>(pace: Pace, out: &mut Vec<Output<M>>) {
-    let longest = if pace.together {
+    let max_delay = if pace.together {
         Span::ZERO
     } else {
         pace.interval
@@ -159,7 +159,7 @@ fn begin<M>(pace: Pace, out: &mut Vec<Output<M>>) {
     out.push(Output::Wake {
         wake: NEXT_INTERVAL,
         min: Span::ZERO,
-        max: longest,
+        max: max_delay,
     });
 }
 
@@ -168,10 +168,10 @@ fn schedule_next_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
     wake_after(pace.interval, NEXT_INTERVAL, out);
 }
 
-fn wake_after<M>(span: Span, wake: Wake, out: &mut Vec<Output<M>>) {
+fn wake_after<M>(delay: Span, wake: Wake, out: &mut Vec<Output<M>>) {
     out.push(Output::Wake {
         wake,
-        min: span,
-        max: span,
+        min: delay,
+        max: delay,
     });
 }

@@ -60,23 +60,23 @@ impl PhiAccrual {
         detector
     }
 
-    /// Silence after which phi reaches the threshold.
+    /// The time without a heartbeat after which phi reaches the threshold.
     fn bound(&self) -> Span {
         let count = self.intervals.len() as f64;
         let mean = self.sum as f64 / count;
         // Rounding can make the variance slightly negative.
         let variance = (self.squares as f64 / count - mean * mean).max(0.0);
-        let least = self.settings.least_deviation.0 as f64 / 1e3;
-        let deviation = variance.sqrt().max(least);
-        let chance = libm::exp10(-f64::from(self.settings.threshold) / 1e3);
-        let bound = mean - deviation * normal_quantile(chance);
-        Span((bound.max(0.0) * 1e3) as u64)
+        let min_deviation = self.settings.least_deviation.0 as f64 / 1e3;
+        let deviation = variance.sqrt().max(min_deviation);
+        let tail_probability = libm::exp10(-f64::from(self.settings.threshold) / 1e3);
+        let timeout_micros = mean - deviation * normal_quantile(tail_probability);
+        Span((timeout_micros.max(0.0) * 1e3) as u64)
     }
 
-    fn record_interval(&mut self, pause: u64) {
-        self.intervals.push_back(pause);
-        self.sum += pause;
-        self.squares += u128::from(pause) * u128::from(pause);
+    fn record_interval(&mut self, interval_micros: u64) {
+        self.intervals.push_back(interval_micros);
+        self.sum += interval_micros;
+        self.squares += u128::from(interval_micros) * u128::from(interval_micros);
         while self.intervals.len() > self.settings.window.max(1) as usize {
             let Some(oldest) = self.intervals.pop_front() else {
                 return;
@@ -112,15 +112,15 @@ impl Silence for PhiAccrual {
 mod tests {
     use super::*;
 
-    const EVERY: Span = Span::from_millis(1000);
+    const HEARTBEAT_INTERVAL: Span = Span::from_millis(1000);
 
     /// The timeout after heartbeats at intervals of 1 s ± 200 ms.
-    fn bound(threshold: u32, least: u64) -> f64 {
+    fn bound(threshold: u32, min_deviation_ms: u64) -> f64 {
         let settings = PhiSettings {
             threshold,
             window: 100,
-            least_deviation: Span::from_millis(least),
-            expected: EVERY,
+            least_deviation: Span::from_millis(min_deviation_ms),
+            expected: HEARTBEAT_INTERVAL,
         };
         let mut detector = PhiAccrual::new(settings, Instant::ZERO);
         let mut now = Instant::ZERO;
@@ -135,8 +135,8 @@ mod tests {
     #[test]
     fn the_timeout_matches_the_normal_quantile_of_phi() {
         for (phi, millis) in [(1, 1256.3), (3, 1618.0), (8, 2122.4)] {
-            let found = bound(phi * 1000, 0);
-            assert!((found - millis).abs() < 0.1, "{phi}: {found}");
+            let actual = bound(phi * 1000, 0);
+            assert!((actual - millis).abs() < 0.1, "{phi}: {actual}");
         }
         assert!((bound(3000, 400) - 2236.1).abs() < 0.1);
     }
@@ -147,18 +147,21 @@ mod tests {
             threshold: 8000,
             window: 10,
             least_deviation: Span::from_millis(100),
-            expected: EVERY,
+            expected: HEARTBEAT_INTERVAL,
         };
         let mut detector = PhiAccrual::new(settings, Instant::ZERO);
         let mut now = Instant::ZERO;
-        let mut hear = |pause: u64| {
+        let mut timeout_after = |pause: u64| {
             now += Span::from_millis(pause);
             detector.heard(now);
             (detector.suspects_at() - now).as_millis()
         };
-        let calm = (0..10).map(|_| hear(1000)).last().unwrap();
-        assert!((calm - 1561.2).abs() < 0.1, "{calm}");
-        assert!(hear(5000) > 5000.0);
-        assert_eq!((0..10).map(|_| hear(1000)).last(), Some(calm));
+        let steady_timeout = (0..10).map(|_| timeout_after(1000)).last().unwrap();
+        assert!((steady_timeout - 1561.2).abs() < 0.1, "{steady_timeout}");
+        assert!(timeout_after(5000) > 5000.0);
+        assert_eq!(
+            (0..10).map(|_| timeout_after(1000)).last(),
+            Some(steady_timeout)
+        );
     }
 }

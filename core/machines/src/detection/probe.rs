@@ -20,7 +20,7 @@ pub struct ProbeSettings {
 }
 
 impl ProbeSettings {
-    /// Thresholds for a [`Probe`] whose user enforces the timeout, and which one success clears.
+    /// Settings for a [`Probe`] that becomes unhealthy after `failures` failures and healthy after one success. The caller enforces the timeout.
     pub(crate) fn failing_after(failures: u32) -> Self {
         Self {
             timeout: Span::ZERO,
@@ -59,16 +59,16 @@ impl Probe {
             return false;
         }
         self.contrary_results += 1;
-        let needed = if self.is_ready {
+        let threshold = if self.is_ready {
             settings.failures
         } else {
             settings.successes
         };
-        let changes = self.contrary_results >= needed;
-        if changes {
+        let has_changed = self.contrary_results >= threshold;
+        if has_changed {
             *self = Self::new(answered);
         }
-        changes
+        has_changed
     }
 }
 
@@ -100,26 +100,26 @@ pub struct Probes {
     settings: ProbeSettings,
     me: u32,
     /// The probe state of each member, including this one.
-    members: Vec<Probed>,
+    members: Vec<ProbedMember>,
     /// Number of rounds so far, across restarts.
     rounds: u32,
     suspicions: Suspicions,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Probed {
+struct ProbedMember {
     probe: Probe,
-    /// True if the probe of this round has ended.
+    /// True if this round's probe has been acknowledged or has timed out.
     has_ended: bool,
 }
 
 /// The timer for a round's probe timeout.
-const TIMEOUT: u32 = 0;
+const PROBE_TIMER_ID: u32 = 0;
 
 impl Probes {
     /// Creates the failure detector for member index `me` in a group of `size` members.
     pub fn new(pace: Pace, settings: ProbeSettings, me: u32, size: u32) -> Self {
-        let probed = Probed {
+        let initial_state = ProbedMember {
             probe: Probe::new(true),
             has_ended: false,
         };
@@ -127,9 +127,9 @@ impl Probes {
             pace,
             settings,
             me,
-            members: vec![probed; size as usize],
+            members: vec![initial_state; size as usize],
             rounds: 0,
-            suspicions: Suspicions::new(pace.grace, TIMEOUT + 1, size),
+            suspicions: Suspicions::new(pace.grace, PROBE_TIMER_ID + 1, size),
         }
     }
 
@@ -148,7 +148,7 @@ impl Probes {
             out.push(Output::Send { to, message });
         }
         let wake = Wake {
-            reason: TIMEOUT,
+            reason: PROBE_TIMER_ID,
             setting: self.rounds,
         };
         wake_after(self.settings.timeout, wake, out);
@@ -157,9 +157,9 @@ impl Probes {
 
     /// Records the result of a probe.
     fn ended(&mut self, member: u32, answered: bool, out: &mut Vec<Output<ProbeMessage>>) {
-        let probed = &mut self.members[member as usize];
-        probed.has_ended = true;
-        if !probed.probe.ended(self.settings, answered) {
+        let target = &mut self.members[member as usize];
+        target.has_ended = true;
+        if !target.probe.ended(self.settings, answered) {
             return;
         }
         if answered {

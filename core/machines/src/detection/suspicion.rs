@@ -19,7 +19,7 @@ use super::{Opinion, Output, Wake, wake_after};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Suspicions {
     grace: Span,
-    /// The timer number of member 0. Member `i` uses `reason + i`.
+    /// The ID of member 0's grace timer. Member `i` uses the ID `reason + i`.
     reason: u32,
     members: Vec<Suspicion>,
 }
@@ -27,7 +27,7 @@ pub struct Suspicions {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Suspicion {
     opinion: Opinion,
-    /// Number of suspicions so far. Only the timer of the latest is valid.
+    /// Number of times the member has been suspected. Only the latest suspicion's timer is valid.
     times: u32,
 }
 

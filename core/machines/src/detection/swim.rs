@@ -84,7 +84,7 @@ pub struct Swim {
     me: u32,
     size: u32,
     suspicions: Suspicions,
-    /// The latest incarnation of each member that is known.
+    /// The latest known incarnation number of each member.
     incarnations: Vec<u32>,
     /// The target and sequence number of this period's probe, until it is acknowledged.
     pending_probe: Option<(u32, u32)>,
@@ -101,7 +101,7 @@ pub struct Swim {
 }
 
 /// The timer for the direct ping timeout.
-const TIMEOUT: u32 = 0;
+const PING_TIMER_ID: u32 = 0;
 
 /// Maximum updates per message, so that it fits in a packet.
 const MAX_UPDATES: usize = 8;
@@ -117,7 +117,7 @@ impl Swim {
             settings,
             me,
             size,
-            suspicions: Suspicions::new(pace.grace, TIMEOUT + 1, size),
+            suspicions: Suspicions::new(pace.grace, PING_TIMER_ID + 1, size),
             incarnations: vec![0; size as usize],
             pending_probe: None,
             probe_order: Vec::new(),
@@ -142,14 +142,14 @@ impl Swim {
         }
         self.relays = self.relays.split_off(&self.last_period);
         self.last_period = self.last_sequence;
-        let (random, more_random) = draw.two_below(u32::MAX, u32::MAX);
-        self.ping_failed_member(more_random, out);
-        if let Some(member) = self.next_target(random) {
+        let (target_seed, failed_member_seed) = draw.two_below(u32::MAX, u32::MAX);
+        self.ping_failed_member(failed_member_seed, out);
+        if let Some(member) = self.next_target(target_seed) {
             self.last_sequence += 1;
             self.pending_probe = Some((member, self.last_sequence));
             self.ping(member, self.last_sequence, out);
             let wake = Wake {
-                reason: TIMEOUT,
+                reason: PING_TIMER_ID,
                 setting: self.last_sequence,
             };
             wake_after(self.settings.timeout, wake, out);
@@ -158,29 +158,31 @@ impl Swim {
     }
 
     /// Pings a random member if it is marked as failed. Without this, the two sides of a healed partition would never merge.
-    fn ping_failed_member(&mut self, random: u32, out: &mut Vec<Output<SwimMessage>>) {
-        let all = others(self.size, self.me).collect();
-        let any = pick(all, 1, random).pop();
-        if let Some(lost) = any.filter(|any| self.suspicions.of(*any) == Opinion::Failed) {
+    fn ping_failed_member(&mut self, seed: u32, out: &mut Vec<Output<SwimMessage>>) {
+        let peers = others(self.size, self.me).collect();
+        let random_peer = pick_random(peers, 1, seed).pop();
+        if let Some(failed_member) =
+            random_peer.filter(|peer| self.suspicions.of(*peer) == Opinion::Failed)
+        {
             self.last_sequence += 1;
-            self.ping(lost, self.last_sequence, out);
+            self.ping(failed_member, self.last_sequence, out);
         }
     }
 
     /// The next probe target; `None` if all other members have failed.
-    fn next_target(&mut self, random: u32) -> Option<u32> {
+    fn next_target(&mut self, seed: u32) -> Option<u32> {
         if !self.settings.in_turn {
-            return pick(self.live_members(), 1, random).pop();
+            return pick_random(self.live_members(), 1, seed).pop();
         }
         // Skip members that have failed since the shuffle.
-        while let Some(next) = self.probe_order.pop() {
-            if self.suspicions.of(next) != Opinion::Failed {
-                return Some(next);
+        while let Some(target) = self.probe_order.pop() {
+            if self.suspicions.of(target) != Opinion::Failed {
+                return Some(target);
             }
         }
-        let all = self.live_members();
-        let count = all.len();
-        self.probe_order = pick(all, count, random);
+        let members = self.live_members();
+        let count = members.len();
+        self.probe_order = pick_random(members, count, seed);
         self.probe_order.pop()
     }
 
@@ -192,13 +194,13 @@ impl Swim {
             .collect()
     }
 
-    fn ping(&mut self, to: u32, number: u32, out: &mut Vec<Output<SwimMessage>>) {
-        let message = SwimMessage::Ping(number, self.news(to));
+    fn ping(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
+        let message = SwimMessage::Ping(sequence, self.news(to));
         out.push(Output::Send { to, message });
     }
 
-    fn ack(&mut self, to: u32, number: u32, out: &mut Vec<Output<SwimMessage>>) {
-        let message = SwimMessage::Ack(number, self.news(to));
+    fn ack(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
+        let message = SwimMessage::Ack(sequence, self.news(to));
         out.push(Output::Send { to, message });
     }
 
@@ -207,10 +209,10 @@ impl Swim {
         let Some((member, number)) = self.pending_probe else {
             return;
         };
-        let mut others = self.live_members();
-        others.retain(|other| *other != member);
-        let random = draw.below(u32::MAX);
-        for to in pick(others, self.settings.helpers as usize, random) {
+        let mut candidates = self.live_members();
+        candidates.retain(|other| *other != member);
+        let seed = draw.below(u32::MAX);
+        for to in pick_random(candidates, self.settings.helpers as usize, seed) {
             let message = SwimMessage::Ask {
                 member,
                 number,
@@ -221,14 +223,14 @@ impl Swim {
     }
 
     /// Completes the local probe, or forwards the acknowledgement of an indirect ping.
-    fn handle_ack(&mut self, number: u32, out: &mut Vec<Output<SwimMessage>>) {
+    fn handle_ack(&mut self, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
         if self
             .pending_probe
-            .is_some_and(|(_, pending_probe)| pending_probe == number)
+            .is_some_and(|(_, probe_sequence)| probe_sequence == sequence)
         {
             self.pending_probe = None;
-        } else if let Some((whose, number)) = self.relays.remove(&number) {
-            self.ack(whose, number, out);
+        } else if let Some((requester, requester_sequence)) = self.relays.remove(&sequence) {
+            self.ack(requester, requester_sequence, out);
         }
     }
 
@@ -241,9 +243,9 @@ impl Swim {
     }
 
     /// Queues a member's status for gossip, replacing older updates about it.
-    fn queue_gossip(&mut self, of: u32) {
-        self.gossip_queue.retain(|(fact, _)| fact.of != of);
-        self.gossip_queue.push((self.fact(of), 0));
+    fn queue_gossip(&mut self, member: u32) {
+        self.gossip_queue.retain(|(fact, _)| fact.of != member);
+        self.gossip_queue.push((self.fact(member), 0));
     }
 
     fn fact(&self, of: u32) -> Fact {
@@ -256,18 +258,19 @@ impl Swim {
 
     /// The updates to piggyback: first any suspicion or failure of the receiver, then the least transmitted ones.
     fn news(&mut self, to: u32) -> News {
-        let against = Some(self.fact(to)).filter(|fact| fact.opinion != Opinion::Up);
-        let mut news: News = against.into_iter().collect();
-        netsplit_base::sort::by_key(&mut self.gossip_queue, |(_, told)| *told);
-        let room = MAX_UPDATES - news.len();
-        for (fact, told) in self.gossip_queue.iter_mut().take(room) {
-            *told += 1;
+        let receiver_update = Some(self.fact(to)).filter(|fact| fact.opinion != Opinion::Up);
+        let mut news: News = receiver_update.into_iter().collect();
+        netsplit_base::sort::by_key(&mut self.gossip_queue, |(_, transmissions)| *transmissions);
+        let free_slots = MAX_UPDATES - news.len();
+        for (fact, transmissions) in self.gossip_queue.iter_mut().take(free_slots) {
+            *transmissions += 1;
             if fact.of != to {
                 news.push(*fact);
             }
         }
-        let most = RETRANSMIT_MULTIPLIER * (self.size.ilog10() + 1);
-        self.gossip_queue.retain(|(_, told)| *told < most);
+        let max_transmissions = RETRANSMIT_MULTIPLIER * (self.size.ilog10() + 1);
+        self.gossip_queue
+            .retain(|(_, transmissions)| *transmissions < max_transmissions);
         news
     }
 
@@ -335,12 +338,12 @@ impl Swim {
 }
 
 /// Picks `count` random members by a partial Fisher-Yates shuffle.
-fn pick(mut members: Vec<u32>, count: usize, random: u32) -> Vec<u32> {
+fn pick_random(mut members: Vec<u32>, count: usize, seed: u32) -> Vec<u32> {
     let count = count.min(members.len());
     for index in 0..count {
-        let left = (members.len() - index) as u64;
-        let other = ((mixed((u64::from(random) << 32) | index as u64) >> 32) * left) >> 32;
-        members.swap(index, index + other as usize);
+        let remaining = (members.len() - index) as u64;
+        let offset = ((mixed((u64::from(seed) << 32) | index as u64) >> 32) * remaining) >> 32;
+        members.swap(index, index + offset as usize);
     }
     members.truncate(count);
     members
@@ -369,7 +372,7 @@ impl Detector for Swim {
             Input::Woken(wake) => match self.suspicions.member(wake) {
                 None if self
                     .pending_probe
-                    .is_some_and(|(_, pending_probe)| pending_probe == wake.setting) =>
+                    .is_some_and(|(_, sequence)| sequence == wake.setting) =>
                 {
                     self.ping_indirectly(draw, out);
                 }

@@ -44,10 +44,10 @@ struct Group<D: Detector> {
 }
 
 impl<D: Detector> Group<D> {
-    fn new(size: u32, make: impl Fn(u32) -> D) -> Self {
+    fn new(size: u32, make_detector: impl Fn(u32) -> D) -> Self {
         let start = |member| ((Instant::ZERO, u64::from(member)), (member, Input::Started));
         Self {
-            members: (0..size).map(make).collect(),
+            members: (0..size).map(make_detector).collect(),
             queue: (0..size).map(start).collect(),
             now: Instant::ZERO,
             steps: u64::from(size),
@@ -63,10 +63,10 @@ impl<D: Detector> Group<D> {
         self.luck.draw(Entity::named("group"), Purpose::Timer, key)
     }
 
-    fn later(&mut self, span: Span, receiver: u32, input: Input<D::Message>) {
+    fn schedule(&mut self, delay: Span, receiver: u32, input: Input<D::Message>) {
         self.steps += 1;
         self.queue
-            .insert((self.now + span, self.steps), (receiver, input));
+            .insert((self.now + delay, self.steps), (receiver, input));
     }
 
     /// Runs until this time, in seconds.
@@ -92,12 +92,12 @@ impl<D: Detector> Group<D> {
             match output {
                 Output::Send { to, message } if !(self.is_lost)(me, to) => {
                     let message = Input::Received { from: me, message };
-                    self.later(Span::from_millis(10), to, message);
+                    self.schedule(Span::from_millis(10), to, message);
                 }
                 Output::Send { .. } => {}
                 Output::Wake { wake, min, max } => {
-                    let span = min + (max - min).scaled(self.draw().second());
-                    self.later(span, me, Input::Woken(wake));
+                    let delay = min + (max - min).scaled(self.draw().second());
+                    self.schedule(delay, me, Input::Woken(wake));
                 }
                 Output::Thinks { of, opinion } => {
                     self.status_changes.push((self.now, me, of, opinion));
@@ -113,30 +113,33 @@ impl<D: Detector> Group<D> {
     fn restart(&mut self, member: u32) {
         self.down.retain(|other| *other != member);
         self.queue.retain(|_, (receiver, _)| *receiver != member);
-        self.later(Span::ZERO, member, Input::Started);
+        self.schedule(Span::ZERO, member, Input::Started);
     }
 
     /// The status of a member according to every other running member.
-    fn opinions(&self, of: u32) -> Vec<Opinion> {
-        let others = others(self.members.len() as u32, of);
+    fn opinions(&self, subject: u32) -> Vec<Opinion> {
+        let others = others(self.members.len() as u32, subject);
         others
             .filter(|member| !self.down.contains(member))
-            .map(|member| self.members[member as usize].opinion(of))
+            .map(|member| self.members[member as usize].opinion(subject))
             .collect()
     }
 
     /// The time at which a member was first declared failed, in seconds.
     fn noticed(&self, member: u32) -> Option<f64> {
         let mut status_changes = self.status_changes.iter();
-        let first =
-            status_changes.find(|thought| (thought.2, thought.3) == (member, Opinion::Failed));
-        first.map(|thought| thought.0.as_secs())
+        let first_failure =
+            status_changes.find(|change| (change.2, change.3) == (member, Opinion::Failed));
+        first_failure.map(|change| change.0.as_secs())
     }
 }
 
 /// Checks that a detector notices a crash and a recovery.
-fn crash_and_return<D: Detector>(make: impl Fn(u32) -> D, longest: f64) {
-    let mut group = Group::new(8, make);
+fn check_crash_and_recovery<D: Detector>(
+    make_detector: impl Fn(u32) -> D,
+    max_detection_secs: f64,
+) {
+    let mut group = Group::new(8, make_detector);
     group.until(20.0);
     assert_eq!(
         group.status_changes,
@@ -144,9 +147,9 @@ fn crash_and_return<D: Detector>(make: impl Fn(u32) -> D, longest: f64) {
         "nobody is doubted without a reason"
     );
     group.crash(3);
-    group.until(20.0 + longest);
-    let noticed = group.noticed(3).expect("somebody has noticed it");
-    assert!(noticed > 20.0, "{noticed}");
+    group.until(20.0 + max_detection_secs);
+    let detected_at = group.noticed(3).expect("somebody has noticed it");
+    assert!(detected_at > 20.0, "{detected_at}");
     group.until(40.0);
     assert_eq!(group.opinions(3), [Opinion::Failed; 7]);
     group.restart(3);
@@ -154,14 +157,14 @@ fn crash_and_return<D: Detector>(make: impl Fn(u32) -> D, longest: f64) {
     for member in 0..8 {
         assert_eq!(group.opinions(member), [Opinion::Up; 7], "of {member}");
     }
-    let wrong = |thought: &&(Instant, u32, u32, Opinion)| thought.2 != 3;
-    assert_eq!(group.status_changes.iter().find(wrong), None);
+    let is_false_positive = |change: &&(Instant, u32, u32, Opinion)| change.2 != 3;
+    assert_eq!(group.status_changes.iter().find(is_false_positive), None);
 }
 
 #[test]
 fn every_detector_notices_a_crash_and_a_recovery() {
     let timeout = Span::from_millis(3000);
-    crash_and_return(
+    check_crash_and_recovery(
         |me| Heartbeats::<FixedTimeout>::new(PACE, timeout, me, 8),
         3.1,
     );
@@ -171,9 +174,9 @@ fn every_detector_notices_a_crash_and_a_recovery() {
         least_deviation: Span::from_millis(100),
         expected: SECOND,
     };
-    crash_and_return(|me| Heartbeats::<PhiAccrual>::new(PACE, phi, me, 8), 2.5);
-    crash_and_return(|me| Probes::new(PACE, PROBE, me, 8), 3.4);
-    crash_and_return(|me| Swim::new(PACE, SWIM, me, 8), 15.0);
+    check_crash_and_recovery(|me| Heartbeats::<PhiAccrual>::new(PACE, phi, me, 8), 2.5);
+    check_crash_and_recovery(|me| Probes::new(PACE, PROBE, me, 8), 3.4);
+    check_crash_and_recovery(|me| Swim::new(PACE, SWIM, me, 8), 15.0);
 }
 
 #[test]
@@ -183,18 +186,22 @@ fn silence_within_the_grace_period_is_no_failure() {
         ..PACE
     };
     let timeout = Span::from_millis(2000);
-    for (silent, alarms) in [(4.0, 0), (8.0, 4)] {
+    for (silent_secs, expected_failures) in [(4.0, 0), (8.0, 4)] {
         let mut group = Group::new(5, |me| {
             Heartbeats::<FixedTimeout>::new(pace, timeout, me, 5)
         });
         group.until(10.0);
         group.is_lost = |from, _| from == 2;
-        group.until(10.0 + silent);
+        group.until(10.0 + silent_secs);
         group.is_lost = |_, _| false;
         group.until(30.0);
         let status_changes = group.status_changes.iter();
-        let failed = status_changes.filter(|thought| thought.3 == Opinion::Failed);
-        assert_eq!(failed.count(), alarms, "silent for {silent} s");
+        let failures = status_changes.filter(|change| change.3 == Opinion::Failed);
+        assert_eq!(
+            failures.count(),
+            expected_failures,
+            "silent for {silent_secs} s"
+        );
         assert_eq!(group.opinions(2), [Opinion::Up; 4]);
     }
 }
@@ -202,8 +209,8 @@ fn silence_within_the_grace_period_is_no_failure() {
 #[test]
 fn a_probe_fails_at_its_failure_threshold() {
     let mut probe = Probe::new(true);
-    let ends = [false, false, true, false, false, false, false, true];
-    let changes = ends.map(|answered| probe.ended(PROBE, answered));
+    let results = [false, false, true, false, false, false, false, true];
+    let changes = results.map(|answered| probe.ended(PROBE, answered));
     let expected = [false, false, false, false, false, true, false, true];
     assert_eq!(changes, expected);
     assert!(probe.is_ready());
@@ -211,7 +218,7 @@ fn a_probe_fails_at_its_failure_threshold() {
 
 #[test]
 fn swim_pings_indirectly_before_it_suspects() {
-    let group = |helpers| {
+    let count_status_changes = |helpers| {
         let settings = SwimSettings { helpers, ..SWIM };
         let mut group = Group::new(6, |me| Swim::new(PACE, settings, me, 6));
         // Only the link between members 0 and 1 loses messages.
@@ -219,8 +226,8 @@ fn swim_pings_indirectly_before_it_suspects() {
         group.until(60.0);
         group.status_changes.len()
     };
-    assert!(group(0) > 0);
-    assert_eq!(group(1), 0);
+    assert!(count_status_changes(0) > 0);
+    assert_eq!(count_status_changes(1), 0);
 }
 
 #[test]
@@ -255,7 +262,7 @@ fn a_group_merges_after_a_partition_heals() {
 fn round_robin_probes_each_member_within_two_rounds() {
     for seed in 0..50 {
         let mut detector = Swim::new(PACE, SWIM, 0, 8);
-        let mut last = [0; 8];
+        let mut last_probe_period = [0; 8];
         for period in 1..200 {
             let key = DrawKey::ordinal(period);
             let draw = Luck::new(Seed(seed)).draw(Entity::named("swim"), Purpose::Timer, key);
@@ -268,11 +275,11 @@ fn round_robin_probes_each_member_within_two_rounds() {
             else {
                 panic!("{out:?}");
             };
-            assert!(period - last[to as usize] < 2 * 8);
-            last[to as usize] = period;
+            assert!(period - last_probe_period[to as usize] < 2 * 8);
+            last_probe_period[to as usize] = period;
             let message = SwimMessage::Ack(number, Vec::new());
-            let answer = Input::Received { from: to, message };
-            detector.step(Instant::ZERO, answer, draw, &mut out);
+            let ack = Input::Received { from: to, message };
+            detector.step(Instant::ZERO, ack, draw, &mut out);
         }
     }
 }

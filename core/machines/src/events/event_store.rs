@@ -62,11 +62,11 @@ pub enum Appended {
 pub struct EventStore {
     /// Durable: the latest snapshot.
     snapshot: Snapshot,
-    /// Durable: the code version that last started from the first event. Later versions may have extended its snapshot.
+    /// Durable: the event handler version that last replayed the log from the start. Later versions may have extended the snapshot that it built.
     code: u32,
     /// Volatile: the newest event of each entity in the log, durable or not.
     newest: SortedMap<u32, u32>,
-    /// Volatile: every event in the log.
+    /// Volatile: the IDs of all events in the log.
     known: SortedSet<u32>,
     /// Volatile: the state after applying the durable events.
     entities: SortedMap<u32, Entity>,
@@ -78,7 +78,7 @@ pub struct EventStore {
     next: Option<Snapshot>,
 }
 
-/// The state after some event.
+/// The state of the entities after a prefix of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Snapshot {
     entities: SortedMap<u32, Entity>,
@@ -89,18 +89,18 @@ struct Snapshot {
 impl EventStore {
     /// Appends an event, unless it is a duplicate or the entity's version differs from `expected` (optimistic concurrency control).
     pub fn append(&mut self, event: EntityEvent, expected: Expected) -> Appended {
-        let newest = self.newest.get(&event.entity).copied();
+        let newest_id = self.newest.get(&event.entity).copied();
         if self.known.contains(&event.id) {
             Appended::Known
-        } else if expected == Expected::Any || expected == Expected::Newest(newest) {
-            self.note(event);
+        } else if expected == Expected::Any || expected == Expected::Newest(newest_id) {
+            self.index_event(event);
             Appended::New
         } else {
             Appended::Refused
         }
     }
 
-    fn note(&mut self, event: EntityEvent) {
+    fn index_event(&mut self, event: EntityEvent) {
         self.known.insert(event.id);
         self.newest.insert(event.entity, event.id);
     }
@@ -131,8 +131,8 @@ impl EventStore {
 
     /// True if the entity has an event that was appended but not yet applied, and so may not be durable.
     pub fn is_ahead(&self, entity: u32) -> bool {
-        let applied = self.entities.get(&entity).map(|state| state.newest);
-        self.newest.get(&entity).copied() != applied
+        let applied_id = self.entities.get(&entity).map(|state| state.newest);
+        self.newest.get(&entity).copied() != applied_id
     }
 
     /// Number of events covered by the latest snapshot, which a restart need not replay.
@@ -142,10 +142,13 @@ impl EventStore {
 
     /// Starts a snapshot of the current state, and returns the number of entities that it covers.
     pub fn begin_snapshot(&mut self) -> usize {
-        let changed = std::mem::take(&mut self.changed);
-        let state = |entity: u32| Some((entity, self.entity(entity)?));
+        let changed_entities = std::mem::take(&mut self.changed);
+        let with_state = |entity: u32| Some((entity, self.entity(entity)?));
         self.next = Some(Snapshot {
-            entities: changed.into_iter().filter_map(state).collect(),
+            entities: changed_entities
+                .into_iter()
+                .filter_map(with_state)
+                .collect(),
             events: self.applied,
         });
         self.entities.len()
@@ -153,9 +156,9 @@ impl EventStore {
 
     /// Installs the pending snapshot once it is durable. Returns the number of events that it covers.
     pub fn end_snapshot(&mut self) -> usize {
-        if let Some(next) = self.next.take() {
-            self.snapshot.entities.extend(next.entities);
-            self.snapshot.events = next.events;
+        if let Some(pending_snapshot) = self.next.take() {
+            self.snapshot.entities.extend(pending_snapshot.entities);
+            self.snapshot.events = pending_snapshot.events;
         }
         self.snapshot.events
     }
@@ -187,16 +190,16 @@ impl EventStore {
         times: impl Fn(&EntityEvent) -> i32,
     ) -> (usize, usize) {
         for event in log {
-            self.note(*event);
+            self.index_event(*event);
         }
         self.entities.clone_from(&self.snapshot.entities);
         self.applied = self.snapshot.events;
-        let read = self.entities.len();
-        let since = log.get(self.snapshot.events..).unwrap_or_default();
-        for event in since {
+        let loaded_count = self.entities.len();
+        let later_events = log.get(self.snapshot.events..).unwrap_or_default();
+        for event in later_events {
             self.apply(*event, times(event));
         }
-        (read, since.len())
+        (loaded_count, later_events.len())
     }
 }
 
@@ -212,8 +215,12 @@ mod tests {
         }
     }
 
-    /// Appends and applies events of two entities in turn.
-    fn filled(store: &mut EventStore, log: &mut Vec<EntityEvent>, events: std::ops::Range<u32>) {
+    /// Appends and applies events, alternating between two entities.
+    fn append_events(
+        store: &mut EventStore,
+        log: &mut Vec<EntityEvent>,
+        events: std::ops::Range<u32>,
+    ) {
         for id in events {
             let event = event(id % 2, id);
             assert_eq!(store.append(event, Expected::Any), Appended::New);
@@ -229,13 +236,13 @@ mod tests {
     #[test]
     fn a_second_append_with_the_same_expected_version_is_rejected() {
         let mut store = EventStore::default();
-        let nothing = Expected::Newest(None);
-        assert_eq!(store.append(event(7, 1), nothing), Appended::New);
-        assert_eq!(store.append(event(7, 2), nothing), Appended::Refused);
-        assert_eq!(store.append(event(8, 2), nothing), Appended::New);
-        let first = Expected::Newest(Some(1));
-        assert_eq!(store.append(event(7, 3), first), Appended::New);
-        assert_eq!(store.append(event(7, 3), first), Appended::Known);
+        let expect_empty = Expected::Newest(None);
+        assert_eq!(store.append(event(7, 1), expect_empty), Appended::New);
+        assert_eq!(store.append(event(7, 2), expect_empty), Appended::Refused);
+        assert_eq!(store.append(event(8, 2), expect_empty), Appended::New);
+        let expect_event_one = Expected::Newest(Some(1));
+        assert_eq!(store.append(event(7, 3), expect_event_one), Appended::New);
+        assert_eq!(store.append(event(7, 3), expect_event_one), Appended::Known);
         assert_eq!(store.append(event(7, 4), Expected::Any), Appended::New);
     }
 
@@ -257,32 +264,32 @@ mod tests {
     #[test]
     fn a_restart_replays_only_events_after_the_last_complete_snapshot() {
         let (mut store, mut log) = (EventStore::default(), Vec::new());
-        filled(&mut store, &mut log, 1..11);
+        append_events(&mut store, &mut log, 1..11);
         assert_eq!(store.begin_snapshot(), 2);
-        filled(&mut store, &mut log, 11..14);
+        append_events(&mut store, &mut log, 11..14);
         store.end_snapshot();
         assert_eq!(store.saved(), 10);
-        filled(&mut store, &mut log, 14..16);
+        append_events(&mut store, &mut log, 14..16);
         // The crash interrupts this snapshot.
         store.begin_snapshot();
-        let before = balances(&store);
+        let balances_before_crash = balances(&store);
         store.crash();
         assert_eq!(store.recover(&log, |_| 1), (2, 5));
-        assert_eq!(balances(&store), before);
+        assert_eq!(balances(&store), balances_before_crash);
         assert_eq!(store.append(log[3], Expected::Any), Appended::Known);
         // The next snapshot includes all changes, even those from before the crash.
         store.begin_snapshot();
         store.end_snapshot();
         store.crash();
         assert_eq!(store.recover(&log, |_| 1), (2, 0));
-        assert_eq!(balances(&store), before);
+        assert_eq!(balances(&store), balances_before_crash);
     }
 
     #[test]
     fn a_corrupt_snapshot_persists_until_it_is_discarded() {
         let (mut store, mut log) = (EventStore::default(), Vec::new());
-        filled(&mut store, &mut log, 1..5);
-        let right = balances(&store);
+        append_events(&mut store, &mut log, 1..5);
+        let correct_balances = balances(&store);
         store.apply(log[3], 1);
         log.push(log[3]);
         store.begin_snapshot();
@@ -291,15 +298,15 @@ mod tests {
         store.crash();
         store.distrust(0);
         store.recover(&log, |_| 1);
-        assert_ne!(balances(&store), right);
+        assert_ne!(balances(&store), correct_balances);
         // A new snapshot of the corrupt state preserves the error.
         store.begin_snapshot();
         store.end_snapshot();
-        for (version, replayed) in [(1, 4), (1, 4), (2, 4)] {
+        for (version, replay_count) in [(1, 4), (1, 4), (2, 4)] {
             store.crash();
             store.distrust(version);
-            assert_eq!(store.recover(&log, |_| 1), (0, replayed));
-            assert_eq!(balances(&store), right);
+            assert_eq!(store.recover(&log, |_| 1), (0, replay_count));
+            assert_eq!(balances(&store), correct_balances);
         }
     }
 }

@@ -170,14 +170,14 @@ impl Group {
         }
     }
 
-    /// Asks all members that are up to join.
+    /// Starts a rebalance, in which every live member must rejoin.
     fn start_rebalance(&mut self, changes: &mut Vec<GroupChange>) {
-        let mut missing = 0;
+        let mut live_count = 0;
         for member in &mut self.members {
             member.has_joined = false;
-            missing += u32::from(member.is_up);
+            live_count += u32::from(member.is_up);
         }
-        self.missing = Some(missing);
+        self.missing = Some(live_count);
         changes.push(GroupChange::Rebalances);
     }
 
@@ -190,46 +190,50 @@ impl Group {
 
     /// Revokes and returns all of a member's partitions.
     fn revoke_all(&mut self, member: u16) -> SortedSet<u16> {
-        let taken = std::mem::take(&mut self.members[member as usize].partitions);
-        for partition in &taken {
+        let revoked_partitions = std::mem::take(&mut self.members[member as usize].partitions);
+        for partition in &revoked_partitions {
             self.owners[*partition as usize] = None;
         }
-        taken
+        revoked_partitions
     }
 
     /// Assigns unowned partitions to the least loaded members, then moves partitions until the counts differ by at most one.
     fn assign_partitions(&mut self, changes: &mut Vec<GroupChange>) {
-        let up = (0..)
+        let live_members = (0..)
             .zip(&self.members)
             .filter(|(_, consumer)| consumer.is_up);
-        let mut counts: SortedSet<(usize, u16)> = up
+        let mut counts: SortedSet<(usize, u16)> = live_members
             .map(|(index, consumer)| (consumer.partitions.len(), index))
             .collect();
         for partition in 0..self.owners.len() as u16 {
             if self.owners[partition as usize].is_none() {
-                let Some((count, fewest)) = counts.pop_first() else {
+                let Some((count, least_loaded)) = counts.pop_first() else {
                     return;
                 };
-                self.assign(partition, fewest, changes);
-                counts.insert((count + 1, fewest));
+                self.assign(partition, least_loaded, changes);
+                counts.insert((count + 1, least_loaded));
             }
         }
-        while let (Some(&(few, to)), Some(&(many, from))) = (counts.first(), counts.last())
-            && few + 1 < many
+        while let (Some(&(min_count, to)), Some(&(max_count, from))) =
+            (counts.first(), counts.last())
+            && min_count + 1 < max_count
             && let Some(partition) = self.members[from as usize].partitions.pop_last()
         {
             changes.push(GroupChange::GivenUp { partition });
             self.assign(partition, to, changes);
-            counts.remove(&(few, to));
-            counts.remove(&(many, from));
-            counts.extend([(few + 1, to), (many - 1, from)]);
+            counts.remove(&(min_count, to));
+            counts.remove(&(max_count, from));
+            counts.extend([(min_count + 1, to), (max_count - 1, from)]);
         }
     }
 
-    fn assign(&mut self, partition: u16, by: u16, changes: &mut Vec<GroupChange>) {
-        self.owners[partition as usize] = Some(by);
-        self.members[by as usize].partitions.insert(partition);
-        changes.push(GroupChange::Owned { partition, by });
+    fn assign(&mut self, partition: u16, owner: u16, changes: &mut Vec<GroupChange>) {
+        self.owners[partition as usize] = Some(owner);
+        self.members[owner as usize].partitions.insert(partition);
+        changes.push(GroupChange::Owned {
+            partition,
+            by: owner,
+        });
     }
 }
 
@@ -240,7 +244,7 @@ mod tests {
     use super::*;
     use GroupChange::{GivenUp, Orphaned, Owned, Rebalances};
 
-    fn started(rebalance: Rebalance, partitions: u16, members: u16) -> Group {
+    fn started_group(rebalance: Rebalance, partitions: u16, members: u16) -> Group {
         let mut group = Group::new(rebalance, partitions, members);
         group.start(&mut Vec::new());
         group
@@ -266,7 +270,7 @@ mod tests {
 
     #[test]
     fn partitions_are_assigned_round_robin_and_stay_assigned() {
-        let mut group = started(Rebalance::Eager, 5, 2);
+        let mut group = started_group(Rebalance::Eager, 5, 2);
         let expected = [0, 1, 0, 1, 0].map(Some);
         assert_eq!(owners(&group), expected);
         assert_eq!(heard(&mut group, 1), []);
@@ -275,18 +279,18 @@ mod tests {
 
     #[test]
     fn a_cooperative_rebalance_moves_only_the_failed_members_partitions() {
-        let mut group = started(Rebalance::Cooperative, 6, 3);
+        let mut group = started_group(Rebalance::Cooperative, 6, 3);
         let orphaned = [1, 4].map(|partition| Orphaned { partition });
         assert_eq!(failed(&mut group, 1)[..2], orphaned);
         assert_eq!(heard(&mut group, 0), [], "it waits for the other one");
         assert_eq!(heard(&mut group, 0), [], "it has joined already");
-        let moved = [(1, 0), (4, 2)].map(|(partition, by)| Owned { partition, by });
-        assert_eq!(heard(&mut group, 2), moved);
+        let assignments = [(1, 0), (4, 2)].map(|(partition, by)| Owned { partition, by });
+        assert_eq!(heard(&mut group, 2), assignments);
     }
 
     #[test]
     fn an_eager_rebalance_revokes_all_partitions_until_every_member_has_joined() {
-        let mut group = started(Rebalance::Eager, 4, 2);
+        let mut group = started_group(Rebalance::Eager, 4, 2);
         failed(&mut group, 1);
         heard(&mut group, 0);
         assert_eq!(owners(&group), [Some(0); 4], "it is alone");
@@ -300,18 +304,18 @@ mod tests {
 
     #[test]
     fn a_new_cooperative_member_takes_partitions_from_the_most_loaded() {
-        let mut group = started(Rebalance::Cooperative, 4, 2);
+        let mut group = started_group(Rebalance::Cooperative, 4, 2);
         failed(&mut group, 1);
         heard(&mut group, 0);
         heard(&mut group, 1);
         let changes = heard(&mut group, 0);
-        let moved = |partition| [GivenUp { partition }, Owned { partition, by: 1 }];
-        assert_eq!(changes, [moved(3), moved(2)].concat());
+        let reassignment = |partition| [GivenUp { partition }, Owned { partition, by: 1 }];
+        assert_eq!(changes, [reassignment(3), reassignment(2)].concat());
     }
 
     #[test]
     fn a_restart_starts_a_rebalance_that_waits_for_the_restarted_member() {
-        let mut group = started(Rebalance::Cooperative, 2, 2);
+        let mut group = started_group(Rebalance::Cooperative, 2, 2);
         let mut changes = Vec::new();
         group.restarted(1, &mut changes);
         assert_eq!(changes, [Orphaned { partition: 1 }, Rebalances]);
@@ -322,7 +326,7 @@ mod tests {
 
     #[test]
     fn partitions_are_unassigned_until_a_member_joins() {
-        let mut group = started(Rebalance::Eager, 2, 1);
+        let mut group = started_group(Rebalance::Eager, 2, 1);
         failed(&mut group, 0);
         assert_eq!(owners(&group), [None; 2]);
         assert_eq!(failed(&mut group, 0), [], "it is known");
@@ -335,21 +339,21 @@ mod tests {
     #[test]
     fn partitions_end_evenly_assigned_after_random_failures() {
         for seed in 0..100 {
-            let luck = Luck::new(Seed(seed));
-            let draw = |turn, below| {
+            let rng = Luck::new(Seed(seed));
+            let draw = |turn, bound| {
                 let key = DrawKey::ordinal(turn);
-                let draw = luck.draw(Entity::named("test"), Purpose::Timer, key);
-                draw.below(below) as u16
+                let draw = rng.draw(Entity::named("test"), Purpose::Timer, key);
+                draw.below(bound) as u16
             };
             let rebalance = [Rebalance::Eager, Rebalance::Cooperative][seed as usize % 2];
-            let mut group = started(rebalance, 7, 4);
+            let mut group = started_group(rebalance, 7, 4);
             for turn in 0..60 {
                 match draw(turn << 1, 3) {
                     0 => failed(&mut group, draw(turn << 1 | 1, 4)),
                     _ => heard(&mut group, draw(turn << 1 | 1, 4)),
                 };
-                let up = |owner: &u16| group.members[*owner as usize].is_up;
-                assert!(owners(&group).iter().flatten().all(up), "seed {seed}");
+                let is_live = |owner: &u16| group.members[*owner as usize].is_up;
+                assert!(owners(&group).iter().flatten().all(is_live), "seed {seed}");
             }
             for member in [0, 1, 2, 3, 0, 1, 2, 3] {
                 heard(&mut group, member);

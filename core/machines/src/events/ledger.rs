@@ -90,9 +90,9 @@ struct Order {
     complete: u32,
     /// Events buffered behind a gap.
     buffered: SortedSet<u32>,
-    /// Events waiting for their guard.
+    /// Events that wait until the order reaches a state in which they are allowed.
     waiting: Vec<Meaning>,
-    /// Number of events of the last replay.
+    /// Number of events processed by the last replay.
     replayed: usize,
 }
 
@@ -133,65 +133,67 @@ impl Ledger {
 impl Order {
     fn hear(
         &mut self,
-        (event_type, number): (Meaning, u32),
-        willing: bool,
+        (event_type, sequence): (Meaning, u32),
+        has_stock: bool,
         rule: Rule,
         transitions: &[Transition],
     ) -> Vec<Change> {
-        let is_known = self.received.insert(number, event_type).is_some();
-        if is_known && rule != Rule::Trust {
+        let is_duplicate = self.received.insert(sequence, event_type).is_some();
+        if is_duplicate && rule != Rule::Trust {
             return Vec::new();
         }
-        let next = match rule {
+        let next_transition = match rule {
             Rule::Trust | Rule::Deduplicate => transitions
                 .iter()
                 .find(|transition| transition.on == event_type),
-            Rule::State => self.allowed(event_type, transitions),
+            Rule::State => self.allowed_transition(event_type, transitions),
             Rule::Sequence => {
-                self.buffered.insert(number);
+                self.buffered.insert(sequence);
                 None
             }
-            Rule::Replay => return self.replay(number, willing, transitions),
+            Rule::Replay => return self.replay(sequence, has_stock, transitions),
         };
-        next.map_or_else(Vec::new, |next| self.apply_transition(*next, willing))
+        next_transition.map_or_else(Vec::new, |transition| {
+            self.apply_transition(*transition, has_stock)
+        })
     }
 
     /// Processes buffered events whose predecessors have all arrived.
-    fn release(&mut self, willing: bool, transitions: &[Transition]) -> Vec<Change> {
+    fn release(&mut self, has_stock: bool, transitions: &[Transition]) -> Vec<Change> {
         let mut changes = Vec::new();
         while let Some(&event_type) = self.received.get(&(self.complete + 1)) {
             self.complete += 1;
             if self.buffered.remove(&self.complete) {
-                changes.extend(self.apply_when_allowed(event_type, willing, transitions));
+                changes.extend(self.apply_when_allowed(event_type, has_stock, transitions));
             }
         }
         changes
     }
 
-    /// The transition for an event whose guard holds, if there is one.
-    fn allowed<'a>(
+    /// The first transition for `event_type` that is allowed in the order's current state, if any.
+    fn allowed_transition<'a>(
         &self,
         event_type: Meaning,
         transitions: &'a [Transition],
     ) -> Option<&'a Transition> {
-        let holds = |transition: &&Transition| {
+        let is_allowed = |transition: &&Transition| {
             transition.on == event_type && transition.from & 1 << self.state != 0
         };
-        transitions.iter().find(holds)
+        transitions.iter().find(is_allowed)
     }
 
-    fn apply_transition(&mut self, transition: Transition, willing: bool) -> Vec<Change> {
+    fn apply_transition(&mut self, transition: Transition, has_stock: bool) -> Vec<Change> {
         self.state = transition.into;
         let mut changes = vec![Change::Entered(self.state)];
         changes.extend(transition.does.and_then(|effect| match effect {
-            Effect::Take => Some(self.take(willing)),
+            Effect::Take => Some(self.reserve_unit(has_stock)),
             Effect::Return => self.release_unit(),
         }));
         changes
     }
 
-    fn take(&mut self, willing: bool) -> Change {
-        if willing {
+    fn reserve_unit(&mut self, has_stock: bool) -> Change {
+        if has_stock {
             self.taken += 1;
             Change::Taken
         } else {
@@ -205,32 +207,38 @@ impl Order {
         Some(Change::Returned)
     }
 
-    /// Queues an event, then applies queued events for as long as any guard holds.
+    /// Queues an event, then applies queued events until none is allowed in the order's state.
     fn apply_when_allowed(
         &mut self,
         event_type: Meaning,
-        willing: bool,
+        has_stock: bool,
         transitions: &[Transition],
     ) -> Vec<Change> {
         self.waiting.push(event_type);
         let mut changes = Vec::new();
         while let Some((index, next)) = self.next_enabled(transitions) {
             self.waiting.remove(index);
-            changes.extend(self.apply_transition(next, willing));
+            changes.extend(self.apply_transition(next, has_stock));
         }
         changes
     }
 
-    /// The index and transition of the first queued event whose guard holds.
+    /// The index and transition of the first queued event that is allowed in the order's state.
     fn next_enabled(&self, transitions: &[Transition]) -> Option<(usize, Transition)> {
         let mut waiting = self.waiting.iter().enumerate();
-        waiting
-            .find_map(|(index, event_type)| Some((index, *self.allowed(*event_type, transitions)?)))
+        waiting.find_map(|(index, event_type)| {
+            Some((index, *self.allowed_transition(*event_type, transitions)?))
+        })
     }
 
     /// Replays all events in sequence, and returns the net changes.
-    fn replay(&mut self, number: u32, willing: bool, transitions: &[Transition]) -> Vec<Change> {
-        let before = Self {
+    fn replay(
+        &mut self,
+        sequence: u32,
+        has_stock: bool,
+        transitions: &[Transition],
+    ) -> Vec<Change> {
+        let old_state = Self {
             state: self.state,
             taken: self.taken,
             is_refused: self.is_refused,
@@ -239,32 +247,32 @@ impl Order {
         let received = std::mem::take(&mut self.received);
         // An in-order event continues the previous replay.
         let continues_replay =
-            self.replayed + 1 == received.len() && received.keys().next_back() == Some(&number);
+            self.replayed + 1 == received.len() && received.keys().next_back() == Some(&sequence);
         if !continues_replay {
             *self = Self::default();
         }
-        for (_, event_type) in received.range(if continues_replay { number } else { 0 }..) {
-            self.apply_when_allowed(*event_type, willing, transitions);
+        for (_, event_type) in received.range(if continues_replay { sequence } else { 0 }..) {
+            self.apply_when_allowed(*event_type, has_stock, transitions);
         }
         (self.replayed, self.received) = (received.len(), received);
-        self.since(&before)
+        self.changes_since(&old_state)
     }
 
-    fn since(&self, before: &Self) -> Vec<Change> {
+    fn changes_since(&self, old_state: &Self) -> Vec<Change> {
         let counts = [
             (
                 Change::Entered(self.state),
-                u32::from(self.state != before.state),
+                u32::from(self.state != old_state.state),
             ),
-            (Change::Taken, self.taken.saturating_sub(before.taken)),
-            (Change::Returned, before.taken.saturating_sub(self.taken)),
+            (Change::Taken, self.taken.saturating_sub(old_state.taken)),
+            (Change::Returned, old_state.taken.saturating_sub(self.taken)),
             (
                 Change::Refused,
-                u32::from(self.is_refused && !before.is_refused),
+                u32::from(self.is_refused && !old_state.is_refused),
             ),
         ];
-        let repeated = |(change, count)| std::iter::repeat_n(change, count as usize);
-        counts.into_iter().flat_map(repeated).collect()
+        let repeat_change = |(change, count)| std::iter::repeat_n(change, count as usize);
+        counts.into_iter().flat_map(repeat_change).collect()
     }
 }
 
@@ -285,21 +293,22 @@ mod tests {
     const REFUNDED: (Meaning, u32) = (2, 3);
 
     /// Feeds events to an order that is created, paid and refunded. Returns the changes, and the amount still reserved.
-    fn changes(rule: Rule, events: &[(Meaning, u32)], willing: bool) -> (Vec<Change>, u64) {
+    fn changes(rule: Rule, events: &[(Meaning, u32)], has_stock: bool) -> (Vec<Change>, u64) {
         let effects = [
             (0, Some(Effect::Take)),
             (1, None),
             (2, Some(Effect::Return)),
         ];
-        let chain = effects.map(|(on, does)| Transition {
+        let transitions = effects.map(|(on, does)| Transition {
             on,
             from: 1 << on,
             into: on + 1,
             does,
         });
         let mut ledger = Ledger::default();
-        let hear = |event: &(Meaning, u32)| ledger.hear(7, *event, willing, rule, &chain);
-        let changes = events.iter().flat_map(hear).collect();
+        let handle_event =
+            |event: &(Meaning, u32)| ledger.hear(7, *event, has_stock, rule, &transitions);
+        let changes = events.iter().flat_map(handle_event).collect();
         (changes, ledger.taken())
     }
 
@@ -307,57 +316,57 @@ mod tests {
     fn all_rules_agree_on_in_order_events() {
         for rule in RULES {
             let expected = vec![Entered(1), Taken, Entered(2), Entered(3), Returned];
-            let found = changes(rule, &[CREATED, PAID, REFUNDED], true);
-            assert_eq!(found, (expected, 0), "{rule:?}");
+            let actual = changes(rule, &[CREATED, PAID, REFUNDED], true);
+            assert_eq!(actual, (expected, 0), "{rule:?}");
         }
     }
 
     #[test]
     fn out_of_order_events_are_applied_buffered_or_dropped() {
-        let obeyed = vec![Entered(3), Entered(2), Entered(1), Taken];
-        let kept = vec![Entered(1), Taken, Entered(2), Entered(3), Returned];
-        for (rule, expected, left) in [
-            (Rule::Trust, obeyed.clone(), 1),
-            (Rule::Deduplicate, obeyed, 1),
-            (Rule::Sequence, kept, 0),
+        let in_arrival_order = vec![Entered(3), Entered(2), Entered(1), Taken];
+        let resequenced = vec![Entered(1), Taken, Entered(2), Entered(3), Returned];
+        for (rule, expected, reserved_units) in [
+            (Rule::Trust, in_arrival_order.clone(), 1),
+            (Rule::Deduplicate, in_arrival_order, 1),
+            (Rule::Sequence, resequenced, 0),
             (Rule::State, vec![Entered(1), Taken], 1),
             (Rule::Replay, vec![Entered(3)], 0),
         ] {
-            let found = changes(rule, &[REFUNDED, PAID, CREATED], true);
-            assert_eq!(found, (expected, left), "{rule:?}");
+            let actual = changes(rule, &[REFUNDED, PAID, CREATED], true);
+            assert_eq!(actual, (expected, reserved_units), "{rule:?}");
         }
     }
 
     #[test]
     fn only_the_trust_rule_applies_a_redelivered_event_twice() {
-        let left = RULES.map(|rule| changes(rule, &[CREATED, CREATED, PAID], true).1);
-        assert_eq!(left, [2, 1, 1, 1, 1]);
+        let reserved_units = RULES.map(|rule| changes(rule, &[CREATED, CREATED, PAID], true).1);
+        assert_eq!(reserved_units, [2, 1, 1, 1, 1]);
     }
 
     #[test]
     fn only_a_guard_stops_an_event_that_was_published_twice() {
-        let left = RULES.map(|rule| changes(rule, &[CREATED, (0, 2)], true).1);
-        assert_eq!(left, [2, 2, 1, 1, 1]);
+        let reserved_units = RULES.map(|rule| changes(rule, &[CREATED, (0, 2)], true).1);
+        assert_eq!(reserved_units, [2, 2, 1, 1, 1]);
     }
 
     #[test]
     fn a_lost_event_stalls_the_resequencer() {
-        let found = changes(Rule::Sequence, &[CREATED, REFUNDED], true);
-        assert_eq!(found, (vec![Entered(1), Taken], 1));
+        let actual = changes(Rule::Sequence, &[CREATED, REFUNDED], true);
+        assert_eq!(actual, (vec![Entered(1), Taken], 1));
     }
 
     #[test]
     fn a_gap_stalls_even_an_event_whose_guard_holds() {
-        let left = RULES.map(|rule| changes(rule, &[(0, 2)], true).1);
-        assert_eq!(left, [1, 1, 0, 1, 1]);
+        let reserved_units = RULES.map(|rule| changes(rule, &[(0, 2)], true).1);
+        assert_eq!(reserved_units, [1, 1, 0, 1, 1]);
     }
 
     #[test]
     fn an_unavailable_reservation_is_refused_once() {
         for rule in &RULES[1..] {
             let expected = vec![Entered(1), Refused, Entered(2), Entered(3)];
-            let found = changes(*rule, &[CREATED, PAID, CREATED, REFUNDED], false);
-            assert_eq!(found, (expected, 0), "{rule:?}");
+            let actual = changes(*rule, &[CREATED, PAID, CREATED, REFUNDED], false);
+            assert_eq!(actual, (expected, 0), "{rule:?}");
         }
     }
 }

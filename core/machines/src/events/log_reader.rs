@@ -143,8 +143,8 @@ mod tests {
         reader.step(Wakes);
         assert_eq!(reader.step(Wakes), Some(Ask(5)), "the answer was lost");
         assert_eq!(reader.step(received(5, 2, false)), Some(Work));
-        for useless in [received(5, 2, false), Wakes] {
-            assert_eq!(reader.step(useless), None);
+        for stale_input in [received(5, 2, false), Wakes] {
+            assert_eq!(reader.step(stale_input), None);
         }
         reader.step(Worked);
         assert_eq!(reader.step(received(5, 2, false)), None);

@@ -63,8 +63,8 @@ impl Outbox {
             }
             OutboxInput::Looks => self.publish_next(out),
             OutboxInput::Published { confirmed: true } => {
-                let published = self.waiting.pop_front();
-                out.extend(published.map(OutboxOutput::Forget));
+                let published_event = self.waiting.pop_front();
+                out.extend(published_event.map(OutboxOutput::Forget));
                 self.publish_next(out);
             }
             OutboxInput::Published { confirmed: false } => out.push(OutboxOutput::LookLater),
@@ -72,9 +72,9 @@ impl Outbox {
     }
 
     fn publish_next(&mut self, out: &mut Vec<OutboxOutput>) {
-        let next = self.waiting.front().copied();
-        self.is_awake = next.is_some();
-        out.extend(next.map(OutboxOutput::Publish));
+        let next_event = self.waiting.front().copied();
+        self.is_awake = next_event.is_some();
+        out.extend(next_event.map(OutboxOutput::Publish));
     }
 }
 
@@ -96,9 +96,9 @@ mod tests {
         assert_eq!(step(&mut outbox, Committed(1)), [LookLater]);
         assert_eq!(step(&mut outbox, Committed(2)), [], "it will look");
         assert_eq!(step(&mut outbox, Looks), [Publish(1)]);
-        let confirmed = Published { confirmed: true };
-        assert_eq!(step(&mut outbox, confirmed), [Forget(1), Publish(2)]);
-        assert_eq!(step(&mut outbox, confirmed), [Forget(2)]);
+        let ack = Published { confirmed: true };
+        assert_eq!(step(&mut outbox, ack), [Forget(1), Publish(2)]);
+        assert_eq!(step(&mut outbox, ack), [Forget(2)]);
         assert_eq!(step(&mut outbox, Committed(3)), [LookLater], "it sleeps");
     }
 
@@ -107,8 +107,8 @@ mod tests {
         let mut outbox = Outbox::default();
         step(&mut outbox, Committed(1));
         step(&mut outbox, Looks);
-        let silence = Published { confirmed: false };
-        assert_eq!(step(&mut outbox, silence), [LookLater]);
+        let missing_ack = Published { confirmed: false };
+        assert_eq!(step(&mut outbox, missing_ack), [LookLater]);
         assert_eq!(step(&mut outbox, Looks), [Publish(1)]);
         assert_eq!(outbox.waiting(), 1);
     }

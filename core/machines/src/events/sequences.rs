@@ -14,9 +14,9 @@ use netsplit_base::internal::SortedMap;
 /// Source: Hohpe and Woolf 2003, "Enterprise Integration Patterns", "Message Sequence" and "Resequencer".
 #[derive(Clone, Debug, Default)]
 pub struct Sequences {
-    /// Pairs of a reader and a topic.
+    /// The subscriptions, as `(reader, topic)` pairs.
     followed: Vec<(u16, u8)>,
-    /// By reader, entity and event; without an event, the last number of the entity.
+    /// Sequence numbers by `(reader, entity, event)`. The key without an event holds the entity's latest number.
     numbers: SortedMap<(u16, u32, Option<u32>), u32>,
 }
 
@@ -31,8 +31,8 @@ impl Sequences {
     /// Assigns a sequence number to an event that a broker has just accepted, separately for each consumer (reader) of `topic`.
     pub fn accept(&mut self, topic: u8, entity: u32, event: u32) {
         for index in 0..self.followed.len() {
-            let (reader, followed) = self.followed[index];
-            if followed == topic {
+            let (reader, subscribed_topic) = self.followed[index];
+            if subscribed_topic == topic {
                 self.number(reader, entity, event);
             }
         }
@@ -41,16 +41,16 @@ impl Sequences {
     /// The one-based position of `event` among the events of `entity` that consumer `reader` receives. An event not seen before gets the next
     /// number.
     pub fn number(&mut self, reader: u16, entity: u32, event: u32) -> u32 {
-        let last = self
+        let last_number = self
             .numbers
             .get(&(reader, entity, None))
             .map_or(0, |last| *last);
         let number = *self
             .numbers
             .entry((reader, entity, Some(event)))
-            .or_insert(last + 1);
+            .or_insert(last_number + 1);
         self.numbers
-            .insert((reader, entity, None), last.max(number));
+            .insert((reader, entity, None), last_number.max(number));
         number
     }
 }
@@ -61,11 +61,11 @@ mod tests {
 
     #[test]
     fn other_topics_other_entities_and_repetitions_leave_no_gap() {
-        let mut all = Sequences::default();
-        all.follow(0, 1);
+        let mut sequences = Sequences::default();
+        sequences.follow(0, 1);
         for (topic, entity, event) in [(1, 7, 10), (2, 7, 11), (1, 8, 12), (1, 7, 10), (1, 7, 13)] {
-            all.accept(topic, entity, event);
+            sequences.accept(topic, entity, event);
         }
-        assert_eq!([13, 10].map(|event| all.number(0, 7, event)), [2, 1]);
+        assert_eq!([13, 10].map(|event| sequences.number(0, 7, event)), [2, 1]);
     }
 }

@@ -160,15 +160,15 @@ impl Lane {
         (self.gate, self.fetched) = (FlowControl::Closed, 0);
     }
 
-    /// Counts an event that has left `waiting` against the current batch, or starts a batch with it.
+    /// Counts an event just removed from `waiting` as part of the current fetch batch, or starts a new batch if none is left.
     fn fetch(&mut self) {
         self.was_fetched = self.fetched > 0;
-        let batch = if self.was_fetched {
+        let batch_size = if self.was_fetched {
             self.fetched
         } else {
             MAX_BATCH
         };
-        self.fetched = self.waiting.len().min(batch - 1);
+        self.fetched = self.waiting.len().min(batch_size - 1);
     }
 }
 
@@ -190,8 +190,8 @@ impl FlowControl {
         match self {
             Self::Open => true,
             Self::Asked(0) | Self::Closed => false,
-            Self::Asked(left) => {
-                *left -= 1;
+            Self::Asked(credits) => {
+                *credits -= 1;
                 true
             }
         }
@@ -206,9 +206,9 @@ const MAX_DELIVERY_COUNT: u32 = u16::MAX as u32;
 struct Open {
     lane: usize,
     deliveries: u32,
-    /// True if its latest delivery is in flight.
+    /// True if the event's latest delivery is in flight.
     is_in_flight: bool,
-    /// True if it is past its retention and must not be redelivered.
+    /// True if the event is past its retention period and must not be redelivered.
     is_expired: bool,
 }
 
@@ -250,11 +250,11 @@ impl Subscription {
 
     /// True if attempt number `delivery` is the event's latest delivery and is still in flight.
     pub fn awaits(&self, event: u32, delivery: u32) -> bool {
-        let open = self.open.get(&event);
-        open.is_some_and(|open| open.is_in_flight && open.deliveries == delivery)
+        let outstanding = self.open.get(&event);
+        outstanding.is_some_and(|state| state.is_in_flight && state.deliveries == delivery)
     }
 
-    /// For an event in flight: whether its batch has an earlier event, and whether it has a later one.
+    /// Returns whether the fetch batch of an in-flight event has an earlier event, and whether it has a later event.
     #[doc(hidden)]
     pub fn batch_neighbours(&self, event: u32, key: u32) -> (bool, bool) {
         let lane = &self.lanes[self.lane(key) as usize];
@@ -296,23 +296,26 @@ impl Subscription {
             Input::Opened(lane) => self.open_lane(lane as usize, FlowControl::Open, out),
             Input::Asked(lane) => {
                 let lane = lane as usize;
-                let waiting = self.lanes[lane].waiting.len() as u32;
-                self.open_lane(lane, FlowControl::Asked(waiting), out);
+                let queued_count = self.lanes[lane].waiting.len() as u32;
+                self.open_lane(lane, FlowControl::Asked(queued_count), out);
             }
             Input::Closed(lane) => self.lanes[lane as usize].close(),
             Input::TakenBack(lane) => {
                 let lane = &mut self.lanes[lane as usize];
                 lane.close();
-                let last = lane.last;
-                let is_in_flight = self.open.get(&last).is_some_and(|event| event.is_in_flight);
+                let last_event = lane.last;
+                let is_in_flight = self
+                    .open
+                    .get(&last_event)
+                    .is_some_and(|event| event.is_in_flight);
                 let SubscriptionSettings { commits_first, .. } = self.settings;
                 match (is_in_flight, commits_first) {
                     (false, _) => {}
-                    (true, false) => self.reclaim(last, out),
+                    (true, false) => self.reclaim(last_event, out),
                     (true, true) => {
                         lane.busy -= 1;
-                        self.open.remove(&last);
-                        out.push(Output::Lost(last));
+                        self.open.remove(&last_event);
+                        out.push(Output::Lost(last_event));
                     }
                 }
             }
@@ -320,23 +323,23 @@ impl Subscription {
         }
     }
 
-    fn open_lane(&mut self, lane: usize, gate: FlowControl, out: &mut Vec<Output>) {
-        self.lanes[lane].gate = gate;
+    fn open_lane(&mut self, lane: usize, flow_control: FlowControl, out: &mut Vec<Output>) {
+        self.lanes[lane].gate = flow_control;
         self.deliver_next(lane, out);
     }
 
     /// True if an event has reached the delivery limit.
-    fn is_exhausted(&self, open: Open) -> bool {
+    fn is_exhausted(&self, outstanding: Open) -> bool {
         let limit = self.settings.deliveries;
-        limit.is_some_and(|limit| open.deliveries >= limit)
+        limit.is_some_and(|limit| outstanding.deliveries >= limit)
     }
 
-    /// The consumer of an event in a closed lane is gone. The event is delivered again, unless that was its last delivery.
+    /// Takes an event back from a lost consumer. The event is requeued, or dead-lettered if it has reached the delivery limit.
     fn reclaim(&mut self, event: u32, out: &mut Vec<Output>) {
         match self.open.get(&event).copied() {
-            Some(open) if self.is_exhausted(open) => {
+            Some(outstanding) if self.is_exhausted(outstanding) => {
                 self.open.remove(&event);
-                self.lanes[open.lane].busy -= 1;
+                self.lanes[outstanding.lane].busy -= 1;
                 out.extend([Output::Commit(event), Output::Dead(event)]);
             }
             Some(_) | None => self.requeue(event, out),
@@ -345,11 +348,11 @@ impl Subscription {
 
     /// Returns an event that is in flight or awaiting redelivery to the head of its lane, unless it has expired.
     fn requeue(&mut self, event: u32, out: &mut Vec<Output>) {
-        let Some(open) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.open.get_mut(&event) else {
             return;
         };
-        open.is_in_flight = false;
-        let (is_expired, lane) = (open.is_expired, &mut self.lanes[open.lane]);
+        outstanding.is_in_flight = false;
+        let (is_expired, lane) = (outstanding.is_expired, &mut self.lanes[outstanding.lane]);
         lane.waiting.push_front(event);
         lane.busy -= 1;
         if is_expired {
@@ -359,29 +362,29 @@ impl Subscription {
 
     /// Drops an event that is past its retention. A delivery in flight is allowed to finish first.
     fn expire(&mut self, event: u32, out: &mut Vec<Output>) {
-        let Some(open) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.open.get_mut(&event) else {
             return;
         };
-        open.is_expired = true;
-        if open.is_in_flight {
+        outstanding.is_expired = true;
+        if outstanding.is_in_flight {
             return;
         }
-        let index = open.lane;
-        let lane = &mut self.lanes[index];
-        if let Some(waits) = lane.waiting.iter().position(|queued| *queued == event) {
-            lane.waiting.remove(waits);
-            lane.fetched -= usize::from(waits < lane.fetched);
+        let lane_index = outstanding.lane;
+        let lane = &mut self.lanes[lane_index];
+        if let Some(queue_position) = lane.waiting.iter().position(|queued| *queued == event) {
+            lane.waiting.remove(queue_position);
+            lane.fetched -= usize::from(queue_position < lane.fetched);
         } else {
             // The event awaits redelivery.
             lane.busy -= 1;
         }
         self.open.remove(&event);
         out.extend([Output::Commit(event), Output::Expired(event)]);
-        self.deliver_next(index, out);
+        self.deliver_next(lane_index, out);
     }
 
     fn handle_redelivery_timer(&mut self, event: u32, out: &mut Vec<Output>) {
-        let lane = self.open.get(&event).map(|open| open.lane);
+        let lane = self.open.get(&event).map(|outstanding| outstanding.lane);
         if lane.is_some_and(|lane| self.lanes[lane].gate == FlowControl::Closed) {
             self.requeue(event, out);
         } else {
@@ -391,14 +394,14 @@ impl Subscription {
 
     /// Delivers a lane's queued events, up to its concurrency limit and its credit.
     fn deliver_next(&mut self, lane: usize, out: &mut Vec<Output>) {
-        let most = match self.settings.order {
+        let max_in_flight = match self.settings.order {
             Order::ByKey => 1,
             Order::Free => self.settings.parallel,
         };
-        while self.lanes[lane].busy < most && !self.lanes[lane].waiting.is_empty() {
+        while self.lanes[lane].busy < max_in_flight && !self.lanes[lane].waiting.is_empty() {
             let lane = &mut self.lanes[lane];
-            let next = lane.gate.take_credit().then(|| lane.waiting.pop_front());
-            let Some(event) = next.flatten() else {
+            let next_event = lane.gate.take_credit().then(|| lane.waiting.pop_front());
+            let Some(event) = next_event.flatten() else {
                 return;
             };
             lane.busy += 1;
@@ -410,13 +413,13 @@ impl Subscription {
     }
 
     fn deliver(&mut self, event: u32, out: &mut Vec<Output>) {
-        let Some(open) = self.open.get_mut(&event) else {
+        let Some(outstanding) = self.open.get_mut(&event) else {
             return;
         };
-        open.deliveries = (open.deliveries + 1).min(MAX_DELIVERY_COUNT);
-        open.is_in_flight = true;
-        self.lanes[open.lane].last = event;
-        let delivery = open.deliveries;
+        outstanding.deliveries = (outstanding.deliveries + 1).min(MAX_DELIVERY_COUNT);
+        outstanding.is_in_flight = true;
+        self.lanes[outstanding.lane].last = event;
+        let delivery = outstanding.deliveries;
         if self.settings.commits_first {
             out.push(Output::Commit(event));
         }
@@ -431,13 +434,13 @@ impl Subscription {
             return;
         };
         outstanding.is_in_flight = false;
-        let open = *outstanding;
+        let state = *outstanding;
         let SubscriptionSettings {
             commits_first,
             pause,
             ..
         } = self.settings;
-        let is_last = self.is_exhausted(open);
+        let is_last_attempt = self.is_exhausted(state);
         match (end, commits_first) {
             (End::Acknowledged, true) => out.push(Output::Done(event)),
             (End::Acknowledged, false) => {
@@ -445,21 +448,21 @@ impl Subscription {
             }
             (End::Failed | End::Unreached, true) => out.push(Output::Lost(event)),
             (End::Unreached, false) => {
-                self.lanes[open.lane].close();
+                self.lanes[state.lane].close();
                 return self.reclaim(event, out);
             }
-            (End::Failed, false) if is_last => {
+            (End::Failed, false) if is_last_attempt => {
                 out.extend([Output::Commit(event), Output::Dead(event)]);
             }
             // The event expired while in flight, so it is not redelivered.
-            (End::Failed, false) if open.is_expired => {
+            (End::Failed, false) if state.is_expired => {
                 out.extend([Output::Commit(event), Output::Expired(event)]);
             }
             (End::Failed, false) => return out.push(Output::Pause { event, pause }),
         }
         self.open.remove(&event);
-        self.lanes[open.lane].busy -= 1;
-        self.deliver_next(open.lane, out);
+        self.lanes[state.lane].busy -= 1;
+        self.deliver_next(state.lane, out);
     }
 }
 

@@ -96,9 +96,9 @@ pub struct Single {
     values: SortedMap<u32, u32>,
     /// Volatile: the number of each key's latest unsynced record.
     unsynced: SortedMap<u32, u64>,
-    /// Volatile: records since the process started.
+    /// Volatile: the number of records issued since the process started.
     records: u64,
-    /// Volatile: durable records since the process started.
+    /// Volatile: the number of records that have become durable since the process started.
     synced: u64,
 }
 
@@ -260,10 +260,10 @@ mod tests {
         assert_eq!((store.keys(), store.unsynced()), (3, 3));
         step(&mut store, true, Input::Synced { records: 2 });
         assert_eq!((store.keys(), store.unsynced()), (3, 1));
-        for (key, waits) in [(7, false), (8, false), (9, true)] {
+        for (key, needs_sync) in [(7, false), (8, false), (9, true)] {
             let request = 'r';
             let out = step(&mut store, true, Input::Read { request, key });
-            assert_eq!(out.first() == Some(&Output::Sync), waits, "key {key}");
+            assert_eq!(out.first() == Some(&Output::Sync), needs_sync, "key {key}");
         }
     }
 
@@ -289,7 +289,7 @@ mod tests {
             ]
         );
         let mut recovered = Single::recover(&[]);
-        let read = step(
+        let outputs = step(
             &mut recovered,
             false,
             Input::Read {
@@ -298,7 +298,7 @@ mod tests {
             },
         );
         assert_eq!(
-            read,
+            outputs,
             [Output::Reply {
                 request: 'r',
                 answer: SingleReply::Value(None)
@@ -309,7 +309,7 @@ mod tests {
     #[test]
     fn recovery_takes_the_last_record_of_a_key() {
         let mut store = Single::recover(&[RECORD, Record { key: 7, value: 43 }]);
-        let read = step(
+        let outputs = step(
             &mut store,
             true,
             Input::Read {
@@ -318,7 +318,7 @@ mod tests {
             },
         );
         assert_eq!(
-            read,
+            outputs,
             [Output::Reply {
                 request: 'r',
                 answer: SingleReply::Value(Some(43))
@@ -344,21 +344,24 @@ mod tests {
     #[test]
     fn compare_and_set_writes_only_if_the_value_matches() {
         let mut store = Single::default();
-        let refused = step(&mut store, true, compare_and_set(Some(1), 42));
-        assert_eq!(refused, [reply(SingleReply::Differs)]);
-        let written = [
+        let outputs = step(&mut store, true, compare_and_set(Some(1), 42));
+        assert_eq!(outputs, [reply(SingleReply::Differs)]);
+        let write_outputs = [
             Output::Persist(RECORD),
             Output::Sync,
             reply(SingleReply::Written),
         ];
-        assert_eq!(step(&mut store, true, compare_and_set(None, 42)), written);
+        assert_eq!(
+            step(&mut store, true, compare_and_set(None, 42)),
+            write_outputs
+        );
         // A failed compare-and-set also waits, because a crash must not undo the value that it saw.
-        let refused = step(&mut store, true, compare_and_set(None, 43));
-        assert_eq!(refused, [Output::Sync, reply(SingleReply::Differs)]);
+        let outputs = step(&mut store, true, compare_and_set(None, 43));
+        assert_eq!(outputs, [Output::Sync, reply(SingleReply::Differs)]);
         step(&mut store, true, Input::Synced { records: 1 });
-        let refused = step(&mut store, true, compare_and_set(None, 43));
-        assert_eq!(refused, [reply(SingleReply::Differs)]);
-        let over = step(&mut store, true, compare_and_set(Some(42), 43));
-        assert_eq!(over.last(), Some(&reply(SingleReply::Written)));
+        let outputs = step(&mut store, true, compare_and_set(None, 43));
+        assert_eq!(outputs, [reply(SingleReply::Differs)]);
+        let overwrite_outputs = step(&mut store, true, compare_and_set(Some(42), 43));
+        assert_eq!(overwrite_outputs.last(), Some(&reply(SingleReply::Written)));
     }
 }

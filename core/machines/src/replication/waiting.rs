@@ -33,12 +33,12 @@ impl<P, R> Default for Waiting<P, R> {
 }
 
 impl<P: Ord + Copy, R> Waiting<P, R> {
-    /// Queues a read with the deadline `until`. Returns true if the caller must start a timer.
-    pub(super) fn add(&mut self, until: Instant, position: P, read: R) -> bool {
+    /// Queues a read until `deadline`. Returns true if the caller must start a timer.
+    pub(super) fn add(&mut self, deadline: Instant, position: P, read: R) -> bool {
         let position = (position, self.number);
         self.number += 1;
         self.reads.insert(position, read);
-        self.deadlines.push_back((until, position));
+        self.deadlines.push_back((deadline, position));
         self.deadlines.len() == 1
     }
 
@@ -56,16 +56,16 @@ impl<P: Ord + Copy, R> Waiting<P, R> {
     }
 
     /// Removes the timed-out reads. Also returns the time until the next deadline, if any.
-    pub(super) fn take_late(&mut self, now: Instant) -> (Vec<R>, Option<Span>) {
-        let mut late = Vec::new();
-        while let Some((until, position)) = self.deadlines.front().copied() {
-            if until > now {
-                return (late, Some(until - now));
+    pub(super) fn take_timed_out(&mut self, now: Instant) -> (Vec<R>, Option<Span>) {
+        let mut timed_out = Vec::new();
+        while let Some((deadline, position)) = self.deadlines.front().copied() {
+            if deadline > now {
+                return (timed_out, Some(deadline - now));
             }
             self.deadlines.pop_front();
-            late.extend(self.reads.remove(&position));
+            timed_out.extend(self.reads.remove(&position));
         }
-        (late, None)
+        (timed_out, None)
     }
 }
 
@@ -82,10 +82,16 @@ mod tests {
         assert_eq!(waiting.take(0..=4), None);
         assert_eq!(waiting.take(0..=6), Some('b'));
         assert_eq!(waiting.take(0..=6), None);
-        assert_eq!(waiting.take_late(Instant(9)), (vec![], Some(Span(1))));
-        assert_eq!(waiting.take_late(Instant(10)), (vec!['a'], Some(Span(10))));
-        assert_eq!(waiting.take_late(Instant(20)), (vec![], Some(Span(10))));
+        assert_eq!(waiting.take_timed_out(Instant(9)), (vec![], Some(Span(1))));
+        assert_eq!(
+            waiting.take_timed_out(Instant(10)),
+            (vec!['a'], Some(Span(10)))
+        );
+        assert_eq!(
+            waiting.take_timed_out(Instant(20)),
+            (vec![], Some(Span(10)))
+        );
         assert_eq!(waiting.take_all().collect::<Vec<_>>(), [(7, 'c')]);
-        assert_eq!(waiting.take_late(Instant(30)), (vec![], None));
+        assert_eq!(waiting.take_timed_out(Instant(30)), (vec![], None));
     }
 }

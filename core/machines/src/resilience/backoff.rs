@@ -80,27 +80,29 @@ impl Backoff {
         match self.growth {
             Growth::None => Span::ZERO,
             Growth::Exponential { base, cap, factor } => {
-                let plain = exponential(base, cap, factor, attempt);
+                let delay = exponential_delay(base, cap, factor, attempt);
                 match self.jitter {
-                    Jitter::None => plain,
-                    Jitter::Full => between(Span::ZERO, plain, draw),
-                    Jitter::Equal => between(plain.scaled(0.5), plain, draw),
-                    Jitter::Decorrelated => between(base, previous.max(base) * 3, draw).min(cap),
-                    Jitter::Additive => between(plain, plain.scaled(1.5), draw),
+                    Jitter::None => delay,
+                    Jitter::Full => random_between(Span::ZERO, delay, draw),
+                    Jitter::Equal => random_between(delay.scaled(0.5), delay, draw),
+                    Jitter::Decorrelated => {
+                        random_between(base, previous.max(base) * 3, draw).min(cap)
+                    }
+                    Jitter::Additive => random_between(delay, delay.scaled(1.5), draw),
                 }
             }
         }
     }
 }
 
-/// `min(cap, base factor^(attempt - 1))`.
-fn exponential(base: Span, cap: Span, factor: f64, attempt: u32) -> Span {
-    let times = libm::pow(factor, f64::from(attempt.saturating_sub(1)));
-    base.scaled(times).min(cap)
+/// The delay before jitter: `min(cap, base * factor^(attempt - 1))`.
+fn exponential_delay(base: Span, cap: Span, factor: f64, attempt: u32) -> Span {
+    let multiplier = libm::pow(factor, f64::from(attempt.saturating_sub(1)));
+    base.scaled(multiplier).min(cap)
 }
 
 /// A uniformly random delay in a range.
-fn between(min: Span, max: Span, draw: Draw) -> Span {
+fn random_between(min: Span, max: Span, draw: Draw) -> Span {
     min + (max - min).scaled(draw.uniform())
 }
 
@@ -206,8 +208,8 @@ mod tests {
     fn decorrelated_begins_at_the_base_and_ends_at_the_cap() {
         let backoff = backoff(10, 100, Jitter::Decorrelated);
         for key in 0..100 {
-            let first = backoff.wait(1, Span::ZERO, draw(key)).as_millis();
-            assert!((10.0..=30.0).contains(&first));
+            let first_delay = backoff.wait(1, Span::ZERO, draw(key)).as_millis();
+            assert!((10.0..=30.0).contains(&first_delay));
             assert!(backoff.wait(9, Span::from_millis(100), draw(key)) <= Span::from_millis(100));
         }
     }
@@ -215,13 +217,13 @@ mod tests {
     #[test]
     fn disabled_backoff_is_zero_and_high_attempts_do_not_overflow() {
         for jitter in JITTERS {
-            let none = Backoff {
+            let no_backoff = Backoff {
                 growth: Growth::None,
                 jitter,
             };
-            assert_eq!(none.wait(3, Span::ZERO, draw(0)), Span::ZERO);
-            let late = backoff(100, 1_000, jitter).wait(u32::MAX, Span(u64::MAX), draw(0));
-            assert!(late <= Span::from_millis(1_500), "{jitter:?}");
+            assert_eq!(no_backoff.wait(3, Span::ZERO, draw(0)), Span::ZERO);
+            let last_delay = backoff(100, 1_000, jitter).wait(u32::MAX, Span(u64::MAX), draw(0));
+            assert!(last_delay <= Span::from_millis(1_500), "{jitter:?}");
         }
     }
 }

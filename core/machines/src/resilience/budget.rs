@@ -4,11 +4,11 @@ use netsplit_base::time::{Instant, Span};
 
 use super::recent::RecentTime;
 
-/// Number of slices of the time to live.
-const SLICES: u64 = 10;
+/// Number of buckets in the sliding window.
+const WINDOW_BUCKETS: u64 = 10;
 
-/// Deposit of one request.
-const DEPOSIT: i64 = 1000;
+/// The credit that each request adds to the budget.
+const CREDIT_PER_REQUEST: i64 = 1000;
 
 /// Settings of a retry budget.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -32,13 +32,17 @@ impl Default for BudgetSettings {
 }
 
 impl BudgetSettings {
-    /// Price of one retry. Without a ratio requests deposit nothing, and only the reserve pays.
+    /// The credit that one retry costs. With a ratio of zero, requests earn no credit, so only the reserve pays for retries.
     fn price(&self) -> i64 {
-        DEPOSIT * 1000 / i64::from(self.ratio.max(1))
+        CREDIT_PER_REQUEST * 1000 / i64::from(self.ratio.max(1))
     }
 
     fn deposit(&self) -> i64 {
-        if self.ratio == 0 { 0 } else { DEPOSIT }
+        if self.ratio == 0 {
+            0
+        } else {
+            CREDIT_PER_REQUEST
+        }
     }
 
     fn reserve(&self) -> i64 {
@@ -72,14 +76,14 @@ pub struct RetryBudget {
 impl RetryBudget {
     /// Creates a budget with no request history. Until requests are recorded, it allows only the minimum retry rate.
     pub fn new(settings: BudgetSettings) -> Self {
-        let recent = RecentTime::new(settings.ttl, SLICES);
+        let recent = RecentTime::new(settings.ttl, WINDOW_BUCKETS);
         Self { settings, recent }
     }
 
     /// Replaces the settings. The recorded requests and retries are kept unless the window length (`ttl`) changes.
     pub fn configure(&mut self, settings: BudgetSettings) {
         if settings.ttl != self.settings.ttl {
-            self.recent = RecentTime::new(settings.ttl, SLICES);
+            self.recent = RecentTime::new(settings.ttl, WINDOW_BUCKETS);
         }
         self.settings = settings;
     }
@@ -91,11 +95,11 @@ impl RetryBudget {
 
     /// Charges one retry to the budget. Returns false, and charges nothing, if the budget is exhausted.
     pub fn try_withdraw(&mut self, now: Instant) -> bool {
-        let affordable = self.retries_left(now) > 0;
-        if affordable {
+        let is_affordable = self.retries_left(now) > 0;
+        if is_affordable {
             self.recent.add(now, -self.settings.price());
         }
-        affordable
+        is_affordable
     }
 
     /// Number of retries that the budget currently allows.
@@ -124,54 +128,57 @@ mod tests {
         })
     }
 
-    /// Number of retries, if all requests fail.
-    fn retried(budget: &mut RetryBudget, requests: u64, every: u64) -> u64 {
+    /// Counts the retries that the budget allows when every request fails.
+    fn count_retries(budget: &mut RetryBudget, requests: u64, interval_ms: u64) -> u64 {
         let fail_and_retry = |request| {
-            budget.deposit(at(request * every));
-            u64::from(budget.try_withdraw(at(request * every)))
+            budget.deposit(at(request * interval_ms));
+            u64::from(budget.try_withdraw(at(request * interval_ms)))
         };
         (0..requests).map(fail_and_retry).sum()
     }
 
     #[test]
     fn a_fifth_of_the_requests_is_retried() {
-        assert_eq!(retried(&mut budget(200, 0), 1_000, 1), 200);
-        assert_eq!(retried(&mut budget(1_000, 0), 1_000, 1), 1_000);
-        assert_eq!(retried(&mut budget(0, 0), 1_000, 1), 0);
+        assert_eq!(count_retries(&mut budget(200, 0), 1_000, 1), 200);
+        assert_eq!(count_retries(&mut budget(1_000, 0), 1_000, 1), 1_000);
+        assert_eq!(count_retries(&mut budget(0, 0), 1_000, 1), 0);
     }
 
     #[test]
     fn with_few_requests_the_minimum_is_retried() {
         // The reserve allows 100 retries at once, and no more until they leave the window.
-        let mut quiet = budget(0, 10);
-        let at_once = (0..200).filter(|_| quiet.try_withdraw(at(0))).count();
-        assert_eq!(at_once, 100);
-        assert!(!quiet.try_withdraw(at(8_999)));
-        assert_eq!(quiet.retries_left(at(10_000)), 100);
+        let mut idle_budget = budget(0, 10);
+        let burst_size = (0..200).filter(|_| idle_budget.try_withdraw(at(0))).count();
+        assert_eq!(burst_size, 100);
+        assert!(!idle_budget.try_withdraw(at(8_999)));
+        assert_eq!(idle_budget.retries_left(at(10_000)), 100);
     }
 
     #[test]
     fn the_reserve_sustains_exactly_the_minimum_retry_rate() {
-        let mut steady = budget(0, 10);
-        let passed = (0..60_000)
-            .filter(|millis| steady.try_withdraw(at(*millis)))
+        let mut reserve_only = budget(0, 10);
+        let allowed_retries = (0..60_000)
+            .filter(|millis| reserve_only.try_withdraw(at(*millis)))
             .count();
-        assert!((600..=700).contains(&passed), "{passed} in a minute");
+        assert!(
+            (600..=700).contains(&allowed_retries),
+            "{allowed_retries} in a minute"
+        );
     }
 
     #[test]
     fn new_settings_keep_the_deposits() {
         let mut budget = budget(200, 0);
         (0..100).for_each(|_| budget.deposit(at(0)));
-        let half = BudgetSettings {
+        let half_ratio = BudgetSettings {
             ratio: 500,
             minimum: 0,
             ..BudgetSettings::default()
         };
-        budget.configure(half);
+        budget.configure(half_ratio);
         assert_eq!(budget.retries_left(at(0)), 50);
         let ttl = Span::from_millis(1_000);
-        budget.configure(BudgetSettings { ttl, ..half });
+        budget.configure(BudgetSettings { ttl, ..half_ratio });
         assert_eq!(budget.retries_left(at(0)), 0);
     }
 

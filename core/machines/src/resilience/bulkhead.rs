@@ -91,9 +91,9 @@ impl<T: PartialEq> Bulkhead<T> {
         if self.out >= self.settings.permits {
             return None;
         }
-        let next = self.waiting.pop_front()?;
+        let next_call = self.waiting.pop_front()?;
         self.out += 1;
-        Some(next)
+        Some(next_call)
     }
 
     /// Removes a call from the queue. Returns false if it was not queued.

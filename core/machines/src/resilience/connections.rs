@@ -64,7 +64,7 @@ pub struct ConnectionPool<T, C> {
     waiting: VecDeque<T>,
     /// True until the initial connections have been opened.
     is_starting: bool,
-    /// True from a refusal until a connection is opened.
+    /// True if a connection attempt has failed and none has succeeded since.
     was_refused: bool,
     paused_until: Instant,
 }
@@ -137,8 +137,9 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
             return Some(connection);
         }
         let in_use = self.in_use.iter_mut();
-        let spare = in_use.filter(|(connection, calls)| *calls < streams && accepts(*connection));
-        let (connection, calls) = spare.min_by_key(|(_, calls)| *calls)?;
+        let with_free_stream =
+            in_use.filter(|(connection, calls)| *calls < streams && accepts(*connection));
+        let (connection, calls) = with_free_stream.min_by_key(|(_, calls)| *calls)?;
         *calls += 1;
         Some(*connection)
     }
@@ -163,20 +164,20 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Returns how many connections the driver should open now, and counts them as pending.
     pub fn open_more(&mut self, now: Instant) -> u32 {
-        let more = match (self.was_refused, self.opening) {
-            (false, _) => self.missing(),
-            (true, 0) if now >= self.paused_until => self.missing().min(1),
+        let open_count = match (self.was_refused, self.opening) {
+            (false, _) => self.shortfall(),
+            (true, 0) if now >= self.paused_until => self.shortfall().min(1),
             (true, _) => 0,
         };
-        self.opening += more;
-        more
+        self.opening += open_count;
+        open_count
     }
 
     /// Number of further connections needed.
-    fn missing(&self) -> u32 {
-        let needed = self.busy + self.waiting().div_ceil(self.streams);
-        let wanted = needed.max(self.min_open()).min(self.settings.size);
-        wanted.saturating_sub(self.open() + self.opening)
+    fn shortfall(&self) -> u32 {
+        let demand = self.busy + self.waiting().div_ceil(self.streams);
+        let target_size = demand.max(self.min_open()).min(self.settings.size);
+        target_size.saturating_sub(self.open() + self.opening)
     }
 
     /// Number of connections to keep open even when idle.
@@ -277,25 +278,32 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Removes and returns a connection whose idle timeout has expired, if any.
     pub fn close_idle(&mut self, now: Instant) -> Option<C> {
-        let until = self.idle_until()?;
-        let (connection, _) = self.idle.front().copied().filter(|_| until <= now)?;
+        let idle_deadline = self.next_idle_expiry()?;
+        let (connection, _) = self
+            .idle
+            .front()
+            .copied()
+            .filter(|_| idle_deadline <= now)?;
         self.idle.pop_front();
         Some(connection)
     }
 
     /// When the next idle timeout expires.
-    fn idle_until(&self) -> Option<Instant> {
-        let (_, since) = self.idle.front()?;
-        (self.open() > self.min_open()).then(|| *since + self.settings.idle)
+    fn next_idle_expiry(&self) -> Option<Instant> {
+        let (_, idle_since) = self.idle.front()?;
+        (self.open() > self.min_open()).then(|| *idle_since + self.settings.idle)
     }
 
     /// The time at which the caller should next poll the pool, to close idle connections or retry a failed connect; `None` if neither is
     /// pending.
     #[doc(alias = "poll_timeout")]
     pub fn next_look(&self) -> Option<Instant> {
-        let retries = self.was_refused && self.opening == 0 && self.missing() > 0;
-        let retry = retries.then_some(self.paused_until);
-        [self.idle_until(), retry].into_iter().flatten().min()
+        let needs_retry = self.was_refused && self.opening == 0 && self.shortfall() > 0;
+        let retry_at = needs_retry.then_some(self.paused_until);
+        [self.next_idle_expiry(), retry_at]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// True once the pool has opened its initial connections.
@@ -332,7 +340,7 @@ mod tests {
         pause: Span(10),
     };
 
-    /// A pool that has opened its first three connections, 0 to 2, at 0.
+    /// Creates a pool that has opened its three initial connections, numbered 0 to 2, at time zero.
     fn warm_pool() -> ConnectionPool<u32, u32> {
         let mut pool = ConnectionPool::new(SETTINGS);
         assert_eq!(pool.open_more(Instant::ZERO), 3);
@@ -344,7 +352,7 @@ mod tests {
         pool
     }
 
-    /// A warm pool with calls 10 to 12 on its connections; one more is opened for call 13.
+    /// Creates a warm pool in which calls 10 to 12 hold all connections, and call 13 waits for a fourth that is being opened.
     fn pool_with_waiter() -> ConnectionPool<u32, u32> {
         let mut pool = warm_pool();
         for call in 10..14 {

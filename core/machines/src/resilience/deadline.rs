@@ -94,27 +94,29 @@ mod tests {
     #[test]
     fn the_remaining_time_is_independent_of_clock_skew() {
         let deadline = Deadline::on_arrival(at(0), Some(ms(1_000)));
-        let sent = deadline.to_send(at(300), Span::ZERO);
-        assert_eq!(sent, Ok(Some(ms(700))));
-        let far = Deadline::on_arrival(at(9 * HOUR), Some(ms(700)));
-        assert_eq!(far.left(at(9 * HOUR + 600)), Some(ms(100)));
-        assert!(!far.is_over(at(9 * HOUR + 699)));
-        assert!(far.is_over(at(9 * HOUR + 700)));
+        let sent_budget = deadline.to_send(at(300), Span::ZERO);
+        assert_eq!(sent_budget, Ok(Some(ms(700))));
+        let remote_deadline = Deadline::on_arrival(at(9 * HOUR), Some(ms(700)));
+        assert_eq!(remote_deadline.left(at(9 * HOUR + 600)), Some(ms(100)));
+        assert!(!remote_deadline.is_over(at(9 * HOUR + 699)));
+        assert!(remote_deadline.is_over(at(9 * HOUR + 700)));
     }
 
-    /// Three hops of 50 ms each, whose clocks differ by hours.
+    /// A request makes three hops of 50 ms each, between hosts whose clocks differ by hours.
     #[test]
     fn network_delay_extends_the_deadline_at_each_hop_without_a_margin() {
-        for (margin, late) in [(ms(0), 150), (ms(50), 0)] {
+        for (margin, overrun_ms) in [(ms(0), 150), (ms(50), 0)] {
             let mut deadline = Deadline::on_arrival(at(0), Some(ms(1_000)));
-            let mut real = 0;
+            let mut elapsed_ms = 0;
             for hop in 1..4 {
-                let here = (hop - 1) * HOUR + real;
-                let left = deadline.to_send(at(here), margin).expect("time is left");
-                real += 50;
-                deadline = Deadline::on_arrival(at(hop * HOUR + real), left);
+                let local_ms = (hop - 1) * HOUR + elapsed_ms;
+                let remaining = deadline
+                    .to_send(at(local_ms), margin)
+                    .expect("time is left");
+                elapsed_ms += 50;
+                deadline = Deadline::on_arrival(at(hop * HOUR + elapsed_ms), remaining);
             }
-            assert_eq!(deadline.instant(), at(3 * HOUR + 1_000 + late));
+            assert_eq!(deadline.instant(), at(3 * HOUR + 1_000 + overrun_ms));
         }
     }
 

@@ -62,14 +62,14 @@ impl Default for EjectionRules {
     }
 }
 
-/// A caller's record of one process.
+/// The failure and ejection history of one backend process.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-struct Record {
+struct BackendHistory {
     failures: u32,
     /// Number of ejections so far.
     times: u32,
     back_at: Instant,
-    /// From this time on, a success resets `failures`.
+    /// The earliest time at which a success resets `failures`.
     resets_at: Instant,
     trial: Trial,
 }
@@ -101,9 +101,9 @@ enum Trial {
 pub struct Ejection {
     settings: EjectionSettings,
     rules: EjectionRules,
-    /// Number of the first process.
+    /// The ID of the first backend process.
     first: u32,
-    records: Vec<Record>,
+    records: Vec<BackendHistory>,
     /// The ejected processes, in ascending order.
     out: Vec<u32>,
     /// The number of processes that are in the endpoint list.
@@ -117,7 +117,7 @@ impl Ejection {
             settings,
             rules: EjectionRules::default(),
             first,
-            records: vec![Record::default(); processes as usize],
+            records: vec![BackendHistory::default(); processes as usize],
             out: Vec::new(),
             listed: processes,
         }
@@ -133,8 +133,8 @@ impl Ejection {
         self.rules = rules;
     }
 
-    /// Leaves out the processes that are not in the endpoint list, given in ascending order. Their ejections end, and percentages
-    /// refer to the others.
+    /// Excludes the `unlisted` processes (sorted ascending), which are not in the endpoint list. Their ejections end, and percentages count only the
+    /// listed processes.
     #[doc(hidden)]
     pub fn set_unlisted(&mut self, unlisted: &[u32]) {
         self.listed = (self.records.len() - unlisted.len()) as u32;
@@ -144,22 +144,22 @@ impl Ejection {
 
     /// The currently ejected processes, in ascending order.
     pub fn out(&mut self, now: Instant) -> &[u32] {
-        let (first, records) = (self.first, &self.records);
+        let (first_id, records) = (self.first, &self.records);
         self.out
-            .retain(|process| now < records[(process - first) as usize].back_at);
+            .retain(|process| now < records[(process - first_id) as usize].back_at);
         &self.out
     }
 
     /// IDs of the backends that load balancing should skip, which are the ejected ones. Empty in panic mode, when too few backends remain (see
     /// [`EjectionRules::panic`]).
     pub fn avoided(&mut self, now: Instant) -> &[u32] {
-        let all = u64::from(self.listed);
+        let listed_count = u64::from(self.listed);
         let threshold = u64::from(self.rules.panic.unwrap_or(0));
-        let out = self.out(now);
-        if all.saturating_sub(out.len() as u64) * 1000 < all * threshold {
+        let ejected = self.out(now);
+        if listed_count.saturating_sub(ejected.len() as u64) * 1000 < listed_count * threshold {
             &[]
         } else {
-            out
+            ejected
         }
     }
 
@@ -175,7 +175,7 @@ impl Ejection {
 
     /// Records the result of a call. Returns the ejection time if this result ejects the process.
     pub fn ended(&mut self, now: Instant, process: u32, success: bool) -> Option<Span> {
-        let may = self.may_eject(now, process);
+        let can_eject = self.may_eject(now, process);
         let (settings, rules) = (self.settings, self.rules);
         let record = &mut self.records[(process - self.first) as usize];
         if success {
@@ -189,17 +189,17 @@ impl Ejection {
         record.failures += 1;
         record.resets_at = now + rules.window;
         if rules.half_open && record.trial == Trial::Due {
-            let until = record.back_at.max(now + settings.lasts);
-            self.eject_until(process, until);
+            let ejection_end = record.back_at.max(now + settings.lasts);
+            self.eject_until(process, ejection_end);
             return None;
         }
         let failed_trial = rules.half_open && record.trial == Trial::Sent;
-        if !failed_trial && (record.failures < settings.failures || !may) {
+        if !failed_trial && (record.failures < settings.failures || !can_eject) {
             return None;
         }
-        let until = record.next_ejection(now, settings, rules);
-        self.eject_until(process, until);
-        Some(until - now)
+        let ejection_end = record.next_ejection(now, settings, rules);
+        self.eject_until(process, ejection_end);
+        Some(ejection_end - now)
     }
 
     fn eject_until(&mut self, process: u32, until: Instant) {
@@ -210,16 +210,17 @@ impl Ejection {
     }
 
     fn may_eject(&mut self, now: Instant, process: u32) -> bool {
-        let all = u64::from(self.listed);
-        let share = all * u64::from(self.settings.most) / 1000;
-        let kept = u64::from(self.rules.panic.is_none());
-        let max = (share.max(u64::from(self.rules.always_one))).min(all.saturating_sub(kept));
-        let out = self.out(now);
-        !out.contains(&process) && (out.len() as u64) < max
+        let listed_count = u64::from(self.listed);
+        let ratio_limit = listed_count * u64::from(self.settings.most) / 1000;
+        let min_remaining = u64::from(self.rules.panic.is_none());
+        let max_ejected = (ratio_limit.max(u64::from(self.rules.always_one)))
+            .min(listed_count.saturating_sub(min_remaining));
+        let ejected = self.out(now);
+        !ejected.contains(&process) && (ejected.len() as u64) < max_ejected
     }
 }
 
-impl Record {
+impl BackendHistory {
     /// Counts an ejection that starts now, and returns its end.
     fn next_ejection(
         &mut self,
@@ -230,9 +231,11 @@ impl Record {
         let interval = rules.interval.map(|interval| interval.0.max(1));
         if let Some(interval) = interval {
             // The multiplier stops growing at the maximum ejection time.
-            let max = settings.longest.0.div_ceil(settings.lasts.0.max(1));
-            let in_service = now.0.saturating_sub(self.back_at.0) / interval;
-            self.times = u64::from(self.times).min(max).saturating_sub(in_service) as u32;
+            let max_multiplier = settings.longest.0.div_ceil(settings.lasts.0.max(1));
+            let healthy_intervals = now.0.saturating_sub(self.back_at.0) / interval;
+            self.times = u64::from(self.times)
+                .min(max_multiplier)
+                .saturating_sub(healthy_intervals) as u32;
         }
         self.failures = 0;
         self.times += 1;
@@ -241,9 +244,9 @@ impl Record {
         } else {
             Trial::NotNeeded
         };
-        let until = now + (settings.lasts * u64::from(self.times)).min(settings.longest);
-        interval.map_or(until, |interval| {
-            Instant(until.0.next_multiple_of(interval))
+        let ejection_end = now + (settings.lasts * u64::from(self.times)).min(settings.longest);
+        interval.map_or(ejection_end, |interval| {
+            Instant(ejection_end.0.next_multiple_of(interval))
         })
     }
 }
@@ -257,13 +260,13 @@ mod tests {
     }
 
     fn fail(detector: &mut Ejection, process: u32, seconds: u64, times: u32) -> Option<u64> {
-        let ends = (0..times).filter_map(|_| detector.ended(at(seconds), process, false));
-        ends.last().map(|span| span.0 / 1_000_000_000)
+        let ejection_times = (0..times).filter_map(|_| detector.ended(at(seconds), process, false));
+        ejection_times.last().map(|span| span.0 / 1_000_000_000)
     }
 
-    fn ejection(processes: u32, most: u32) -> Ejection {
+    fn ejection(processes: u32, max_ratio: u32) -> Ejection {
         let settings = EjectionSettings {
-            most,
+            most: max_ratio,
             ..EjectionSettings::default()
         };
         Ejection::new(settings, 10, processes)
@@ -287,19 +290,19 @@ mod tests {
     #[test]
     fn ejections_are_capped_by_percentage_but_one_is_allowed() {
         let mut detector = ejection(20, 100);
-        let out: Vec<_> = (10..30)
+        let ejected: Vec<_> = (10..30)
             .filter(|process| fail(&mut detector, *process, 0, 9).is_some())
             .collect();
-        assert_eq!(out, [10, 11]);
-        let mut few = ejection(3, 100);
-        assert_eq!(fail(&mut few, 10, 0, 5), Some(30));
-        assert_eq!(fail(&mut few, 11, 0, 5), None);
+        assert_eq!(ejected, [10, 11]);
+        let mut three_hosts = ejection(3, 100);
+        assert_eq!(fail(&mut three_hosts, 10, 0, 5), Some(30));
+        assert_eq!(fail(&mut three_hosts, 11, 0, 5), None);
         let mut single_host = ejection(1, 1000);
         assert_eq!(fail(&mut single_host, 10, 0, 50), None);
     }
 
-    fn with_rules(processes: u32, most: u32, change: fn(&mut EjectionRules)) -> Ejection {
-        let (mut detector, mut rules) = (ejection(processes, most), EjectionRules::default());
+    fn with_rules(processes: u32, max_ratio: u32, change: fn(&mut EjectionRules)) -> Ejection {
+        let (mut detector, mut rules) = (ejection(processes, max_ratio), EjectionRules::default());
         change(&mut rules);
         detector.set_rules(rules);
         detector
@@ -328,12 +331,12 @@ mod tests {
 
     #[test]
     fn a_success_within_the_window_does_not_reset_the_count() {
-        for (success_at, ejected) in [(9, Some(30)), (10, None)] {
+        for (success_at, ejection_secs) in [(9, Some(30)), (10, None)] {
             let mut detector =
                 with_rules(3, 1000, |rules| rules.window = Span::from_millis(10_000));
             fail(&mut detector, 10, 0, 4);
             detector.ended(at(success_at), 10, true);
-            assert_eq!(fail(&mut detector, 10, 11, 1), ejected);
+            assert_eq!(fail(&mut detector, 10, 11, 1), ejection_secs);
         }
     }
 

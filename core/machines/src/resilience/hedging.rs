@@ -52,7 +52,7 @@ pub struct Hedging {
     budget: RetryBudget,
     /// Recent latencies, oldest first.
     last: VecDeque<Span>,
-    /// The same latencies, sorted.
+    /// The recent latencies in ascending order.
     sorted: Vec<Span>,
 }
 
@@ -109,11 +109,11 @@ impl Hedging {
         if self.last.len() == MAX_SAMPLES
             && let Some(oldest) = self.last.pop_front()
         {
-            let index = self.sorted.partition_point(|known| *known < oldest);
+            let index = self.sorted.partition_point(|sample| *sample < oldest);
             self.sorted.remove(index);
         }
         self.last.push_back(after);
-        let index = self.sorted.partition_point(|known| *known < after);
+        let index = self.sorted.partition_point(|sample| *sample < after);
         self.sorted.insert(index, after);
     }
 }
@@ -122,11 +122,11 @@ impl Hedging {
 mod tests {
     use super::*;
 
-    const AFTER: Span = Span::from_millis(50);
+    const FIXED_DELAY: Span = Span::from_millis(50);
 
     fn hedging(quantile: Option<u32>, budget: u32) -> Hedging {
         Hedging::new(HedgingSettings {
-            after: AFTER,
+            after: FIXED_DELAY,
             quantile,
             budget,
             tied: false,
@@ -137,8 +137,8 @@ mod tests {
     fn the_100th_percentile_is_the_highest_latency() {
         let mut policy = hedging(Some(1000), 50);
         (0..MIN_SAMPLES as u64).for_each(|millis| policy.answered(Span::from_millis(millis)));
-        let longest = Span::from_millis(MIN_SAMPLES as u64 - 1);
-        assert_eq!(policy.delay(Instant::ZERO), longest);
+        let max_latency = Span::from_millis(MIN_SAMPLES as u64 - 1);
+        assert_eq!(policy.delay(Instant::ZERO), max_latency);
     }
 
     #[test]
@@ -147,7 +147,7 @@ mod tests {
         for millis in 0..19 {
             policy.answered(Span::from_millis(millis));
         }
-        assert_eq!(policy.delay(Instant::ZERO), AFTER);
+        assert_eq!(policy.delay(Instant::ZERO), FIXED_DELAY);
         for millis in 0..200 {
             policy.answered(Span::from_millis(199 - millis));
         }
@@ -162,12 +162,12 @@ mod tests {
     #[test]
     fn the_budget_limits_second_attempts() {
         let mut policy = hedging(None, 50);
-        let second = |policy: &mut Hedging| {
+        let try_hedge = |policy: &mut Hedging| {
             policy.delay(Instant::ZERO);
             u32::from(policy.try_second(true, Instant::ZERO))
         };
-        let sent: u32 = (0..1000).map(|_| second(&mut policy)).sum();
-        assert_eq!(sent, 50);
+        let hedge_count: u32 = (0..1000).map(|_| try_hedge(&mut policy)).sum();
+        assert_eq!(hedge_count, 50);
     }
 
     #[test]

@@ -63,11 +63,11 @@ pub enum Probed {
 #[doc(alias = "CrashLoopBackOff")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct StartupProbe {
-    /// Counts the failures of this start; `None` before the first.
+    /// Counts the failed probes since the process last started; `None` until a probe fails.
     failures: Option<Probe>,
     /// Number of restarts since the backoff was last reset.
     restarts: u32,
-    /// When the process became ready, if it is.
+    /// When the process became ready; `None` if it is not ready.
     ready_since: Option<Instant>,
 }
 
@@ -77,8 +77,8 @@ const BACKOFF_RESET_AFTER: Span = Span::from_millis(600_000);
 impl StartupProbe {
     /// Records a process start, and returns the delay before the first probe.
     pub fn started(&mut self, now: Instant, settings: &ProbeSettings) -> Span {
-        let served = self.ready_since.take().map(|since| now - since);
-        if served.is_some_and(|served| served >= BACKOFF_RESET_AFTER) {
+        let ready_time = self.ready_since.take().map(|since| now - since);
+        if ready_time.is_some_and(|duration| duration >= BACKOFF_RESET_AFTER) {
             self.restarts = 0;
         }
         self.failures = None;
@@ -98,21 +98,21 @@ impl StartupProbe {
             return Probed::Again(settings.period);
         }
         self.restarts += 1;
-        Probed::Restart(self.wait(settings))
+        Probed::Restart(self.restart_delay(settings))
     }
 
-    /// The process was killed after running for `uptime`, for example by a liveness probe. Returns the delay before its restart.
+    /// Records that the process was killed after running for `uptime`, for example by a liveness probe. Returns the delay before its restart.
     pub fn killed(&mut self, uptime: Span, settings: &ProbeSettings) -> Span {
         if uptime >= BACKOFF_RESET_AFTER {
             self.restarts = 0;
         }
         self.ready_since = None;
         self.restarts += 1;
-        self.wait(settings)
+        self.restart_delay(settings)
     }
 
     /// The wait before the current restart.
-    fn wait(&self, settings: &ProbeSettings) -> Span {
+    fn restart_delay(&self, settings: &ProbeSettings) -> Span {
         let Some(doublings) = self.restarts.checked_sub(2) else {
             return Span::ZERO;
         };
@@ -140,8 +140,8 @@ mod tests {
         let mut probe = StartupProbe::default();
         assert_eq!(probe.started(Instant::ZERO, &SETTINGS), SETTINGS.delay);
         for _ in 0..2 {
-            let next = probe.probed(false, Instant::ZERO, &SETTINGS);
-            assert_eq!(next, Probed::Again(SETTINGS.period));
+            let action = probe.probed(false, Instant::ZERO, &SETTINGS);
+            assert_eq!(action, Probed::Again(SETTINGS.period));
         }
         assert_eq!(
             probe.clone().probed(true, Instant::ZERO, &SETTINGS),
@@ -157,8 +157,8 @@ mod tests {
     fn crash_loop(probe: &mut StartupProbe, restarts: u32, from: Instant) -> Vec<u64> {
         let mut wait = |_| {
             probe.started(from, &SETTINGS);
-            let answers = [(); 3].map(|()| probe.probed(false, from, &SETTINGS));
-            match answers.last() {
+            let actions = [(); 3].map(|()| probe.probed(false, from, &SETTINGS));
+            match actions.last() {
                 Some(Probed::Restart(wait)) => wait.0 / SECOND,
                 other => panic!("{other:?}"),
             }
@@ -178,19 +178,19 @@ mod tests {
     fn kills_and_failed_starts_share_the_backoff() {
         let mut probe = StartupProbe::default();
         crash_loop(&mut probe, 1, Instant::ZERO);
-        let waits =
-            [5, 599, 600, 5].map(|up| probe.killed(Span(up * SECOND), &SETTINGS).0 / SECOND);
+        let waits = [5, 599, 600, 5]
+            .map(|uptime| probe.killed(Span(uptime * SECOND), &SETTINGS).0 / SECOND);
         assert_eq!(waits, [10, 20, 0, 10]);
     }
 
     #[test]
     fn ten_minutes_of_uptime_reset_the_backoff() {
-        for (served, first) in [(599, 20), (600, 0)] {
+        for (uptime, expected_backoff) in [(599, 20), (600, 0)] {
             let mut probe = StartupProbe::default();
             crash_loop(&mut probe, 2, Instant::ZERO);
             probe.probed(true, Instant::ZERO, &SETTINGS);
-            let waits = crash_loop(&mut probe, 1, Instant(served * SECOND));
-            assert_eq!(waits, [first], "served for {served} s");
+            let waits = crash_loop(&mut probe, 1, Instant(uptime * SECOND));
+            assert_eq!(waits, [expected_backoff], "served for {uptime} s");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Sliding sum over numbered slots, of which the oldest are forgotten.
+//! A sliding-window sum over numbered slots.
 //!
 //! ```text
 //! slot    41    42    43    44
@@ -12,7 +12,7 @@ use std::ops::{AddAssign, SubAssign};
 
 use netsplit_base::time::{Instant, Span};
 
-/// Remembered slots, oldest first, and their sum.
+/// The slots in the window, oldest first, and their sum.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Recent<T> {
     slots: VecDeque<(u64, T)>,
@@ -20,27 +20,27 @@ pub(super) struct Recent<T> {
 }
 
 impl<T: Copy + Default + AddAssign + SubAssign> Recent<T> {
-    /// Adds to the newest slot, or to a new one after it.
+    /// Adds `value` to the slot numbered `slot`, which is created if it is newer than every existing slot.
     pub(super) fn add(&mut self, slot: u64, value: T) {
         self.total += value;
         match self.slots.back_mut() {
-            // If the clock was set back, the newest slot takes the value: slots never go back.
+            // If the clock was set back, add the value to the newest slot, so that slot numbers never decrease.
             Some((newest, sum)) if *newest >= slot => *sum += value,
             Some(_) | None => self.slots.push_back((slot, value)),
         }
     }
 
-    /// Forgets every slot before this one.
-    pub(super) fn forget_before(&mut self, first: u64) {
+    /// Drops every slot numbered below `first_slot`.
+    pub(super) fn forget_before(&mut self, first_slot: u64) {
         while let Some((slot, sum)) = self.slots.front().copied()
-            && slot < first
+            && slot < first_slot
         {
             self.total -= sum;
             self.slots.pop_front();
         }
     }
 
-    /// Sum of the remembered slots.
+    /// The sum of the slots in the window.
     pub(super) fn total(&self) -> T {
         self.total
     }
@@ -68,11 +68,11 @@ impl<T: Copy + Default + AddAssign + SubAssign> RecentTime<T> {
         self.sums.add(now.0 / self.slice.0, value);
     }
 
-    /// The sum at a moment.
+    /// The sum over the window that ends at `now`.
     pub(super) fn total(&mut self, now: Instant) -> T {
-        let present = now.0 / self.slice.0;
+        let current_slot = now.0 / self.slice.0;
         self.sums
-            .forget_before((present + 1).saturating_sub(self.slices));
+            .forget_before((current_slot + 1).saturating_sub(self.slices));
         self.sums.total()
     }
 }

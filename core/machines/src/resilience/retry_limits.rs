@@ -61,7 +61,7 @@ impl Default for ActiveSettings {
 pub struct RetryLimits {
     settings: RetryLimitSettings,
     budget: RetryBudget,
-    /// Tokens that are missing, in thousandths.
+    /// How far the retry token bucket is below full, in thousandths of a token.
     missing: u32,
     calls: u32,
     retries: u32,
@@ -116,16 +116,17 @@ impl RetryLimits {
     /// Returns true if every enabled limit allows a retry, and if so counts the retry against them.
     pub fn try_retry(&mut self, now: Instant) -> bool {
         let tokens = self.settings.tokens;
-        let enough = tokens.is_none_or(|bucket| self.missing * 2 < bucket.most * 1000);
-        let active = self.settings.active;
-        let few = active.is_none_or(|limit| {
-            let share = u64::from(self.calls) * u64::from(limit.share) / 1000;
-            u64::from(self.retries) < share.max(u64::from(limit.minimum))
+        let has_tokens = tokens.is_none_or(|bucket| self.missing * 2 < bucket.most * 1000);
+        let concurrency_limit = self.settings.active;
+        let is_below_limit = concurrency_limit.is_none_or(|limit| {
+            let ratio_limit = u64::from(self.calls) * u64::from(limit.share) / 1000;
+            u64::from(self.retries) < ratio_limit.max(u64::from(limit.minimum))
         });
-        let allowed =
-            enough && few && (self.settings.budget.is_none() || self.budget.try_withdraw(now));
-        self.retries += u32::from(allowed);
-        allowed
+        let is_allowed = has_tokens
+            && is_below_limit
+            && (self.settings.budget.is_none() || self.budget.try_withdraw(now));
+        self.retries += u32::from(is_allowed);
+        is_allowed
     }
 }
 
@@ -166,18 +167,18 @@ mod tests {
     #[test]
     fn retries_are_limited_to_a_ratio_of_the_requests_in_flight() {
         let mut limiter = limits(None, Some(ActiveSettings::default()));
-        let at_once = |limiter: &mut RetryLimits| {
+        let exhaust_retries = |limiter: &mut RetryLimits| {
             let mut retries = 0;
             while limiter.try_retry(NOW) {
                 retries += 1;
             }
             retries
         };
-        assert_eq!(at_once(&mut limiter), 3);
+        assert_eq!(exhaust_retries(&mut limiter), 3);
         for _ in 0..50 {
             limiter.call_begins(NOW);
         }
-        assert_eq!(at_once(&mut limiter), 7);
+        assert_eq!(exhaust_retries(&mut limiter), 7);
         limiter.attempt_ended(false, true);
         assert!(limiter.try_retry(NOW) && !limiter.try_retry(NOW));
         for _ in 0..50 {

@@ -141,13 +141,13 @@ impl RetryRules {
     /// True if a failed call may be retried. A refused connection, a 409 and a 429 have no side effects, so they are exempt from
     /// `idempotent_only`.
     pub fn allow(self, failure: Failure, operation: CallKind) -> bool {
-        let worthwhile = failure.is_transient() || !self.transient_only;
-        let did_nothing = matches!(
+        let is_retryable = failure.is_transient() || !self.transient_only;
+        let had_no_effect = matches!(
             failure,
             Failure::Refused | Failure::Conflict | Failure::TooManyRequests
         );
-        let safe = operation.is_idempotent() || did_nothing;
-        worthwhile && (safe || !self.idempotent_only)
+        let is_safe = operation.is_idempotent() || had_no_effect;
+        is_retryable && (is_safe || !self.idempotent_only)
     }
 }
 
@@ -199,18 +199,18 @@ impl Retry {
         operation: CallKind,
         draw: Draw,
     ) -> Option<Span> {
-        let again = attempt < self.attempts && self.rules.allow(failure, operation);
-        again.then(|| self.backoff.wait(attempt, previous, draw))
+        let should_retry = attempt < self.attempts && self.rules.allow(failure, operation);
+        should_retry.then(|| self.backoff.wait(attempt, previous, draw))
     }
 }
 
 /// The expected number of attempts per call, if each attempt fails independently with probability `failure` and at most `attempts` are made.
 pub fn expected_attempts(failure: f64, attempts: u32) -> f64 {
-    let mut reached = 1.0;
+    let mut attempt_probability = 1.0;
     let mut expected = 0.0;
     for _ in 0..attempts {
-        expected += reached;
-        reached *= failure;
+        expected += attempt_probability;
+        attempt_probability *= failure;
     }
     expected
 }
@@ -232,12 +232,12 @@ mod tests {
 
     #[test]
     fn the_retry_rules_match_the_published_table() {
-        let retried = |failure: &Failure| {
+        let is_retried = |failure: &Failure| {
             RetryRules::default().allow(*failure, operation(Method::Get, false))
         };
         let codes: Vec<_> = Failure::ALL
             .into_iter()
-            .filter(retried)
+            .filter(is_retried)
             .map(Failure::status)
             .collect();
         assert_eq!(
@@ -249,7 +249,7 @@ mod tests {
     #[test]
     fn only_idempotent_operations_are_retried() {
         let rules = RetryRules::default();
-        for (method, keyed, again) in [
+        for (method, keyed, is_retried) in [
             (Method::Get, false, true),
             (Method::Put, false, true),
             (Method::Delete, false, true),
@@ -258,7 +258,7 @@ mod tests {
         ] {
             assert_eq!(
                 rules.allow(Failure::Timeout, operation(method, keyed)),
-                again
+                is_retried
             );
         }
         assert!(rules.allow(Failure::Refused, operation(Method::Post, false)));
@@ -282,20 +282,22 @@ mod tests {
     fn retries_stop_at_the_attempt_limit() {
         let retry = Retry::default();
         let get = operation(Method::Get, false);
-        let next = |attempt| retry.next(attempt, Span::ZERO, Failure::Timeout, get, draw(0, 0));
-        assert!(next(1).is_some() && next(2).is_some());
-        assert_eq!(next(3), None);
+        let retry_delay =
+            |attempt| retry.next(attempt, Span::ZERO, Failure::Timeout, get, draw(0, 0));
+        assert!(retry_delay(1).is_some() && retry_delay(2).is_some());
+        assert_eq!(retry_delay(3), None);
     }
 
-    /// Number of attempts at the bottom of layers that each retry failures of the layer below.
-    fn attempts(layers: u32, most: u32, fails: &mut impl FnMut() -> bool) -> (u32, bool) {
+    /// Simulates a call through `layers` layers that each retry the layer below. Returns the number of attempts at the bottom, and whether the call
+    /// failed.
+    fn attempts(layers: u32, max_attempts: u32, fails: &mut impl FnMut() -> bool) -> (u32, bool) {
         if layers == 0 {
             return (1, fails());
         }
         let mut total = 0;
-        for _ in 0..most {
-            let (below, failed) = attempts(layers - 1, most, fails);
-            total += below;
+        for _ in 0..max_attempts {
+            let (inner_attempts, failed) = attempts(layers - 1, max_attempts, fails);
+            total += inner_attempts;
             if !failed {
                 return (total, false);
             }
@@ -322,8 +324,8 @@ mod tests {
                 (f64::from(total) / 20_000.0 / expected - 1.0).abs() < 0.02,
                 "{failure}"
             );
-            let closed = (1.0 - failure * failure * failure * failure) / (1.0 - failure);
-            assert!((expected - closed).abs() < 1e-12);
+            let closed_form = (1.0 - failure * failure * failure * failure) / (1.0 - failure);
+            assert!((expected - closed_form).abs() < 1e-12);
         }
         assert_eq!(expected_attempts(1.0, 4), 4.0);
     }

@@ -20,12 +20,12 @@ pub struct RateCurve {
     segments: Vec<Segment>,
 }
 
-/// One linear segment. The last is constant and unbounded.
+/// One linear segment of a rate curve. The last segment has a constant rate and no end.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Segment {
-    /// Beginning, in seconds.
+    /// The segment's start time, in seconds.
     from: f64,
-    /// End, in seconds.
+    /// The segment's end time, in seconds.
     to: f64,
     /// Rate at the beginning, per second.
     start: f64,
@@ -50,21 +50,24 @@ impl RateCurve {
     #[must_use]
     pub fn ramped(self, rate: f64, at: Span, over: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + over).as_secs());
-        let before = self.rate_at(at);
+        let initial_rate = self.rate_at(at);
         let ramp = Segment {
             from: at,
             to: end,
-            start: before,
-            slope: (rate - before) / (end - at),
+            start: initial_rate,
+            slope: (rate - initial_rate) / (end - at),
         };
-        let after = Segment {
+        let plateau = Segment {
             from: end,
             to: f64::INFINITY,
             start: rate,
             slope: 0.0,
         };
         Self {
-            segments: self.cut(0.0, at).chain([ramp, after]).collect(),
+            segments: self
+                .segments_between(0.0, at)
+                .chain([ramp, plateau])
+                .collect(),
         }
     }
 
@@ -79,16 +82,16 @@ impl RateCurve {
             slope: 0.0,
         };
         let segments = self
-            .cut(0.0, at)
+            .segments_between(0.0, at)
             .chain([spike])
-            .chain(self.cut(end, f64::INFINITY))
+            .chain(self.segments_between(end, f64::INFINITY))
             .collect();
         Self { segments }
     }
 
     /// The segments within a time range.
-    fn cut(&self, from: f64, to: f64) -> impl Iterator<Item = Segment> {
-        let within = move |segment: &Segment| {
+    fn segments_between(&self, from: f64, to: f64) -> impl Iterator<Item = Segment> {
+        let clip = move |segment: &Segment| {
             let (start, end) = (segment.from.max(from), segment.to.min(to));
             (start < end).then(|| Segment {
                 from: start,
@@ -97,10 +100,10 @@ impl RateCurve {
                 slope: segment.slope,
             })
         };
-        self.segments.iter().filter_map(within)
+        self.segments.iter().filter_map(clip)
     }
 
-    /// The rate at a moment, in seconds since the start.
+    /// The arrival rate `at` seconds after the start.
     fn rate_at(&self, at: f64) -> f64 {
         let segment = self.segments.iter().find(|segment| at < segment.to);
         segment.map_or(0.0, |segment| segment.rate_at(at))
@@ -108,13 +111,13 @@ impl RateCurve {
 
     /// The time at which the expected number of arrivals since `now` reaches `count`; [`Instant::NEVER`] if it never does.
     pub fn after(&self, now: Instant, count: f64) -> Instant {
-        let mut left = count;
+        let mut remaining = count;
         let start = now.as_secs();
         let mut at = start;
         for segment in self.segments.iter().filter(|segment| start < segment.to) {
-            match segment.until(at, left) {
-                Ok(moment) => return Instant::from_secs(moment).max(now),
-                Err(used) => (left, at) = (left - used, segment.to),
+            match segment.until(at, remaining) {
+                Ok(arrival_time) => return Instant::from_secs(arrival_time).max(now),
+                Err(segment_area) => (remaining, at) = (remaining - segment_area, segment.to),
             }
         }
         Instant::NEVER
@@ -122,7 +125,7 @@ impl RateCurve {
 
     /// Expected number of arrivals between time zero and `end`.
     pub fn expected(&self, end: Instant) -> f64 {
-        self.cut(0.0, end.as_secs())
+        self.segments_between(0.0, end.as_secs())
             .map(|segment| segment.area(segment.from, segment.to))
             .sum()
     }
@@ -141,9 +144,9 @@ impl Segment {
     fn until(&self, at: f64, count: f64) -> Result<f64, f64> {
         let rate = self.rate_at(at);
         if self.slope == 0.0 {
-            let moment = at + count / rate;
-            return if moment <= self.to {
-                Ok(moment)
+            let arrival_time = at + count / rate;
+            return if arrival_time <= self.to {
+                Ok(arrival_time)
             } else {
                 Err(rate * (self.to - at))
             };
@@ -152,7 +155,7 @@ impl Segment {
         if count > area {
             return Err(area);
         }
-        // The root of slope/2 d^2 + rate d = count, in the form without cancellation.
+        // Solve `slope / 2 * d^2 + rate * d = count` for the delay `d`, in a form that avoids floating-point cancellation.
         Ok(at + 2.0 * count / (rate + (rate * rate + 2.0 * self.slope * count).max(0.0).sqrt()))
     }
 }
@@ -185,8 +188,8 @@ impl Gaps {
     #[inline]
     pub fn take(&mut self) -> f64 {
         self.ordinal += 1;
-        let next = gap(self.luck, self.entity, self.ordinal);
-        std::mem::replace(&mut self.next, next)
+        let next_gap = gap(self.luck, self.entity, self.ordinal);
+        std::mem::replace(&mut self.next, next_gap)
     }
 
     /// Switches to the random source `luck` for all remaining inter-arrival times.
@@ -288,8 +291,8 @@ mod tests {
             .ramped(8.0, three_seconds + three_seconds, two_seconds);
         for now in (0..10).map(|seconds| Instant::from_secs(f64::from(seconds) + 0.3)) {
             for count in [0.1, 1.0, 7.0, 150.0] {
-                let then = curve.after(now, count);
-                let area = curve.expected(then) - curve.expected(now);
+                let arrival = curve.after(now, count);
+                let area = curve.expected(arrival) - curve.expected(now);
                 assert!((area - count).abs() < 1e-5, "{count} from {now:?}: {area}");
             }
         }
@@ -297,11 +300,11 @@ mod tests {
 
     #[test]
     fn a_zero_rate_has_no_arrivals() {
-        let over = RateCurve::steady(10.0).ramped(0.0, Span::ZERO, Span::from_millis(2_000));
-        assert_eq!(over.after(Instant::ZERO, 10.5), Instant::NEVER);
-        let last = over.after(Instant::ZERO, 10.0);
-        assert_eq!(last, Instant::from_secs(2.0));
-        let then = over.after(Instant::ZERO, 9.9);
-        assert!((1.7..2.0).contains(&then.as_secs()), "{then:?}");
+        let curve = RateCurve::steady(10.0).ramped(0.0, Span::ZERO, Span::from_millis(2_000));
+        assert_eq!(curve.after(Instant::ZERO, 10.5), Instant::NEVER);
+        let last_arrival = curve.after(Instant::ZERO, 10.0);
+        assert_eq!(last_arrival, Instant::from_secs(2.0));
+        let arrival = curve.after(Instant::ZERO, 9.9);
+        assert!((1.7..2.0).contains(&arrival.as_secs()), "{arrival:?}");
     }
 }

@@ -36,7 +36,7 @@ pub enum Policy {
 /// Source: Mitzenmacher 2001, "The power of two choices in randomized load balancing", section 1.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct LoadBalancer {
-    /// Number of the first process; other fields count from it.
+    /// The ID of the first backend process. The other fields use indices relative to it.
     first: u32,
     outstanding: Vec<u32>,
     /// A minimum tree over `outstanding`, built on first use.
@@ -45,13 +45,13 @@ pub struct LoadBalancer {
     next: u32,
     /// Processes grouped by distance, nearest first; empty if no distances are set.
     groups: Vec<VecDeque<u32>>,
-    /// Process known to lead, until it fails.
+    /// The process known to be the leader. It is cleared when a request to it fails.
     preferred: Option<u32>,
-    /// While no leader is known: the process that last responded as one, and whether another process has failed since.
+    /// The last process that responded as a leader, and whether another process has failed since. Used only while no leader is known.
     candidate: Option<(u32, bool)>,
-    /// True until the first choice has drawn the starting position.
+    /// True if the next pick must first choose a random starting position.
     draws_start: bool,
-    /// Current weights of smooth weighted round robin; empty until its first choice.
+    /// The current weights for smooth weighted round robin; empty until that policy is first used.
     current_weights: Vec<i64>,
 }
 
@@ -82,8 +82,8 @@ impl LoadBalancer {
     fn draw_start(&mut self, draw: Draw, avoid: &[u32]) {
         self.draws_start = false;
         let avoid = self.avoidable(avoid);
-        let allowed = self.outstanding.len() - avoid.len();
-        self.next = self.nth_allowed(avoid, draw.below(allowed as u32));
+        let allowed_count = self.outstanding.len() - avoid.len();
+        self.next = self.nth_allowed(avoid, draw.below(allowed_count as u32));
         for group in &mut self.groups {
             group.rotate_left(draw.below(group.len() as u32) as usize);
         }
@@ -119,7 +119,7 @@ impl LoadBalancer {
         Some(self.first + leader)
     }
 
-    /// The processes to avoid, or none if that would leave no process.
+    /// Returns `avoid`, or an empty list if `avoid` would exclude every process.
     #[inline]
     fn avoidable<'a>(&self, avoid: &'a [u32]) -> &'a [u32] {
         if avoid.len() < self.outstanding.len() {
@@ -212,18 +212,18 @@ impl LoadBalancer {
     fn count(&mut self, process: u32, change: i32) {
         let count = &mut self.outstanding[process as usize];
         *count = count.saturating_add_signed(change);
-        if let Some(fewest) = &mut self.fewest {
-            fewest.set(process, *count);
+        if let Some(min_tree) = &mut self.fewest {
+            min_tree.set(process, *count);
         }
     }
 
     /// The less loaded of two random processes, or the only candidate.
     fn better_of_two(&self, draw: Draw, avoid: &[u32]) -> u32 {
-        let allowed = (self.outstanding.len() - avoid.len()) as u32;
-        if allowed == 1 {
+        let allowed_count = (self.outstanding.len() - avoid.len()) as u32;
+        if allowed_count == 1 {
             return self.nth_allowed(avoid, 0);
         }
-        let (first, second) = draw.two_below(allowed, allowed - 1);
+        let (first, second) = draw.two_below(allowed_count, allowed_count - 1);
         let second = second + u32::from(second >= first);
         let [first, second] = [first, second].map(|index| self.nth_allowed(avoid, index));
         if self.outstanding[second as usize] < self.outstanding[first as usize] {
@@ -237,37 +237,40 @@ impl LoadBalancer {
         let count = self.outstanding.len() as u32;
         let mut chosen = self.next;
         while avoid.contains(&(self.first + chosen)) {
-            chosen = after(chosen, count);
+            chosen = next_index(chosen, count);
         }
-        self.next = after(chosen, count);
+        self.next = next_index(chosen, count);
         chosen
     }
 
     fn nearest(&mut self, avoid: &[u32]) -> u32 {
-        let first = self.first;
-        let is_allowed = |process: &u32| !avoid.contains(&(first + process));
+        let first_id = self.first;
+        let is_allowed = |process: &u32| !avoid.contains(&(first_id + process));
         let mut groups = self.groups.iter_mut();
-        let found = groups.find_map(|group| {
+        let nearest_allowed = groups.find_map(|group| {
             let chosen = group.remove(group.iter().position(is_allowed)?)?;
             group.push_back(chosen);
             Some(chosen)
         });
-        found.unwrap_or_else(|| self.round_robin(avoid))
+        nearest_allowed.unwrap_or_else(|| self.round_robin(avoid))
     }
 
     fn least_outstanding(&mut self, avoid: &[u32]) -> u32 {
-        let (count, first) = (self.outstanding.len() as u32, self.first);
+        let (count, first_id) = (self.outstanding.len() as u32, self.first);
         let outstanding = &self.outstanding;
-        let fewest = self.fewest.get_or_insert_with(|| Minima::of(outstanding));
+        let min_tree = self.fewest.get_or_insert_with(|| Minima::of(outstanding));
         for avoided in avoid {
-            fewest.set(avoided - first, u32::MAX);
+            min_tree.set(avoided - first_id, u32::MAX);
         }
-        let least = fewest.smallest_in_turn(self.next);
+        let least_loaded = min_tree.smallest_in_turn(self.next);
         for avoided in avoid {
-            fewest.set(avoided - first, outstanding[(avoided - first) as usize]);
+            min_tree.set(
+                avoided - first_id,
+                outstanding[(avoided - first_id) as usize],
+            );
         }
-        self.next = after(least, count);
-        least
+        self.next = next_index(least_loaded, count);
+        least_loaded
     }
 
     /// The process at index `index` among those not in `avoid`.
@@ -279,7 +282,7 @@ impl LoadBalancer {
 }
 
 /// The next process in round-robin order. It avoids `%`, because a division costs more than the rest of a pick.
-fn after(chosen: u32, count: u32) -> u32 {
+fn next_index(chosen: u32, count: u32) -> u32 {
     if chosen + 1 < count { chosen + 1 } else { 0 }
 }
 
@@ -358,20 +361,20 @@ mod tests {
     fn least_outstanding_matches_a_linear_scan() {
         for count in [1_u32, 2, 3, 8, 13] {
             let mut load_balancer = LoadBalancer::new(0..count);
-            let mut next = 0;
+            let mut scan_start = 0;
             for key in 0..2_000 {
                 let avoid = (key % 5 == 0).then(|| draw(key).below(count));
-                let expected = (next..count)
-                    .chain(0..next)
+                let expected = (scan_start..count)
+                    .chain(0..scan_start)
                     .filter(|index| count == 1 || avoid != Some(*index))
                     .min_by_key(|index| load_balancer.outstanding[*index as usize]);
                 let chosen =
                     load_balancer.choose(Policy::LeastOutstanding, draw(key), avoid.as_slice());
                 assert_eq!(Some(chosen), expected, "of {count}");
-                next = (chosen + 1) % count;
-                let answered = draw(key + 5_000).below(count);
-                if load_balancer.outstanding[answered as usize] > 0 {
-                    load_balancer.done(answered, true);
+                scan_start = (chosen + 1) % count;
+                let responder = draw(key + 5_000).below(count);
+                if load_balancer.outstanding[responder as usize] > 0 {
+                    load_balancer.done(responder, true);
                 }
             }
         }
@@ -379,10 +382,10 @@ mod tests {
 
     #[test]
     fn random_picks_every_backend_except_the_avoided() {
-        let mut seen = picks(Policy::Random, &[], 100);
-        seen.sort_unstable();
-        seen.dedup();
-        assert_eq!(seen, [0, 1, 2]);
+        let mut picked_backends = picks(Policy::Random, &[], 100);
+        picked_backends.sort_unstable();
+        picked_backends.dedup();
+        assert_eq!(picked_backends, [0, 1, 2]);
         assert!(
             picks(Policy::Random, &[2], 100)
                 .iter()
@@ -405,12 +408,15 @@ mod tests {
             picks.sort_unstable();
             picks
         };
-        let free = picks(&load_balancer, &[]);
+        let unrestricted_picks = picks(&load_balancer, &[]);
         // The least loaded process wins two of the three pairs, and the second least loaded wins the third.
-        let next = free.iter().filter(|pick| **pick == 0).count();
-        assert!((20..50).contains(&next), "{next}");
-        assert_eq!(free.iter().filter(|pick| **pick == 1).count(), 0);
-        // If only two are left, both are compared.
+        let runner_up_picks = unrestricted_picks.iter().filter(|pick| **pick == 0).count();
+        assert!((20..50).contains(&runner_up_picks), "{runner_up_picks}");
+        assert_eq!(
+            unrestricted_picks.iter().filter(|pick| **pick == 1).count(),
+            0
+        );
+        // If only two backends are allowed, they are always the pair that is compared.
         assert_eq!(picks(&load_balancer, &[2]), [0; 100]);
         assert_eq!(picks(&load_balancer, &[0]), [2; 100]);
     }
@@ -447,9 +453,10 @@ mod tests {
             let chosen: Vec<u32> = (0..6)
                 .map(|key| load_balancer.choose(policy, draw(key), &[]))
                 .collect();
-            let asked = |process| chosen.iter().filter(|pick| **pick == process).count() as u32;
-            let asked: Vec<u32> = (0..3).map(asked).collect();
-            assert_eq!(load_balancer.outstanding, asked, "{policy:?}");
+            let request_count =
+                |process| chosen.iter().filter(|pick| **pick == process).count() as u32;
+            let expected: Vec<u32> = (0..3).map(request_count).collect();
+            assert_eq!(load_balancer.outstanding, expected, "{policy:?}");
             for backend in chosen {
                 load_balancer.done(backend, true);
             }
@@ -511,8 +518,8 @@ mod tests {
             assert_eq!(chosen, expected);
             load_balancer.done(chosen, true);
         }
-        let avoided = load_balancer.choose(Policy::LeastOutstanding, draw(0), &[0]);
-        assert_eq!(avoided, 1);
+        let alternative = load_balancer.choose(Policy::LeastOutstanding, draw(0), &[0]);
+        assert_eq!(alternative, 1);
     }
     #[test]
     fn the_nearest_backends_rotate_and_fail_over_to_farther_ones() {

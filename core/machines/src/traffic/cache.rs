@@ -61,17 +61,17 @@ pub struct Cache<T> {
     order: SortedMap<u64, u32>,
     uses: u64,
     loads: SortedMap<u32, Load<T>>,
-    /// Number of the next load.
+    /// The ID that the next load will get.
     next: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Entry {
     value: u32,
-    /// Its position in the LRU order.
+    /// The entry's position in the LRU order.
     used: u64,
     expires: Instant,
-    /// The duration of its load.
+    /// How long it took to load the entry.
     took: Span,
 }
 
@@ -116,12 +116,12 @@ impl<T> Cache<T> {
     }
 
     fn begin_load(&mut self, now: Instant, key: u32) {
-        let number = self.next;
+        let load_id = self.next;
         self.next += 1;
-        // Among concurrent loads, the first one measures the load time.
+        // If several loads of a key overlap, the load time is measured from the start of the earliest.
         if !self.is_loading(now, key) {
             let load = Load {
-                number,
+                number: load_id,
                 since: now,
                 waiting: Vec::new(),
             };
@@ -138,8 +138,10 @@ impl<T> Cache<T> {
     /// Decides on an early refresh, which is likelier near expiry and for slow loads.
     fn refreshes_early(&self, now: Instant, key: u32, entry: &Entry, random: f64) -> bool {
         let eagerness = self.settings.eagerness;
-        let ahead = || entry.took.as_secs() * eagerness * -ln(1.0 - random);
-        eagerness > 0.0 && !self.is_loading(now, key) && ahead() >= (entry.expires - now).as_secs()
+        let lead_time_secs = || entry.took.as_secs() * eagerness * -ln(1.0 - random);
+        eagerness > 0.0
+            && !self.is_loading(now, key)
+            && lead_time_secs() >= (entry.expires - now).as_secs()
     }
 
     /// Stores a loaded value, and returns the requests that waited for it. `random` is a uniform random number from 0 to 1, used for TTL jitter.
@@ -151,8 +153,8 @@ impl<T> Cache<T> {
         if load.is_none() && self.settings.coalesce {
             return Vec::new();
         }
-        let took = load.as_ref().map_or(Span::ZERO, |load| now - load.since);
-        self.put(now, key, value, (took, random));
+        let load_time = load.as_ref().map_or(Span::ZERO, |load| now - load.since);
+        self.put(now, key, value, (load_time, random));
         load.map_or_else(Vec::new, |load| load.waiting)
     }
 
@@ -160,9 +162,9 @@ impl<T> Cache<T> {
     ///
     /// `random` is a uniform random number from 0 to 1, used for TTL jitter.
     pub fn replace(&mut self, now: Instant, key: u32, value: u32, random: f64) -> Vec<T> {
-        let waiting = self.drop(key);
+        let waiters = self.drop(key);
         self.put(now, key, value, (Span::ZERO, random));
-        waiting
+        waiters
     }
 
     /// Inserts an entry to pre-warm the cache. `age`, from 0 to 1, is the fraction of the entry's TTL that has already elapsed.
@@ -172,13 +174,13 @@ impl<T> Cache<T> {
         self.settings.jitter = jitter;
     }
 
-    fn put(&mut self, now: Instant, key: u32, value: u32, (took, random): (Span, f64)) {
-        let ttl = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * random);
+    fn put(&mut self, now: Instant, key: u32, value: u32, (load_time, random): (Span, f64)) {
+        let expiry = |ttl: Span| now + ttl.scaled(1.0 - self.settings.jitter * random);
         let entry = Entry {
             value,
             used: 0,
-            expires: self.settings.ttl.map_or(Instant::NEVER, ttl),
-            took,
+            expires: self.settings.ttl.map_or(Instant::NEVER, expiry),
+            took: load_time,
         };
         if let Some(old) = self.entries.insert(key, entry) {
             self.order.remove(&old.used);
@@ -191,7 +193,7 @@ impl<T> Cache<T> {
         }
     }
 
-    /// Notes that a key was used.
+    /// Marks a key as the most recently used.
     fn touch(&mut self, key: u32) {
         self.uses += 1;
         if let Some(entry) = self.entries.get_mut(&key) {
@@ -252,7 +254,7 @@ impl<T> Cache<T> {
 mod tests {
     use super::*;
 
-    const PLAIN: CacheSettings = CacheSettings {
+    const BASE_SETTINGS: CacheSettings = CacheSettings {
         capacity: 2,
         ttl: Some(Span(100)),
         jitter: 0.0,
@@ -265,8 +267,8 @@ mod tests {
         Instant(nanos)
     }
 
-    /// A cache with key 1 = 7, loaded from 0 to 10.
-    fn warm(settings: CacheSettings) -> Cache<char> {
+    /// Creates a cache in which key 1 has the value 7, from a load that ran from time 0 to time 10.
+    fn warm_cache(settings: CacheSettings) -> Cache<char> {
         let mut cache = Cache::new(settings);
         assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
         assert_eq!(cache.keep(at(10), 1, 7, 0.5), []);
@@ -275,34 +277,37 @@ mod tests {
 
     #[test]
     fn a_value_hits_until_its_ttl_expires() {
-        let mut cache = warm(PLAIN);
+        let mut cache = warm_cache(BASE_SETTINGS);
         assert_eq!(cache.look_up(at(109), 1, 0.5, 'b'), Lookup::Hit(7));
         assert_eq!(cache.look_up(at(110), 1, 0.5, 'b'), Lookup::Load);
-        let endless = CacheSettings { ttl: None, ..PLAIN };
+        let no_expiry = CacheSettings {
+            ttl: None,
+            ..BASE_SETTINGS
+        };
         assert_eq!(
-            warm(endless).look_up(at(1 << 60), 1, 0.5, 'b'),
+            warm_cache(no_expiry).look_up(at(1 << 60), 1, 0.5, 'b'),
             Lookup::Hit(7)
         );
     }
 
     #[test]
     fn the_least_recently_used_key_is_evicted() {
-        let mut cache = warm(PLAIN);
+        let mut cache = warm_cache(BASE_SETTINGS);
         cache.keep(at(11), 2, 8, 0.5);
         cache.look_up(at(12), 1, 0.5, 'b');
         cache.keep(at(13), 3, 9, 0.5);
         assert_eq!(cache.len(), 2);
-        let found = [1, 2, 3].map(|key| cache.look_up(at(14), key, 0.5, 'b'));
-        assert_eq!(found, [Lookup::Hit(7), Lookup::Load, Lookup::Hit(9)]);
+        let lookups = [1, 2, 3].map(|key| cache.look_up(at(14), key, 0.5, 'b'));
+        assert_eq!(lookups, [Lookup::Hit(7), Lookup::Load, Lookup::Hit(9)]);
     }
 
     #[test]
     fn jitter_shortens_the_time_to_live() {
         let jittered = CacheSettings {
             jitter: 0.4,
-            ..PLAIN
+            ..BASE_SETTINGS
         };
-        let mut cache = warm(jittered);
+        let mut cache = warm_cache(jittered);
         assert_eq!(cache.look_up(at(89), 1, 0.5, 'b'), Lookup::Hit(7));
         assert_eq!(cache.look_up(at(90), 1, 0.5, 'b'), Lookup::Load);
     }
@@ -311,13 +316,13 @@ mod tests {
     fn concurrent_misses_share_one_load_if_coalescing_is_enabled() {
         let coalescing = CacheSettings {
             coalesce: true,
-            ..PLAIN
+            ..BASE_SETTINGS
         };
         let mut cache = Cache::new(coalescing);
         assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
         assert_eq!(cache.look_up(at(1), 1, 0.5, 'b'), Lookup::Wait);
         assert_eq!(cache.keep(at(2), 1, 7, 0.5), ['b']);
-        let mut cache = Cache::new(PLAIN);
+        let mut cache = Cache::new(BASE_SETTINGS);
         assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
         assert_eq!(cache.look_up(at(1), 1, 0.5, 'b'), Lookup::Load);
     }
@@ -326,9 +331,9 @@ mod tests {
     fn a_key_invalidated_during_its_load_is_not_cached() {
         let coalescing = CacheSettings {
             coalesce: true,
-            ..PLAIN
+            ..BASE_SETTINGS
         };
-        for (settings, expected) in [(coalescing, Lookup::Load), (PLAIN, Lookup::Hit(7))] {
+        for (settings, expected) in [(coalescing, Lookup::Load), (BASE_SETTINGS, Lookup::Hit(7))] {
             let mut cache = Cache::new(settings);
             cache.look_up(at(0), 1, 0.5, 'a');
             cache.drop(1);
@@ -341,7 +346,7 @@ mod tests {
     fn an_abandoned_load_releases_its_waiters() {
         let mut cache = Cache::new(CacheSettings {
             coalesce: true,
-            ..PLAIN
+            ..BASE_SETTINGS
         });
         cache.look_up(at(0), 1, 0.5, 'a');
         cache.look_up(at(1), 1, 0.5, 'b');
@@ -356,11 +361,11 @@ mod tests {
 
     #[test]
     fn one_request_refreshes_early_while_the_others_hit() {
-        let eager = CacheSettings {
+        let early_refresh = CacheSettings {
             eagerness: 1.0,
-            ..PLAIN
+            ..BASE_SETTINGS
         };
-        let mut cache = warm(eager);
+        let mut cache = warm_cache(early_refresh);
         // The load took 10 and the TTL has 20 left, so a draw above 1 - e^-2 triggers a refresh.
         assert_eq!(cache.look_up(at(90), 1, 0.86, 'b'), Lookup::Hit(7));
         assert_eq!(cache.look_up(at(90), 1, 0.87, 'b'), Lookup::Load);
@@ -371,7 +376,7 @@ mod tests {
 
     #[test]
     fn a_replaced_value_is_visible_immediately() {
-        let mut cache = warm(PLAIN);
+        let mut cache = warm_cache(BASE_SETTINGS);
         assert_eq!(cache.replace(at(20), 1, 8, 0.5), []);
         assert_eq!(cache.look_up(at(21), 1, 0.5, 'b'), Lookup::Hit(8));
         cache.flush();

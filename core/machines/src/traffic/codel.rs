@@ -58,44 +58,48 @@ impl CoDel {
         last: bool,
         settings: CoDelSettings,
     ) -> bool {
-        let stands = self.has_standing_queue(now, waited, last, settings);
-        let due = stands && (!self.dropping || now >= self.next);
-        if due && self.dropping {
+        let is_standing = self.has_standing_queue(now, waited, last, settings);
+        let should_drop = is_standing && (!self.dropping || now >= self.next);
+        if should_drop && self.dropping {
             self.count += 1;
-            self.next = self.after(self.next, settings.interval);
-        } else if due {
+            self.next = self.next_drop_time(self.next, settings.interval);
+        } else if should_drop {
             self.start_dropping(now, settings.interval);
         }
-        self.dropping = stands && (self.dropping || due);
-        due
+        self.dropping = is_standing && (self.dropping || should_drop);
+        should_drop
     }
 
-    /// True if waits have been above the target for an interval.
+    /// True if the queueing delay has stayed above the target for a whole interval.
     fn has_standing_queue(
         &mut self,
         now: Instant,
-        waited: Span,
-        last: bool,
+        queue_delay: Span,
+        is_only_request: bool,
         settings: CoDelSettings,
     ) -> bool {
-        if waited < settings.target || last {
+        if queue_delay < settings.target || is_only_request {
             self.standing_from = None;
             return false;
         }
-        let from = *self.standing_from.get_or_insert(now + settings.interval);
-        now >= from
+        let standing_at = *self.standing_from.get_or_insert(now + settings.interval);
+        now >= standing_at
     }
 
-    /// Enters the dropping state, at the previous drop rate if that is recent.
+    /// Enters the dropping state. If dropping stopped only recently, it resumes at the previous rate.
     fn start_dropping(&mut self, now: Instant, interval: Span) {
-        let since = self.count - self.last_count;
-        let lately = now - self.next < interval * RESUME_INTERVALS;
-        self.count = if lately && since > 1 { since } else { 1 };
+        let previous_drops = self.count - self.last_count;
+        let dropped_recently = now - self.next < interval * RESUME_INTERVALS;
+        self.count = if dropped_recently && previous_drops > 1 {
+            previous_drops
+        } else {
+            1
+        };
         self.last_count = self.count;
-        self.next = self.after(now, interval);
+        self.next = self.next_drop_time(now, interval);
     }
 
-    fn after(&self, at: Instant, interval: Span) -> Instant {
+    fn next_drop_time(&self, at: Instant, interval: Span) -> Instant {
         at + interval.scaled(1.0 / f64::from(self.count).sqrt())
     }
 }
@@ -107,7 +111,7 @@ mod tests {
     const MS: u64 = 1_000_000;
 
     /// The drop times of a standing queue, in milliseconds since the first drop.
-    fn dropped(codel: &mut CoDel, from: u64, to: u64) -> Vec<f64> {
+    fn drop_times(codel: &mut CoDel, from: u64, to: u64) -> Vec<f64> {
         let settings = CoDelSettings::default();
         let mut times = Vec::new();
         for tick in from * 1000..to * 1000 {
@@ -124,19 +128,19 @@ mod tests {
 
     #[test]
     fn drop_times_follow_the_control_law() {
-        let times = dropped(&mut CoDel::default(), 0, 2100);
+        let times = drop_times(&mut CoDel::default(), 0, 2100);
         let expected = [
             0.0, 100.0, 170.711, 228.446, 278.446, 323.167, 363.992, 401.788, 437.144, 470.477,
             502.100,
         ];
-        for (found, expected) in times.iter().zip(expected) {
-            assert!((found - expected).abs() < 0.01, "{found}, not {expected}");
+        for (actual, expected) in times.iter().zip(expected) {
+            assert!((actual - expected).abs() < 0.01, "{actual}, not {expected}");
         }
-        for (number, expected) in [(20, 759.526), (50, 1275.237), (100, 1858.960)] {
-            let found = times[number];
+        for (drop_index, expected) in [(20, 759.526), (50, 1275.237), (100, 1858.960)] {
+            let actual = times[drop_index];
             assert!(
-                (found - expected).abs() < 0.1,
-                "{number}: {found}, not {expected}"
+                (actual - expected).abs() < 0.1,
+                "{drop_index}: {actual}, not {expected}"
             );
         }
     }
@@ -146,28 +150,28 @@ mod tests {
         let mut codel = CoDel::default();
         let settings = CoDelSettings::default();
         for tick in 0..10_000 {
-            let last = tick % 90 == 0;
+            let is_only_request = tick % 90 == 0;
             let now = Instant(tick * MS);
-            assert!(!codel.drops(now, Span::from_millis(50), last, settings));
+            assert!(!codel.drops(now, Span::from_millis(50), is_only_request, settings));
         }
     }
 
     #[test]
     fn dropping_resumes_at_the_previous_rate_after_a_short_break() {
         let mut codel = CoDel::default();
-        let first = dropped(&mut codel, 0, 1000);
+        let initial_drops = drop_times(&mut codel, 0, 1000);
         codel.drops(
             Instant(1000 * MS),
             Span::ZERO,
             false,
             CoDelSettings::default(),
         );
-        let again = dropped(&mut codel, 1001, 2000);
+        let resumed_drops = drop_times(&mut codel, 1001, 2000);
         assert!(
-            again.len() > first.len() + 10,
+            resumed_drops.len() > initial_drops.len() + 10,
             "{} {}",
-            first.len(),
-            again.len()
+            initial_drops.len(),
+            resumed_drops.len()
         );
     }
 }

@@ -83,7 +83,10 @@ impl<T> Default for ActiveKey<T> {
 impl<T> Directory<T> {
     /// Creates a directory in which key `k` is on shard `places[k]`.
     pub fn new(places: Vec<u16>) -> Self {
-        let shards = places.iter().max().map_or(0, |last| *last as usize + 1);
+        let shards = places
+            .iter()
+            .max()
+            .map_or(0, |max_shard| *max_shard as usize + 1);
         let mut counts = vec![0; shards];
         for shard in &places {
             counts[*shard as usize] += 1;
@@ -101,8 +104,8 @@ impl<T> Directory<T> {
     /// Sets the target shard of each key `k` to `places[k]`, and queues the necessary migrations.
     pub fn want(&mut self, places: Vec<u16>) {
         self.wanted = places;
-        let all = 0..self.places.len() as u32;
-        let misplaced = all.filter(|key| self.is_misplaced(*key) && !self.moves(*key));
+        let all_keys = 0..self.places.len() as u32;
+        let misplaced = all_keys.filter(|key| self.is_misplaced(*key) && !self.is_migrating(*key));
         self.misplaced = misplaced.collect();
     }
 
@@ -111,25 +114,25 @@ impl<T> Directory<T> {
         let Some(shard) = self.places.get(key as usize) else {
             return Asked::Unknown;
         };
-        let busy = self.busy.entry(key).or_default();
-        if busy.moves {
-            busy.waiting.push(request);
+        let active_key = self.busy.entry(key).or_default();
+        if active_key.moves {
+            active_key.waiting.push(request);
             return Asked::Waits;
         }
-        busy.in_flight += 1;
+        active_key.in_flight += 1;
         Asked::At(*shard)
     }
 
     /// Records the end of a request for `key`. If a migration was waiting for the key's last request in flight, returns that migration, which
     /// can now proceed.
     pub fn done(&mut self, key: u32) -> Option<Move> {
-        let busy = self.busy.get_mut(&key)?;
-        busy.in_flight = busy.in_flight.saturating_sub(1);
-        let (is_free, moves) = (busy.in_flight == 0, busy.moves);
-        if is_free && !moves {
+        let active_key = self.busy.get_mut(&key)?;
+        active_key.in_flight = active_key.in_flight.saturating_sub(1);
+        let (is_drained, is_moving) = (active_key.in_flight == 0, active_key.moves);
+        if is_drained && !is_moving {
             self.busy.remove(&key);
         }
-        (is_free && moves).then(|| self.migration(key))
+        (is_drained && is_moving).then(|| self.migration(key))
     }
 
     /// Starts the next queued migration by blocking new requests for its key. Returns the migration if the key can be copied immediately.
@@ -138,10 +141,10 @@ impl<T> Directory<T> {
     /// migration when the last request ends.
     pub fn choose(&mut self) -> Option<Move> {
         let key = self.misplaced.pop_front()?;
-        let busy = self.busy.entry(key).or_default();
-        busy.moves = true;
+        let active_key = self.busy.entry(key).or_default();
+        active_key.moves = true;
         self.moving += 1;
-        (busy.in_flight == 0).then(|| self.migration(key))
+        (active_key.in_flight == 0).then(|| self.migration(key))
     }
 
     /// Completes a migration. Returns the requests that waited for it.
@@ -164,9 +167,9 @@ impl<T> Directory<T> {
     /// Blocks new requests for a key that another router is migrating. Returns true if the key has no requests in flight;
     /// otherwise [`Directory::done`] returns a [`Move`] when the last one ends.
     pub fn freeze(&mut self, key: u32) -> bool {
-        let busy = self.busy.entry(key).or_default();
-        self.moving += u32::from(!std::mem::replace(&mut busy.moves, true));
-        busy.in_flight == 0
+        let active_key = self.busy.entry(key).or_default();
+        self.moving += u32::from(!std::mem::replace(&mut active_key.moves, true));
+        active_key.in_flight == 0
     }
 
     /// Unblocks a key after [`Self::freeze`], and records that it is now on `shard`, which may be its old shard. Returns the queued requests.
@@ -195,16 +198,16 @@ impl<T> Directory<T> {
 
     fn end_move(&mut self, key: u32) -> Vec<T> {
         self.moving -= 1;
-        let busy = self.busy.remove(&key);
+        let active_key = self.busy.remove(&key);
         if self.is_misplaced(key) {
             self.misplaced.push_back(key);
         }
-        let busy = busy.unwrap_or_default();
+        let active_key = active_key.unwrap_or_default();
         // A freeze can end before the key has drained.
-        if busy.in_flight > 0 {
-            self.busy.entry(key).or_default().in_flight = busy.in_flight;
+        if active_key.in_flight > 0 {
+            self.busy.entry(key).or_default().in_flight = active_key.in_flight;
         }
-        busy.waiting
+        active_key.waiting
     }
 
     fn migration(&self, key: u32) -> Move {
@@ -219,8 +222,10 @@ impl<T> Directory<T> {
         self.places[key as usize] != self.wanted[key as usize]
     }
 
-    fn moves(&self, key: u32) -> bool {
-        self.busy.get(&key).is_some_and(|busy| busy.moves)
+    fn is_migrating(&self, key: u32) -> bool {
+        self.busy
+            .get(&key)
+            .is_some_and(|active_key| active_key.moves)
     }
 }
 
@@ -270,10 +275,10 @@ mod tests {
     fn a_key_follows_a_placement_that_changes_during_its_migration() {
         let mut directory = Directory::<char>::new(vec![0]);
         directory.want(vec![1]);
-        let first = directory.choose().expect("it has to move");
+        let first_move = directory.choose().expect("it has to move");
         directory.want(vec![2]);
         assert!(!directory.is_unsettled(), "it is on its way already");
-        directory.arrive(first);
+        directory.arrive(first_move);
         assert_eq!(directory.choose(), Some(migration(0, 1, 2)));
     }
 
@@ -282,7 +287,7 @@ mod tests {
         assert_eq!(Directory::new(vec![0]).ask(1, 'a'), Asked::Unknown);
     }
 
-    /// One key, two shards and three requests, in every order of events.
+    /// Explores every order of events for one key, two shards and three requests.
     ///
     /// No request is admitted while the key is copied, so two shards never serve it at once. Every waiting request is resumed.
     #[test]
@@ -294,21 +299,25 @@ mod tests {
             copied: None,
             changes: 2,
         };
-        let (mut seen, mut open) = (BTreeSet::new(), vec![start]);
-        let mut ends = 0;
-        while let Some(world) = open.pop() {
+        let (mut seen, mut frontier) = (BTreeSet::new(), vec![start]);
+        let mut terminal_states = 0;
+        while let Some(world) = frontier.pop() {
             if !seen.insert(format!("{world:?}")) {
                 continue;
             }
-            let next = world.next();
-            if next.is_empty() {
-                ends += 1;
+            let successors = world.next();
+            if successors.is_empty() {
+                terminal_states += 1;
                 assert!(world.directory.busy.is_empty(), "{world:?}");
                 assert_eq!(world.directory.places, world.directory.wanted);
             }
-            open.extend(next);
+            frontier.extend(successors);
         }
-        assert!(seen.len() > 100 && ends > 0, "{} states", seen.len());
+        assert!(
+            seen.len() > 100 && terminal_states > 0,
+            "{} states",
+            seen.len()
+        );
     }
 
     #[derive(Clone, Debug)]
@@ -331,10 +340,10 @@ mod tests {
             self.check();
         }
 
-        fn begin(&mut self, next: Option<Move>) {
-            if next.is_some() {
+        fn begin(&mut self, ready_move: Option<Move>) {
+            if ready_move.is_some() {
                 assert_eq!(self.copied, None, "one copy at a time");
-                self.copied = next;
+                self.copied = ready_move;
             }
             self.check();
         }
@@ -350,41 +359,41 @@ mod tests {
 
         /// Every state that may follow.
         fn next(&self) -> Vec<Self> {
-            let mut all = Vec::new();
-            let mut then = |applies: bool, act: &dyn Fn(&mut Self)| {
-                if applies {
+            let mut successors = Vec::new();
+            let mut add_successor = |is_enabled: bool, act: &dyn Fn(&mut Self)| {
+                if is_enabled {
                     let mut world = self.clone();
                     act(&mut world);
-                    all.push(world);
+                    successors.push(world);
                 }
             };
-            then(self.to_come > 0, &|world| {
+            add_successor(self.to_come > 0, &|world| {
                 world.to_come -= 1;
                 world.ask(world.to_come);
             });
-            then(!self.at.is_empty(), &|world| {
+            add_successor(!self.at.is_empty(), &|world| {
                 world.at.pop();
-                let next = world.directory.done(0);
-                world.begin(next);
+                let ready_move = world.directory.done(0);
+                world.begin(ready_move);
             });
-            then(self.changes > 0, &|world| {
+            add_successor(self.changes > 0, &|world| {
                 world.changes -= 1;
-                let other = 1 - world.directory.wanted[0];
-                world.directory.want(vec![other]);
+                let other_shard = 1 - world.directory.wanted[0];
+                world.directory.want(vec![other_shard]);
             });
-            then(self.directory.is_unsettled(), &|world| {
-                let next = world.directory.choose();
-                world.begin(next);
+            add_successor(self.directory.is_unsettled(), &|world| {
+                let ready_move = world.directory.choose();
+                world.begin(ready_move);
             });
-            for arrives in [true, false] {
+            for copy_succeeds in [true, false] {
                 // Bound the failures, because a copy that always fails never ends.
-                let applies = self.copied.is_some() && (arrives || self.to_come > 0);
-                then(applies, &|world| {
-                    let Some(copied) = world.copied.take() else {
+                let can_finish = self.copied.is_some() && (copy_succeeds || self.to_come > 0);
+                add_successor(can_finish, &|world| {
+                    let Some(current_move) = world.copied.take() else {
                         return;
                     };
-                    let waiting = if arrives {
-                        world.directory.arrive(copied)
+                    let waiting = if copy_succeeds {
+                        world.directory.arrive(current_move)
                     } else {
                         world.directory.stay(0)
                     };
@@ -393,7 +402,7 @@ mod tests {
                     }
                 });
             }
-            all
+            successors
         }
     }
 }

@@ -17,11 +17,11 @@ impl Listing {
 }
 
 impl FromIterator<u32> for Listing {
-    fn from_iter<I: IntoIterator<Item = u32>>(places: I) -> Self {
-        let bits = places
+    fn from_iter<I: IntoIterator<Item = u32>>(instances: I) -> Self {
+        let bits = instances
             .into_iter()
-            .filter_map(|place| 1_u32.checked_shl(place));
-        Self(bits.fold(0, |all, bit| all | bit))
+            .filter_map(|instance| 1_u32.checked_shl(instance));
+        Self(bits.fold(0, |mask, bit| mask | bit))
     }
 }
 
@@ -70,7 +70,7 @@ impl FromIterator<u32> for InstanceSet {
 /// Sources: Richardson 2018, "Microservices patterns", section 3.2.4 (client-side and server-side discovery); RFC 1035, section 3.2.1 (time to live).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Endpoints {
-    /// `None` until a registry has answered.
+    /// The cached instance list; `None` until the registry has answered.
     listed: Option<InstanceSet>,
     /// When the cached list expires.
     asks_at: Instant,
@@ -94,7 +94,7 @@ impl Endpoints {
     /// The cached instance list as a bit mask, which covers only indices 0 to 31.
     pub fn listed(&self) -> Listing {
         (0..Listing::MOST)
-            .filter(|place| self.contains(*place))
+            .filter(|instance| self.contains(*instance))
             .collect()
     }
 
@@ -132,7 +132,7 @@ impl Endpoints {
     pub fn learn(&mut self, listed: Option<Listing>, asks_at: Instant) {
         let instances = |listed: Listing| {
             (0..Listing::MOST)
-                .filter(|place| listed.has(*place))
+                .filter(|instance| listed.has(*instance))
                 .collect()
         };
         self.update(listed.map(instances), asks_at);
@@ -159,7 +159,7 @@ mod tests {
     #[test]
     fn an_instance_set_contains_its_instances() {
         let listing: Listing = [0, 3, 31, 32, 90].into_iter().collect();
-        let listed: Vec<_> = (0..100).filter(|place| listing.has(*place)).collect();
+        let listed: Vec<_> = (0..100).filter(|instance| listing.has(*instance)).collect();
         assert_eq!(listed, [0, 3, 31]);
     }
 
@@ -169,7 +169,7 @@ mod tests {
         assert!(endpoints.contains(999));
         endpoints.update(Some([999, 0, 31, 32].into_iter().collect()), at(1));
         let listed: Vec<_> = (0..2000)
-            .filter(|place| endpoints.contains(*place))
+            .filter(|instance| endpoints.contains(*instance))
             .collect();
         assert_eq!(listed, [0, 31, 32, 999]);
     }
@@ -191,8 +191,8 @@ mod tests {
             (endpoints.ask(at(9)), endpoints.ask(at(10))),
             (None, Some(2))
         );
-        for useless in [None, Some(Listing(0))] {
-            endpoints.learn(useless, at(10));
+        for failed_or_empty in [None, Some(Listing(0))] {
+            endpoints.learn(failed_or_empty, at(10));
             assert_eq!(endpoints.listed(), Listing(0b101));
         }
         assert_eq!(endpoints.ask(at(10)), Some(3));

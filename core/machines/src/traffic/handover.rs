@@ -53,12 +53,12 @@ pub enum HandoverStep {
 /// [`Directory`]: super::Directory
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Handovers {
-    /// By handover number: the move, and the routers that have not drained its key.
+    /// The handovers in progress by ID, each with its move and the routers that have not drained its key.
     open: SortedMap<u32, (Move, SortedSet<u32>)>,
-    /// The number of each key's open handover.
+    /// The ID of the handover in progress for each key.
     numbers: SortedMap<u32, u32>,
     last: u32,
-    /// True from a timeout until a key is drained again.
+    /// True if a handover has timed out and none has drained since. Handovers then run one at a time.
     is_probing: bool,
 }
 
@@ -86,10 +86,10 @@ impl Handovers {
     /// Records that `router` has no more requests in flight for the key of the migration with ID `number`. Returns the move to execute if this
     /// was the last router to report.
     pub fn drained(&mut self, number: u32, router: u32) -> Option<Move> {
-        let (next, waiting) = self.open.get_mut(&number)?;
-        let is_last = waiting.remove(&router) && waiting.is_empty();
+        let (key_move, pending_routers) = self.open.get_mut(&number)?;
+        let is_last = pending_routers.remove(&router) && pending_routers.is_empty();
         self.is_probing &= !is_last;
-        is_last.then_some(*next)
+        is_last.then_some(*key_move)
     }
 
     /// Handles the drain timeout of the migration with ID `number`.
@@ -97,9 +97,9 @@ impl Handovers {
     /// Returns the migrating key if a router has not confirmed that its requests have drained. The caller must then abort the migration with
     /// [`Self::end`].
     pub fn timed_out(&mut self, number: u32) -> Option<u32> {
-        let (next, waiting) = self.open.get(&number)?;
-        self.is_probing |= !waiting.is_empty();
-        (!waiting.is_empty()).then_some(next.key)
+        let (key_move, pending_routers) = self.open.get(&number)?;
+        self.is_probing |= !pending_routers.is_empty();
+        (!pending_routers.is_empty()).then_some(key_move.key)
     }
 
     /// Ends the migration of `key`, and returns its ID; `None` if the key was not migrating.
@@ -121,7 +121,7 @@ impl Handovers {
 /// The keys for which a shard router blocks requests while the coordinating router migrates them. This state must survive a crash.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FrozenKeys {
-    /// The number of the latest handover of each key.
+    /// The ID of the latest handover of each key.
     latest: SortedMap<u32, u32>,
     frozen: SortedSet<u32>,
 }
@@ -180,13 +180,13 @@ mod tests {
     #[test]
     fn after_a_timeout_one_key_at_a_time_is_frozen() {
         let mut handovers = Handovers::default();
-        let first = handovers.start(MOVE, [1]);
-        assert_eq!(handovers.timed_out(first), Some(7));
-        assert_eq!(handovers.end(7), Some(first));
-        let second = handovers.start(MOVE, [1]);
-        assert_eq!(handovers.drained(first, 1), None, "it was aborted");
+        let first_id = handovers.start(MOVE, [1]);
+        assert_eq!(handovers.timed_out(first_id), Some(7));
+        assert_eq!(handovers.end(7), Some(first_id));
+        let second_id = handovers.start(MOVE, [1]);
+        assert_eq!(handovers.drained(first_id, 1), None, "it was aborted");
         assert!(!handovers.may_start());
-        assert_eq!(handovers.drained(second, 1), Some(MOVE));
+        assert_eq!(handovers.drained(second_id, 1), Some(MOVE));
         assert!(handovers.may_start());
     }
 

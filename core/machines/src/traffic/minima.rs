@@ -17,12 +17,12 @@ pub(super) struct Minima {
 }
 
 impl Minima {
-    /// The tree of these numbers, at least one.
+    /// Builds the tree over `numbers`, which must not be empty.
     pub(super) fn of(numbers: &[u32]) -> Self {
-        let leaves = numbers.len().next_power_of_two();
-        let mut nodes = vec![u32::MAX; 2 * leaves];
-        nodes[leaves..leaves + numbers.len()].copy_from_slice(numbers);
-        for node in (1..leaves).rev() {
+        let leaf_count = numbers.len().next_power_of_two();
+        let mut nodes = vec![u32::MAX; 2 * leaf_count];
+        nodes[leaf_count..leaf_count + numbers.len()].copy_from_slice(numbers);
+        for node in (1..leaf_count).rev() {
             nodes[node] = nodes[2 * node].min(nodes[2 * node + 1]);
         }
         Self { nodes }
@@ -51,11 +51,11 @@ impl Minima {
         self.nodes.len() / 2
     }
 
-    /// The first index from `start` whose number is at most `most`.
-    fn first(&self, start: u32, most: u32) -> Option<u32> {
+    /// The first index at or after `start` whose number is at most `limit`.
+    fn first(&self, start: u32, limit: u32) -> Option<u32> {
         let mut node = self.leaves() + start as usize;
-        while self.nodes[node] > most {
-            // To the subtree on the right: up from right children, which are odd, and then over to the sibling.
+        while self.nodes[node] > limit {
+            // Move to the next subtree on the right: climb while the node is a right child (odd), then step to its sibling.
             while node % 2 == 1 {
                 node /= 2;
             }
@@ -66,7 +66,7 @@ impl Minima {
         }
         while node < self.leaves() {
             node *= 2;
-            if self.nodes[node] > most {
+            if self.nodes[node] > limit {
                 node += 1;
             }
         }

@@ -29,14 +29,15 @@ pub struct Pace {
 impl Pace {
     /// The service time multiplier with `at_work` concurrent requests, after an uptime of `up_for`.
     pub fn factor(&self, at_work: u32, up_for: Span) -> f64 {
-        let others = f64::from(at_work.saturating_sub(1));
-        let crowded = 1.0 + self.linear * others + self.quadratic * others * others;
-        let warm = if up_for < self.warm_up {
+        let other_requests = f64::from(at_work.saturating_sub(1));
+        let contention_factor =
+            1.0 + self.linear * other_requests + self.quadratic * other_requests * other_requests;
+        let warm_up_progress = if up_for < self.warm_up {
             up_for.as_secs() / self.warm_up.as_secs()
         } else {
             1.0
         };
-        crowded * (self.cold + (1.0 - self.cold) * warm)
+        contention_factor * (self.cold + (1.0 - self.cold) * warm_up_progress)
     }
 }
 
@@ -51,9 +52,9 @@ mod tests {
         cold: 1.0,
     };
 
-    /// The throughput of `at_once` concurrent requests that each take one second alone.
-    fn throughput(pace: &Pace, at_once: u32) -> f64 {
-        f64::from(at_once) / pace.factor(at_once, Span::ZERO)
+    /// The throughput with `concurrency` requests in flight, each of which takes one second when run alone.
+    fn throughput(pace: &Pace, concurrency: u32) -> f64 {
+        f64::from(concurrency) / pace.factor(concurrency, Span::ZERO)
     }
 
     #[test]
@@ -64,18 +65,26 @@ mod tests {
             quadratic: 0.000_104_4,
             ..PACE
         };
-        let scripts = |users| {
-            // The law counts pairs in both directions: n (n - 1) of them.
+        let scripts_per_hour = |users| {
+            // The universal scalability law counts ordered pairs, of which there are `n * (n - 1)`.
             let concurrency = f64::from(users);
             89.995_2 * concurrency
                 / (1.0
                     + pace.linear * (concurrency - 1.0)
                     + pace.quadratic * concurrency * (concurrency - 1.0))
         };
-        assert!((scripts(72) - 1850.1).abs() < 1.0, "{}", scripts(72));
-        assert!((throughput(&pace, 72) * 89.995_2 / scripts(72) - 1.0).abs() < 0.01);
-        let best = (1..300).max_by(|a, b| throughput(&pace, *a).total_cmp(&throughput(&pace, *b)));
-        assert!((90..=100).contains(&best.unwrap()), "{best:?}");
+        assert!(
+            (scripts_per_hour(72) - 1850.1).abs() < 1.0,
+            "{}",
+            scripts_per_hour(72)
+        );
+        assert!((throughput(&pace, 72) * 89.995_2 / scripts_per_hour(72) - 1.0).abs() < 0.01);
+        let peak_concurrency =
+            (1..300).max_by(|a, b| throughput(&pace, *a).total_cmp(&throughput(&pace, *b)));
+        assert!(
+            (90..=100).contains(&peak_concurrency.unwrap()),
+            "{peak_concurrency:?}"
+        );
     }
 
     #[test]

@@ -52,16 +52,17 @@ impl Placement {
                 bound,
                 salt,
             } => {
-                let most = bound.map(|bound| shard_capacity(keys, shards, bound));
-                Ring::new(shards, *points, *salt).places(keys, most)
+                let capacity = bound.map(|bound| shard_capacity(keys, shards, bound));
+                Ring::new(shards, *points, *salt).places(keys, capacity)
             }
-            Self::Ranges(borders) if borders.is_empty() => (0..keys)
+            Self::Ranges(split_points) if split_points.is_empty() => (0..keys)
                 .map(|key| shards[(u64::from(key) * count / u64::from(keys)) as usize])
                 .collect(),
-            Self::Ranges(borders) => (0..keys)
+            Self::Ranges(split_points) => (0..keys)
                 .map(|key| {
-                    let place = borders.partition_point(|first| *first <= key);
-                    shards[place.min(shards.len() - 1)]
+                    let range_index =
+                        split_points.partition_point(|range_start| *range_start <= key);
+                    shards[range_index.min(shards.len() - 1)]
                 })
                 .collect(),
         }
@@ -78,26 +79,26 @@ fn shard_capacity(keys: u32, shards: &[u16], bound: f64) -> u32 {
 struct Ring(Vec<(u64, u16)>);
 
 impl Ring {
-    fn new(shards: &[u16], points: u32, salt: u64) -> Self {
-        let place =
+    fn new(shards: &[u16], vnode_count: u32, salt: u64) -> Self {
+        let vnode_position =
             |shard: u16, point: u32| mixed(salt ^ (u64::from(shard) << 32 | u64::from(point)));
-        let of_shard = |shard: &u16| {
+        let shard_vnodes = |shard: &u16| {
             let shard = *shard;
-            (0..points.max(1)).map(move |point| (place(shard, point), shard))
+            (0..vnode_count.max(1)).map(move |point| (vnode_position(shard, point), shard))
         };
-        let mut all: Vec<_> = shards.iter().flat_map(of_shard).collect();
-        all.sort_unstable();
-        Self(all)
+        let mut vnodes: Vec<_> = shards.iter().flat_map(shard_vnodes).collect();
+        vnodes.sort_unstable();
+        Self(vnodes)
     }
 
     /// The shard of the next virtual node on the ring.
-    fn next(&self, place: u64) -> u16 {
-        let next = self.0.partition_point(|(point, _)| *point < place);
-        self.0[next % self.0.len()].1
+    fn next(&self, position: u64) -> u16 {
+        let index = self.0.partition_point(|(point, _)| *point < position);
+        self.0[index % self.0.len()].1
     }
 
     /// The shard of each key. A full shard leaves the ring, so later keys go to the next shard with capacity.
-    fn places(mut self, keys: u32, most: Option<u32>) -> Vec<u16> {
+    fn places(mut self, keys: u32, capacity: Option<u32>) -> Vec<u16> {
         let mut counts = vec![
             0;
             self.0
@@ -106,17 +107,17 @@ impl Ring {
                 .max()
                 .unwrap_or(0)
         ];
-        let mut places = Vec::with_capacity(keys as usize);
+        let mut key_shards = Vec::with_capacity(keys as usize);
         for key in 0..keys {
             let shard = self.next(ring_position(key));
-            places.push(shard);
+            key_shards.push(shard);
             let count = &mut counts[shard as usize];
             *count += 1;
-            if Some(*count) == most && places.len() < keys as usize {
-                self.0.retain(|(_, new_shard)| *new_shard != shard);
+            if Some(*count) == capacity && key_shards.len() < keys as usize {
+                self.0.retain(|(_, owner)| *owner != shard);
             }
         }
-        places
+        key_shards
     }
 }
 
@@ -136,13 +137,13 @@ mod tests {
     }
 
     /// The fraction of keys that move when the number of shards changes.
-    fn moved(placement: &Placement, from: u16, to: u16) -> f64 {
+    fn moved_fraction(placement: &Placement, from: u16, to: u16) -> f64 {
         let [before, after] = [from, to].map(|count| placement.places(KEYS, &shards(count)));
-        let moved = before
+        let moved_keys = before
             .iter()
             .zip(&after)
             .filter(|(old_shard, new_shard)| old_shard != new_shard);
-        moved.count() as f64 / f64::from(KEYS)
+        moved_keys.count() as f64 / f64::from(KEYS)
     }
 
     fn ring(points: u32, salt: u64) -> Placement {
@@ -154,36 +155,43 @@ mod tests {
     }
 
     /// The key counts of the fullest and the emptiest shard, relative to the mean.
-    fn extremes(placement: &Placement, count: u16) -> (f64, f64) {
+    fn load_extremes(placement: &Placement, count: u16) -> (f64, f64) {
         let places = placement.places(KEYS, &shards(count));
         let mut counts = vec![0_u32; count as usize];
         for shard in places {
             counts[shard as usize] += 1;
         }
         let mean = f64::from(KEYS) / f64::from(count);
-        let by_mean = |count: Option<&u32>| f64::from(*count.expect("there are shards")) / mean;
-        (by_mean(counts.iter().max()), by_mean(counts.iter().min()))
+        let relative_to_mean =
+            |count: Option<&u32>| f64::from(*count.expect("there are shards")) / mean;
+        (
+            relative_to_mean(counts.iter().max()),
+            relative_to_mean(counts.iter().min()),
+        )
     }
 
     #[test]
     fn a_key_belongs_to_the_first_virtual_node_at_or_after_its_hash() {
         let ring = Ring(vec![(10, 0), (20, 1)]);
         assert_eq!(
-            [9, 10, 11, 20, 21].map(|place| ring.next(place)),
+            [9, 10, 11, 20, 21].map(|position| ring.next(position)),
             [0, 0, 1, 1, 0]
         );
     }
 
     #[test]
     fn modulo_moves_nearly_all_keys() {
-        for (from, to, share) in [
+        for (from, to, expected) in [
             (10, 11, 10.0 / 11.0),
             (10, 12, 5.0 / 6.0),
             (4, 5, 0.8),
             (8, 16, 0.5),
         ] {
-            let found = moved(&Placement::Modulo, from, to);
-            assert!((found - share).abs() < 0.001, "{from} to {to}: {found}");
+            let actual = moved_fraction(&Placement::Modulo, from, to);
+            assert!(
+                (actual - expected).abs() < 0.001,
+                "{from} to {to}: {actual}"
+            );
         }
     }
 
@@ -194,32 +202,33 @@ mod tests {
         for (old, new) in before.iter().zip(&after) {
             assert!(old == new || *new == 4, "{old} to {new}");
         }
-        let found = moved(&ring, 4, 5);
-        assert!((found - 0.2).abs() < 0.05, "{found}");
+        let actual = moved_fraction(&ring, 4, 5);
+        assert!((actual - 0.2).abs() < 0.05, "{actual}");
     }
 
     #[test]
     fn adding_a_shard_to_equal_ranges_moves_half_the_keys() {
         for count in [1, 3, 10] {
-            let found = moved(&Placement::Ranges(Vec::new()), count, count + 1);
-            assert!((found - 0.5).abs() < 0.001, "{count}: {found}");
+            let actual = moved_fraction(&Placement::Ranges(Vec::new()), count, count + 1);
+            assert!((actual - 0.5).abs() < 0.001, "{count}: {actual}");
         }
     }
 
-    /// With one virtual node each, the fullest shard's expected load over the mean is the harmonic number. This averages 400 rings.
+    /// With one virtual node per shard, the expected ratio of the largest load to the mean is the harmonic number of the shard count. The test
+    /// averages over 400 rings.
     #[test]
     fn more_virtual_nodes_even_out_the_load() {
-        let mean = |points| {
-            let largest = (0..400).map(|salt| {
+        let mean_peak_load = |points| {
+            let peak_loads = (0..400).map(|salt| {
                 let places = ring(points, mixed(salt)).places(2_000, &shards(10));
                 let count = |shard| places.iter().filter(|place| **place == shard).count();
                 (0..10).map(count).max().expect("there are shards") as f64 / 200.0
             });
-            largest.sum::<f64>() / 400.0
+            peak_loads.sum::<f64>() / 400.0
         };
-        let (single, many) = (mean(1), mean(100));
-        assert!((single - 2.929).abs() < 0.15, "{single}");
-        assert!((1.1..1.3).contains(&many), "{many}");
+        let (one_vnode, many_vnodes) = (mean_peak_load(1), mean_peak_load(100));
+        assert!((one_vnode - 2.929).abs() < 0.15, "{one_vnode}");
+        assert!((1.1..1.3).contains(&many_vnodes), "{many_vnodes}");
     }
 
     #[test]
@@ -230,18 +239,24 @@ mod tests {
                 bound: Some(bound),
                 salt: 5,
             };
-            let (most, _) = extremes(&placement, 7);
-            assert!(most <= bound + 0.001, "{most} with a bound of {bound}");
+            let (max_load, _) = load_extremes(&placement, 7);
+            assert!(
+                max_load <= bound + 0.001,
+                "{max_load} with a bound of {bound}"
+            );
         }
-        assert!(extremes(&ring(3, 5), 7).0 > 1.25, "without one it has more");
+        assert!(
+            load_extremes(&ring(3, 5), 7).0 > 1.25,
+            "without one it has more"
+        );
     }
 
     #[test]
     fn ranges_begin_at_the_split_points() {
         let placement = Placement::Ranges(vec![10, 25]);
         let places = placement.places(30, &[4, 5, 6]);
-        let of = |key: usize| places[key];
-        assert_eq!([0, 9, 10, 24, 25, 29].map(of), [4, 4, 5, 5, 6, 6]);
+        let shard_of = |key: usize| places[key];
+        assert_eq!([0, 9, 10, 24, 25, 29].map(shard_of), [4, 4, 5, 5, 6, 6]);
     }
 
     #[test]

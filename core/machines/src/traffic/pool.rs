@@ -46,9 +46,9 @@ pub struct PoolSettings {
     pub codel: Option<CoDelSettings>,
 }
 
-/// A request that waits.
+/// A queued request and its arrival time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Waiting<T> {
+struct QueuedRequest<T> {
     request: T,
     since: Instant,
 }
@@ -70,7 +70,7 @@ struct Waiting<T> {
 pub struct Pool<T> {
     busy: u32,
     /// One queue per priority, or a single queue if the discipline ignores priorities.
-    lanes: Vec<VecDeque<Waiting<T>>>,
+    lanes: Vec<VecDeque<QueuedRequest<T>>>,
     queued: u32,
     /// The scheduler for [`Order::Shares`].
     turns: Turns,
@@ -131,20 +131,20 @@ impl<T> Pool<T> {
             Order::Priority | Order::Shares => usize::from(priority),
             Order::Fifo | Order::Lifo | Order::Adaptive => 0,
         };
-        let full = settings.queue.is_some_and(|queue| self.queued >= queue);
+        let is_full = settings.queue.is_some_and(|queue| self.queued >= queue);
         let displaced = match settings.order {
-            _ if !full => None,
+            _ if !is_full => None,
             Order::Shares => self.displace_from_longest(lane),
             Order::Fifo | Order::Lifo | Order::Adaptive | Order::Priority => self.displace(lane),
         };
-        if full && displaced.is_none() {
+        if is_full && displaced.is_none() {
             return Admission::Rejected;
         }
-        self.wait(request, now, lane);
+        self.enqueue(request, now, lane);
         displaced.map_or(Admission::Queued, Admission::Displaced)
     }
 
-    fn wait(&mut self, request: T, now: Instant, lane: usize) {
+    fn enqueue(&mut self, request: T, now: Instant, lane: usize) {
         if self.queued == 0 {
             self.non_empty_since = now;
         }
@@ -156,30 +156,30 @@ impl<T> Pool<T> {
         }
         self.queued += 1;
         let since = now;
-        self.lanes[lane].push_back(Waiting { request, since });
+        self.lanes[lane].push_back(QueuedRequest { request, since });
     }
 
     /// Removes the newest request of the lowest priority below `lane`.
     fn displace(&mut self, lane: usize) -> Option<T> {
-        let mut lesser = self.lanes.iter_mut().take(lane);
-        let waiting = lesser.find_map(VecDeque::pop_back)?;
+        let mut lower_lanes = self.lanes.iter_mut().take(lane);
+        let victim = lower_lanes.find_map(VecDeque::pop_back)?;
         self.queued -= 1;
-        Some(waiting.request)
+        Some(victim.request)
     }
 
     /// Removes the newest request of the class with the longest weighted backlog, if that exceeds the backlog of `lane`.
     fn displace_from_longest(&mut self, lane: usize) -> Option<T> {
-        let length = |lane: usize| {
-            let waiting = self.lanes.get(lane).map_or(0, VecDeque::len) as u64;
-            waiting * TURN / weight(lane)
+        let weighted_backlog = |lane: usize| {
+            let queue_length = self.lanes.get(lane).map_or(0, VecDeque::len) as u64;
+            queue_length * TURN / weight(lane)
         };
-        let longest = (0..self.lanes.len()).max_by_key(|lane| length(*lane))?;
-        if length(longest) <= length(lane) {
+        let longest_lane = (0..self.lanes.len()).max_by_key(|lane| weighted_backlog(*lane))?;
+        if weighted_backlog(longest_lane) <= weighted_backlog(lane) {
             return None;
         }
-        let waiting = self.lanes[longest].pop_back()?;
+        let victim = self.lanes[longest_lane].pop_back()?;
         self.queued -= 1;
-        Some(waiting.request)
+        Some(victim.request)
     }
 
     /// Frees a worker when its request finishes. Call [`Self::next`] to start a queued request.
@@ -198,12 +198,14 @@ impl<T> Pool<T> {
             Order::Lifo => true,
             Order::Adaptive => now - self.non_empty_since >= STANDING,
         };
-        let shed = settings.codel.is_some_and(|codel| self.sheds(now, codel));
+        let must_shed = settings
+            .codel
+            .is_some_and(|codel| self.should_shed(now, codel));
         self.queued -= 1;
-        if shed {
+        if must_shed {
             // Shed the oldest request of the lowest priority.
-            let next = self.lanes.iter_mut().find_map(VecDeque::pop_front)?;
-            return Some(Next::Shed(next.request));
+            let victim = self.lanes.iter_mut().find_map(VecDeque::pop_front)?;
+            return Some(Next::Shed(victim.request));
         }
         let lane = self.next_lane(settings.order)?;
         let lane = &mut self.lanes[lane];
@@ -219,21 +221,25 @@ impl<T> Pool<T> {
     /// The non-empty queue to serve next.
     fn next_lane(&mut self, order: Order) -> Option<usize> {
         let lanes = self.lanes.iter().enumerate().rev();
-        let mut waiting = lanes.filter(|(_, lane)| !lane.is_empty());
+        let mut non_empty_lanes = lanes.filter(|(_, lane)| !lane.is_empty());
         if order == Order::Shares {
-            let waiting = waiting.map(|(lane, _)| (lane, weight(lane)));
-            return self.turns.take(waiting);
+            let weighted_lanes = non_empty_lanes.map(|(lane, _)| (lane, weight(lane)));
+            return self.turns.take(weighted_lanes);
         }
-        waiting.next().map(|(lane, _)| lane)
+        non_empty_lanes.next().map(|(lane, _)| lane)
     }
 
     /// True if `CoDel` calls for a drop, given the oldest request's delay.
-    fn sheds(&mut self, now: Instant, settings: CoDelSettings) -> bool {
-        let oldest = self.lanes.iter().filter_map(VecDeque::front);
-        let waited = oldest.map(|oldest| now - oldest.since).max();
-        let last = self.queued == 1;
-        self.codel
-            .drops(now, waited.unwrap_or_default(), last, settings)
+    fn should_shed(&mut self, now: Instant, settings: CoDelSettings) -> bool {
+        let lane_heads = self.lanes.iter().filter_map(VecDeque::front);
+        let max_delay = lane_heads.map(|oldest| now - oldest.since).max();
+        let is_only_request = self.queued == 1;
+        self.codel.drops(
+            now,
+            max_delay.unwrap_or_default(),
+            is_only_request,
+            settings,
+        )
     }
 
     /// Number of running requests.
@@ -264,10 +270,10 @@ mod tests {
     }
 
     /// A pool with one busy thread, and requests that were queued a millisecond apart.
-    fn waiting(priority: &[u8], settings: &PoolSettings) -> Pool<usize> {
+    fn pool_with_queue(priorities: &[u8], settings: &PoolSettings) -> Pool<usize> {
         let mut pool = Pool::default();
         pool.arrive(99, at(0), 0, settings);
-        for (request, priority) in priority.iter().enumerate() {
+        for (request, priority) in priorities.iter().enumerate() {
             pool.arrive(request, at(request as u64), *priority, settings);
         }
         pool
@@ -317,12 +323,12 @@ mod tests {
 
     #[test]
     fn added_threads_start_queued_requests() {
-        let mut pool = waiting(&[0; 4], &SETTINGS);
-        let more = PoolSettings {
+        let mut pool = pool_with_queue(&[0; 4], &SETTINGS);
+        let three_workers = PoolSettings {
             slots: Some(3),
             ..SETTINGS
         };
-        let started = [0; 3].map(|_| pool.next(at(5), &more));
+        let started = [0; 3].map(|_| pool.next(at(5), &three_workers));
         assert_eq!(
             started,
             [Some(Next::Starts(0)), Some(Next::Starts(1)), None]
@@ -331,22 +337,26 @@ mod tests {
 
     #[test]
     fn the_queue_discipline_picks_the_next_request() {
-        for (by, now, expected) in [
+        for (discipline, now, expected) in [
             (Order::Fifo, 10, [0, 1, 2, 3]),
             (Order::Lifo, 10, [3, 2, 1, 0]),
-            // It switches to LIFO once the queue has been non-empty for too long.
+            // Adaptive LIFO switches to LIFO once the queue has been non-empty for 100 ms.
             (Order::Adaptive, 99, [0, 1, 2, 3]),
             (Order::Adaptive, 100, [3, 2, 1, 0]),
             (Order::Priority, 10, [1, 3, 2, 0]),
-            // The weights are five to one.
+            // Priority 5 has five times the weight of priorities 0 and 1.
             (Order::Shares, 10, [1, 2, 0, 3]),
         ] {
             let settings = PoolSettings {
-                order: by,
+                order: discipline,
                 ..SETTINGS
             };
-            let pool = waiting(&[0, 5, 1, 5], &settings);
-            assert_eq!(order(pool, now, &settings), expected, "{by:?} at {now}");
+            let pool = pool_with_queue(&[0, 5, 1, 5], &settings);
+            assert_eq!(
+                order(pool, now, &settings),
+                expected,
+                "{discipline:?} at {now}"
+            );
         }
     }
 
@@ -357,7 +367,7 @@ mod tests {
             order: Order::Priority,
             ..SETTINGS
         };
-        let mut pool = waiting(&[1, 0], &settings);
+        let mut pool = pool_with_queue(&[1, 0], &settings);
         let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(2, 0), Rejected);
         assert_eq!(arrive(3, 1), Displaced(1));
@@ -373,7 +383,7 @@ mod tests {
             order: Order::Shares,
             ..SETTINGS
         };
-        let mut pool = waiting(&[1, 1, 1, 1], &settings);
+        let mut pool = pool_with_queue(&[1, 1, 1, 1], &settings);
         let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(4, 1), Rejected);
         assert_eq!(arrive(5, 3), Displaced(3));
@@ -390,7 +400,7 @@ mod tests {
             codel: Some(CoDelSettings::default()),
             ..SETTINGS
         };
-        let mut pool = waiting(&[0; 5], &settings);
+        let mut pool = pool_with_queue(&[0; 5], &settings);
         pool.leave();
         assert_eq!(pool.next(at(50), &settings), Some(Next::Starts(0)));
         pool.leave();

@@ -37,8 +37,8 @@ impl Turns {
     ///
     /// `waiting` has an `(index, weight)` pair for each non-empty queue, with weights from 1 to 10. Ties go to the highest index.
     pub fn take(&mut self, waiting: impl Iterator<Item = (usize, u64)>) -> Option<usize> {
-        let least = waiting.min_by_key(|(queue, _)| (self.along[*queue], usize::MAX - queue));
-        let (queue, weight) = least?;
+        let earliest = waiting.min_by_key(|(queue, _)| (self.along[*queue], usize::MAX - queue));
+        let (queue, weight) = earliest?;
         self.now = self.along[queue];
         self.along[queue] += TURN / weight;
         Some(queue)
@@ -61,8 +61,8 @@ mod tests {
     fn turns_are_in_proportion_to_weights() {
         let mut turns = Turns::default();
         (0..3).for_each(|queue| turns.join(queue));
-        let all = [(0, 1), (1, 2), (2, 7)];
-        assert_eq!(take(&mut turns, &all, 1000), [100, 200, 700]);
+        let weighted_queues = [(0, 1), (1, 2), (2, 7)];
+        assert_eq!(take(&mut turns, &weighted_queues, 1000), [100, 200, 700]);
     }
 
     #[test]

@@ -47,7 +47,7 @@ pub enum Admission<A> {
 pub struct IdempotencyKeys<K, T, A> {
     /// Volatile: the keys in progress, with their waiting duplicates.
     running: SortedMap<K, Vec<T>>,
-    /// The first answer of each key.
+    /// The cached response of each completed key.
     done: SortedMap<K, A>,
     /// The expiry time of each completed key, earliest first.
     ends: VecDeque<(Instant, K)>,
@@ -71,8 +71,8 @@ impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
             return Admission::Done(*answer);
         }
         match (self.running.get_mut(&key), overlap) {
-            (Some(waiting), Overlap::Wait) => {
-                waiting.push(attempt);
+            (Some(duplicates), Overlap::Wait) => {
+                duplicates.push(attempt);
                 Admission::Waits
             }
             (Some(_), Overlap::Refuse) => Admission::Busy,
@@ -102,8 +102,8 @@ impl<K: Ord + Copy, T, A: Copy> IdempotencyKeys<K, T, A> {
     }
 
     fn expire(&mut self, now: Instant) {
-        while let Some((until, key)) = self.ends.front()
-            && *until <= now
+        while let Some((expiry, key)) = self.ends.front()
+            && *expiry <= now
         {
             self.done.remove(key);
             self.ends.pop_front();
@@ -118,15 +118,15 @@ mod tests {
 
     #[test]
     fn a_key_executes_once_and_caches_its_response_until_expiry() {
-        for (overlap, second, waiting) in [
+        for (overlap, second_admission, waiters) in [
             (Overlap::Wait, Waits, vec!['b']),
             (Overlap::Refuse, Busy, vec![]),
             (Overlap::Ignore, Runs, vec![]),
         ] {
             let mut keys = IdempotencyKeys::default();
             assert_eq!(keys.admit(Instant(0), 7, 'a', overlap), Runs);
-            assert_eq!(keys.admit(Instant(1), 7, 'b', overlap), second);
-            assert_eq!(keys.finish(7, "paid", Some(Instant(10))), waiting);
+            assert_eq!(keys.admit(Instant(1), 7, 'b', overlap), second_admission);
+            assert_eq!(keys.finish(7, "paid", Some(Instant(10))), waiters);
             assert_eq!(keys.admit(Instant(9), 7, 'c', overlap), Done("paid"));
             assert_eq!(keys.admit(Instant(10), 7, 'd', overlap), Runs);
         }

@@ -33,8 +33,8 @@ pub struct Grant<T> {
 /// A lock service that grants leases in FIFO order. The [module documentation](self) explains expiry and fencing.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leases<T> {
-    held: SortedMap<u32, Held<T>>,
-    /// The last token.
+    held: SortedMap<u32, HeldLock<T>>,
+    /// The last fencing token issued.
     tokens: u32,
     /// Requests queued during the grace period after a crash; `None` outside that period.
     early: Option<Vec<(u32, T)>>,
@@ -42,7 +42,7 @@ pub struct Leases<T> {
 
 /// A held lock.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Held<T> {
+struct HeldLock<T> {
     token: u32,
     waiting: VecDeque<T>,
 }
@@ -62,7 +62,7 @@ impl<T> Leases<T> {
     pub fn restored(last_token: u32, held: impl IntoIterator<Item = (u32, u32)>) -> Self {
         let lock = |(key, token)| {
             let waiting = VecDeque::new();
-            (key, Held { token, waiting })
+            (key, HeldLock { token, waiting })
         };
         Self {
             held: held.into_iter().map(lock).collect(),
@@ -73,12 +73,12 @@ impl<T> Leases<T> {
 
     /// Grants a lock, or queues the request and returns `None`.
     pub fn acquire(&mut self, key: u32, owner: T) -> Option<Grant<T>> {
-        if let Some(early) = &mut self.early {
-            early.push((key, owner));
+        if let Some(grace_queue) = &mut self.early {
+            grace_queue.push((key, owner));
             return None;
         }
-        if let Some(held) = self.held.get_mut(&key) {
-            held.waiting.push_back(owner);
+        if let Some(lock) = self.held.get_mut(&key) {
+            lock.waiting.push_back(owner);
             return None;
         }
         Some(self.grant(key, owner, VecDeque::new()))
@@ -87,28 +87,28 @@ impl<T> Leases<T> {
     /// Releases or expires the lease with this token, and grants the lock to the next waiter, if any. A stale token has no effect.
     #[doc(alias = "release")]
     pub fn end(&mut self, key: u32, token: u32) -> Option<Grant<T>> {
-        self.held.get(&key).filter(|held| held.token == token)?;
-        let mut waiting = self.held.remove(&key)?.waiting;
-        let next = waiting.pop_front()?;
-        Some(self.grant(key, next, waiting))
+        self.held.get(&key).filter(|lock| lock.token == token)?;
+        let mut waiters = self.held.remove(&key)?.waiting;
+        let next_owner = waiters.pop_front()?;
+        Some(self.grant(key, next_owner, waiters))
     }
 
     /// Removes the first matching request from the queue of a lock, and returns its owner.
     pub fn cancel(&mut self, key: u32, matches: impl Fn(&T) -> bool) -> Option<T> {
-        if let Some(early) = &mut self.early {
-            let index = early
+        if let Some(grace_queue) = &mut self.early {
+            let index = grace_queue
                 .iter()
-                .position(|(wanted, owner)| *wanted == key && matches(owner))?;
-            return Some(early.remove(index).1);
+                .position(|(requested_key, owner)| *requested_key == key && matches(owner))?;
+            return Some(grace_queue.remove(index).1);
         }
-        let waiting = &mut self.held.get_mut(&key)?.waiting;
-        waiting.remove(waiting.iter().position(matches)?)
+        let waiters = &mut self.held.get_mut(&key)?.waiting;
+        waiters.remove(waiters.iter().position(matches)?)
     }
 
     fn grant(&mut self, key: u32, owner: T, waiting: VecDeque<T>) -> Grant<T> {
         self.tokens += 1;
         let token = self.tokens;
-        self.held.insert(key, Held { token, waiting });
+        self.held.insert(key, HeldLock { token, waiting });
         Grant { owner, key, token }
     }
 
@@ -120,8 +120,8 @@ impl<T> Leases<T> {
 
     /// Ends the grace period after a crash, once all earlier leases have expired. Returns the grants to queued requests.
     pub fn open(&mut self) -> Vec<Grant<T>> {
-        let early = self.early.take().unwrap_or_default().into_iter();
-        early
+        let grace_queue = self.early.take().unwrap_or_default().into_iter();
+        grace_queue
             .filter_map(|(key, owner)| self.acquire(key, owner))
             .collect()
     }
@@ -133,8 +133,8 @@ impl<T> Leases<T> {
 
     /// Number of requests that wait for a lock.
     pub fn waiting(&self) -> usize {
-        let waiting = self.held.values().map(|held| held.waiting.len());
-        waiting.sum::<usize>() + self.early.as_ref().map_or(0, Vec::len)
+        let queue_lengths = self.held.values().map(|lock| lock.waiting.len());
+        queue_lengths.sum::<usize>() + self.early.as_ref().map_or(0, Vec::len)
     }
 }
 
@@ -219,8 +219,8 @@ mod tests {
         assert_eq!(leases.acquire(7, 'b'), None);
         assert_eq!(leases.acquire(7, 'c'), None);
         assert_eq!(leases.waiting(), 2);
-        let granted = leases.open();
-        assert_eq!(granted, [grant('b', 7, 2)], "tokens go on");
+        let grants = leases.open();
+        assert_eq!(grants, [grant('b', 7, 2)], "tokens go on");
         assert_eq!(leases.end(7, 2), Some(grant('c', 7, 3)));
     }
 }

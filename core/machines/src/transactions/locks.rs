@@ -9,8 +9,9 @@
 //! A transaction waits for one lock at a time. Cycle detection follows each lock's holders to the locks that they wait for, and visits each
 //! lock once.
 //!
-//! Deferred detection follows PostgreSQL's row locks (`README.tuplock` in its source): only the head of a queue waits for the holders, and
-//! the other waiters wait for the head. So a head that holds no lock can be a victim, and a new head starts a new wait.
+//! Deferred detection follows PostgreSQL's row locks (`README.tuplock` in its source): only the head of a queue waits for the holders, and the other
+//! waiters wait for the head. As a result, the head can be a deadlock victim even if it holds no lock, and a waiter's deadlock timeout restarts when
+//! it becomes the head.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use std::collections::VecDeque;
@@ -26,7 +27,7 @@ pub(super) enum Mode {
 
 /// The result of a lock request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Taken {
+pub(super) enum LockResult {
     /// The lock is granted.
     Granted,
     /// The request is queued.
@@ -45,7 +46,7 @@ pub(super) struct Locks {
     waits_for: SortedMap<u32, u32>,
     /// True if a transaction may wait in a cycle until [`Self::is_deadlocked`] finds it.
     pub(super) defers_detection: bool,
-    /// With deferred detection: waiters that have become the head of their queue.
+    /// The waiters that have become the head of their queue. Used only with deferred deadlock detection.
     pub(super) new_heads: VecDeque<u32>,
 }
 
@@ -60,8 +61,8 @@ impl Lock {
     fn allows(&self, transaction: u32, mode: Mode) -> bool {
         let mut holders = self.holders.iter();
         // Multiple holders are all in shared mode, so checking one is enough.
-        let other = holders.find(|(holder, _)| **holder != transaction);
-        other.is_none_or(|(_, held)| (*held, mode) == (Mode::Shared, Mode::Shared))
+        let other_holder = holders.find(|(holder, _)| **holder != transaction);
+        other_holder.is_none_or(|(_, held_mode)| (*held_mode, mode) == (Mode::Shared, Mode::Shared))
     }
 
     fn head(&self) -> Option<u32> {
@@ -80,45 +81,45 @@ impl Lock {
 
 impl Locks {
     /// Requests a lock.
-    pub(super) fn take(&mut self, transaction: u32, item: u32, mode: Mode) -> Taken {
+    pub(super) fn take(&mut self, transaction: u32, item: u32, mode: Mode) -> LockResult {
         let lock = self.by_item.entry(item).or_default();
-        let held = lock.mode_of(transaction);
-        if held >= Some(mode) {
-            return Taken::Granted;
+        let held_mode = lock.mode_of(transaction);
+        if held_mode >= Some(mode) {
+            return LockResult::Granted;
         }
-        let is_next = held.is_some() || lock.queue.is_empty();
-        if is_next && lock.allows(transaction, mode) {
+        let skips_queue = held_mode.is_some() || lock.queue.is_empty();
+        if skips_queue && lock.allows(transaction, mode) {
             if lock.grant(transaction, mode) {
                 self.held.entry(transaction).or_default().push(item);
             }
-            return Taken::Granted;
+            return LockResult::Granted;
         }
         if !self.defers_detection
             && self.held.contains_key(&transaction)
             && self.closes_cycle(transaction, item)
         {
-            return Taken::Deadlock;
+            return LockResult::Deadlock;
         }
         self.waits_for.insert(transaction, item);
         let lock = self.by_item.entry(item).or_default();
-        if held.is_some() {
+        if held_mode.is_some() {
             lock.queue.push_front((transaction, mode));
         } else {
             lock.queue.push_back((transaction, mode));
         }
-        Taken::Waits
+        LockResult::Waits
     }
 
     /// True if a transaction is part of a cycle in the wait-for graph.
     pub(super) fn is_deadlocked(&self, transaction: u32) -> bool {
-        let mut seen = SortedSet::new();
-        let mut next = self.blockers(transaction);
-        while let Some(blocker) = next.pop() {
+        let mut visited = SortedSet::new();
+        let mut stack = self.blockers(transaction);
+        while let Some(blocker) = stack.pop() {
             if blocker == transaction {
                 return true;
             }
-            if seen.insert(blocker) {
-                next.extend(self.blockers(blocker));
+            if visited.insert(blocker) {
+                stack.extend(self.blockers(blocker));
             }
         }
         false
@@ -141,22 +142,22 @@ impl Locks {
 
     /// True if waiting for `item` would close a cycle in the wait-for graph.
     fn closes_cycle(&self, transaction: u32, item: u32) -> bool {
-        let mut seen = SortedSet::new();
-        let mut next: Vec<_> = self.awaited_behind(item, transaction).collect();
-        while let Some(item) = next.pop() {
+        let mut visited = SortedSet::new();
+        let mut stack: Vec<_> = self.items_awaited_by_holders(item, transaction).collect();
+        while let Some(item) = stack.pop() {
             let lock = self.by_item.get(&item);
             if lock.is_some_and(|lock| lock.mode_of(transaction).is_some()) {
                 return true;
             }
-            if seen.insert(item) {
-                next.extend(self.awaited_behind(item, transaction));
+            if visited.insert(item) {
+                stack.extend(self.items_awaited_by_holders(item, transaction));
             }
         }
         false
     }
 
     /// The items that the other holders of an item wait for.
-    fn awaited_behind(&self, item: u32, transaction: u32) -> impl Iterator<Item = u32> {
+    fn items_awaited_by_holders(&self, item: u32, transaction: u32) -> impl Iterator<Item = u32> {
         let lock = self.by_item.get(&item).into_iter();
         let holders = lock.flat_map(|lock| lock.holders.keys());
         let others = holders.filter(move |holder| **holder != transaction);
@@ -179,22 +180,22 @@ impl Locks {
         let Some(lock) = self.by_item.get_mut(&item) else {
             return;
         };
-        let head = lock.head();
+        let old_head = lock.head();
         if self.waits_for.remove(&transaction).is_some() {
             lock.queue.retain(|(waiter, _)| *waiter != transaction);
         }
         lock.holders.remove(&transaction);
-        while let Some(&(next, mode)) = lock.queue.front()
-            && lock.allows(next, mode)
+        while let Some(&(next_waiter, mode)) = lock.queue.front()
+            && lock.allows(next_waiter, mode)
         {
             lock.queue.pop_front();
-            if lock.grant(next, mode) {
-                self.held.entry(next).or_default().push(item);
+            if lock.grant(next_waiter, mode) {
+                self.held.entry(next_waiter).or_default().push(item);
             }
-            self.waits_for.remove(&next);
-            woken.push(next);
+            self.waits_for.remove(&next_waiter);
+            woken.push(next_waiter);
         }
-        if self.defers_detection && lock.head() != head {
+        if self.defers_detection && lock.head() != old_head {
             self.new_heads.extend(lock.head());
         }
         if lock.holders.is_empty() {
@@ -213,16 +214,20 @@ mod tests {
     use super::Mode::{Exclusive, Shared};
     use super::*;
 
-    const A: u32 = 10;
-    const B: u32 = 20;
+    const ITEM_A: u32 = 10;
+    const ITEM_B: u32 = 20;
 
     #[test]
     fn read_locks_are_shared_and_write_locks_are_exclusive() {
         let mut locks = Locks::default();
-        assert_eq!(locks.take(1, A, Shared), Taken::Granted);
-        assert_eq!(locks.take(2, A, Shared), Taken::Granted);
-        assert_eq!(locks.take(3, A, Exclusive), Taken::Waits);
-        assert_eq!(locks.take(4, A, Shared), Taken::Waits, "behind the writer");
+        assert_eq!(locks.take(1, ITEM_A, Shared), LockResult::Granted);
+        assert_eq!(locks.take(2, ITEM_A, Shared), LockResult::Granted);
+        assert_eq!(locks.take(3, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(
+            locks.take(4, ITEM_A, Shared),
+            LockResult::Waits,
+            "behind the writer"
+        );
         assert_eq!(locks.waiting(), 2);
         assert!(locks.release(1).is_empty());
         assert_eq!(locks.release(2), [3]);
@@ -235,9 +240,9 @@ mod tests {
     fn a_holder_can_take_its_lock_again() {
         let mut locks = Locks::default();
         for mode in [Shared, Shared, Exclusive, Shared, Exclusive] {
-            assert_eq!(locks.take(1, A, mode), Taken::Granted);
+            assert_eq!(locks.take(1, ITEM_A, mode), LockResult::Granted);
         }
-        assert_eq!(locks.take(2, A, Shared), Taken::Waits);
+        assert_eq!(locks.take(2, ITEM_A, Shared), LockResult::Waits);
         assert_eq!(locks.release(1), [2]);
     }
 
@@ -245,10 +250,10 @@ mod tests {
     fn a_lock_upgrade_goes_before_the_queue() {
         let mut locks = Locks::default();
         for reader in [1, 2] {
-            locks.take(reader, A, Shared);
+            locks.take(reader, ITEM_A, Shared);
         }
-        locks.take(3, A, Exclusive);
-        assert_eq!(locks.take(1, A, Exclusive), Taken::Waits);
+        locks.take(3, ITEM_A, Exclusive);
+        assert_eq!(locks.take(1, ITEM_A, Exclusive), LockResult::Waits);
         assert_eq!(locks.release(2), [1]);
         assert_eq!(locks.release(1), [3]);
     }
@@ -257,10 +262,10 @@ mod tests {
     fn two_readers_that_both_want_to_write_are_a_deadlock() {
         let mut locks = Locks::default();
         for reader in [1, 2] {
-            locks.take(reader, A, Shared);
+            locks.take(reader, ITEM_A, Shared);
         }
-        assert_eq!(locks.take(1, A, Exclusive), Taken::Waits);
-        assert_eq!(locks.take(2, A, Exclusive), Taken::Deadlock);
+        assert_eq!(locks.take(1, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.take(2, ITEM_A, Exclusive), LockResult::Deadlock);
         assert_eq!(locks.release(2), [1], "the victim makes room");
     }
 
@@ -270,12 +275,12 @@ mod tests {
             defers_detection: true,
             ..Locks::default()
         };
-        locks.take(1, A, Exclusive);
-        locks.take(2, B, Exclusive);
-        assert_eq!(locks.take(1, B, Exclusive), Taken::Waits);
+        locks.take(1, ITEM_A, Exclusive);
+        locks.take(2, ITEM_B, Exclusive);
+        assert_eq!(locks.take(1, ITEM_B, Exclusive), LockResult::Waits);
         assert!(!locks.is_deadlocked(1));
-        assert_eq!(locks.take(2, A, Exclusive), Taken::Waits);
-        assert_eq!(locks.take(3, A, Exclusive), Taken::Waits);
+        assert_eq!(locks.take(2, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.take(3, ITEM_A, Exclusive), LockResult::Waits);
         let deadlocked = [1, 2, 3].map(|transaction| locks.is_deadlocked(transaction));
         assert_eq!(deadlocked, [true, true, false]);
         assert_eq!(locks.release(1), [2]);
@@ -289,7 +294,13 @@ mod tests {
             defers_detection: true,
             ..Locks::default()
         };
-        for (transaction, item) in [(1, A), (2, B), (3, A), (1, B), (2, A)] {
+        for (transaction, item) in [
+            (1, ITEM_A),
+            (2, ITEM_B),
+            (3, ITEM_A),
+            (1, ITEM_B),
+            (2, ITEM_A),
+        ] {
             locks.take(transaction, item, Exclusive);
         }
         assert!(locks.is_deadlocked(3));
@@ -301,22 +312,26 @@ mod tests {
     #[test]
     fn an_aborted_waiter_leaves_the_queue() {
         let mut locks = Locks::default();
-        locks.take(1, A, Shared);
-        assert_eq!(locks.take(2, A, Exclusive), Taken::Waits);
-        assert_eq!(locks.take(3, A, Shared), Taken::Waits);
+        locks.take(1, ITEM_A, Shared);
+        assert_eq!(locks.take(2, ITEM_A, Exclusive), LockResult::Waits);
+        assert_eq!(locks.take(3, ITEM_A, Shared), LockResult::Waits);
         assert_eq!(locks.release(2), [3]);
     }
 
     #[test]
     fn a_cycle_over_several_locks_is_a_deadlock() {
         let mut locks = Locks::default();
-        for (transaction, item) in [(1, A), (2, B), (3, 30)] {
+        for (transaction, item) in [(1, ITEM_A), (2, ITEM_B), (3, 30)] {
             locks.take(transaction, item, Exclusive);
         }
-        assert_eq!(locks.take(1, B, Exclusive), Taken::Waits);
-        assert_eq!(locks.take(2, 30, Shared), Taken::Waits);
-        assert_eq!(locks.take(4, A, Shared), Taken::Waits, "not in the circle");
-        assert_eq!(locks.take(3, A, Shared), Taken::Deadlock);
+        assert_eq!(locks.take(1, ITEM_B, Exclusive), LockResult::Waits);
+        assert_eq!(locks.take(2, 30, Shared), LockResult::Waits);
+        assert_eq!(
+            locks.take(4, ITEM_A, Shared),
+            LockResult::Waits,
+            "not in the circle"
+        );
+        assert_eq!(locks.take(3, ITEM_A, Shared), LockResult::Deadlock);
         assert_eq!(locks.release(3), [2]);
         assert_eq!(locks.release(2), [1]);
         assert_eq!(locks.release(1), [4]);

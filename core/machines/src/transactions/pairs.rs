@@ -20,7 +20,7 @@ use std::collections::VecDeque;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
-use super::locks::{Locks, Mode, Taken};
+use super::locks::{LockResult, Locks, Mode};
 
 /// A two-key (cross-shard) transaction. A retry with the same request number and keys writes only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -86,17 +86,17 @@ pub enum Output<T> {
 #[derive(Debug)]
 pub struct Pairs<T> {
     locks: Locks,
-    /// Open requests, by ticket.
-    open: SortedMap<u32, Open<T>>,
+    /// The requests in progress, by ticket (the ID under which a request holds its locks).
+    open: SortedMap<u32, OpenRequest<T>>,
     tickets: u32,
-    /// Tickets that may take their next lock.
+    /// The tickets of requests that can try to take their next lock.
     woken: VecDeque<u32>,
     committed: SortedSet<Pair>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Open<T> {
-    /// `None` for a transaction that was decided before a crash.
+struct OpenRequest<T> {
+    /// The client request to answer; `None` for a transaction that committed before a crash.
     request: Option<T>,
     work: Work,
     found: [u32; 2],
@@ -105,7 +105,7 @@ struct Open<T> {
 }
 
 impl Work {
-    /// The keys in the order in which they are locked, and the mode.
+    /// The keys in locking order, and the lock mode.
     fn locks(self) -> ([u32; 2], Mode) {
         match self {
             Self::Single(key) => ([key; 2], Mode::Shared),
@@ -117,8 +117,8 @@ impl Work {
     }
 }
 
-impl<T> Open<T> {
-    /// A store has answered. Returns true if it is the second in this phase.
+impl<T> OpenRequest<T> {
+    /// Counts a store's response. Returns true once both stores have responded in this phase.
     fn count_answer(&mut self) -> bool {
         self.is_half_done = !self.is_half_done;
         !self.is_half_done
@@ -151,7 +151,7 @@ impl<T: Copy> Pairs<T> {
             };
         }
         for (pair, old_values) in unfinished {
-            pairs.enter(None, Work::Write(pair), old_values);
+            pairs.enqueue(None, Work::Write(pair), old_values);
         }
         pairs.wake(out);
         pairs
@@ -159,7 +159,7 @@ impl<T: Copy> Pairs<T> {
 
     /// Starts a request, which proceeds once it holds its locks.
     pub fn begin(&mut self, request: T, work: Work, out: &mut Vec<Output<T>>) {
-        self.enter(Some(request), work, [0; 2]);
+        self.enqueue(Some(request), work, [0; 2]);
         self.wake(out);
     }
 
@@ -172,7 +172,7 @@ impl<T: Copy> Pairs<T> {
     /// Reports the result of a read. `None` means that it failed, which aborts the transaction.
     pub fn read(&mut self, part: Part, value: Option<u32>, out: &mut Vec<Output<T>>) {
         match value {
-            Some(value) => self.note(part, value, out),
+            Some(value) => self.record_read(part, value, out),
             None => self.end(part.ticket, None, out),
         }
         self.wake(out);
@@ -180,21 +180,21 @@ impl<T: Copy> Pairs<T> {
 
     /// Reports that the commit record is durable, which starts both writes.
     pub fn durable(&self, ticket: u32, out: &mut Vec<Output<T>>) {
-        if let Some(open) = self.open.get(&ticket)
-            && let Work::Write(pair) = open.work
+        if let Some(state) = self.open.get(&ticket)
+            && let Work::Write(pair) = state.work
         {
-            let parts = pair.keys.into_iter().zip(open.found);
+            let parts = pair.keys.into_iter().zip(state.found);
             out.extend(
-                parts.map(|(key, old_values)| Output::Swap(pair, Part { ticket, key }, old_values)),
+                parts.map(|(key, old_value)| Output::Swap(pair, Part { ticket, key }, old_value)),
             );
         }
     }
 
     /// Reports that one of a transaction's two writes has completed.
     pub fn written(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        if let Some(open) = self.open.get_mut(&ticket)
-            && let Work::Write(pair) = open.work
-            && open.count_answer()
+        if let Some(state) = self.open.get_mut(&ticket)
+            && let Work::Write(pair) = state.work
+            && state.count_answer()
         {
             out.push(Output::Persist(Record::Ended(pair), ticket));
             self.end(ticket, Some(0), out);
@@ -202,22 +202,22 @@ impl<T: Copy> Pairs<T> {
         }
     }
 
-    fn enter(&mut self, request: Option<T>, work: Work, old_values: [u32; 2]) {
+    fn enqueue(&mut self, request: Option<T>, work: Work, old_values: [u32; 2]) {
         self.tickets += 1;
-        let open = Open {
+        let state = OpenRequest {
             request,
             work,
             found: old_values,
             is_half_done: false,
         };
-        self.open.insert(self.tickets, open);
+        self.open.insert(self.tickets, state);
         self.woken.push_back(self.tickets);
     }
 
     fn wake(&mut self, out: &mut Vec<Output<T>>) {
         while let Some(ticket) = self.woken.pop_front() {
             let (keys, mode) = self.open[&ticket].work.locks();
-            let is_granted = |key| self.locks.take(ticket, key, mode) == Taken::Granted;
+            let is_granted = |key| self.locks.take(ticket, key, mode) == LockResult::Granted;
             if keys.into_iter().all(is_granted) {
                 self.start(ticket, out);
             }
@@ -226,11 +226,11 @@ impl<T: Copy> Pairs<T> {
 
     /// Executes a request that holds all its locks.
     fn start(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        let open = self.open[&ticket];
-        let Some(request) = open.request else {
+        let state = self.open[&ticket];
+        let Some(request) = state.request else {
             return self.durable(ticket, out);
         };
-        match open.work {
+        match state.work {
             Work::Single(_) => out.push(Output::Admit(request, ticket)),
             Work::Write(pair) if self.committed.contains(&pair) => self.end(ticket, Some(0), out),
             Work::Read(pair) | Work::Write(pair) => {
@@ -243,20 +243,20 @@ impl<T: Copy> Pairs<T> {
     }
 
     /// Records the value of a read, unless the other read has failed.
-    fn note(&mut self, Part { ticket, key }: Part, value: u32, out: &mut Vec<Output<T>>) {
-        if let Some(open) = self.open.get_mut(&ticket)
-            && let Work::Read(pair) | Work::Write(pair) = open.work
+    fn record_read(&mut self, Part { ticket, key }: Part, value: u32, out: &mut Vec<Output<T>>) {
+        if let Some(state) = self.open.get_mut(&ticket)
+            && let Work::Read(pair) | Work::Write(pair) = state.work
         {
-            open.found[usize::from(key == pair.keys[1])] = value;
-            if open.count_answer() {
-                out.push(Output::Found(pair, open.found));
+            state.found[usize::from(key == pair.keys[1])] = value;
+            if state.count_answer() {
+                out.push(Output::Found(pair, state.found));
                 self.decide(ticket, out);
             }
         }
     }
 
     fn decide(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        let Open { work, found, .. } = self.open[&ticket];
+        let OpenRequest { work, found, .. } = self.open[&ticket];
         let Work::Write(pair) = work else {
             return self.end(ticket, Some(found[0]), out);
         };
@@ -284,7 +284,7 @@ mod tests {
         request: 9,
         keys: [5, 2],
     };
-    const DECIDED: Record = Record::Committed(PAIR, [50, 20]);
+    const COMMIT_RECORD: Record = Record::Committed(PAIR, [50, 20]);
     const PARTS: [Part; 2] = [Part { ticket: 1, key: 5 }, Part { ticket: 1, key: 2 }];
 
     #[test]
@@ -294,7 +294,7 @@ mod tests {
         pairs.read(PARTS[1], Some(20), out);
         pairs.read(PARTS[0], Some(50), out);
         assert_eq!(out[..2], PARTS.map(|part| Read('a', part)));
-        assert_eq!(out[2..], [Found(PAIR, [50, 20]), Persist(DECIDED, 1)]);
+        assert_eq!(out[2..], [Found(PAIR, [50, 20]), Persist(COMMIT_RECORD, 1)]);
     }
 
     #[test]
@@ -310,17 +310,17 @@ mod tests {
     #[test]
     fn recovery_redoes_committed_transactions_once_before_new_requests() {
         let out = &mut Vec::new();
-        let mut pairs = Pairs::recover(&[DECIDED], out);
+        let mut pairs = Pairs::recover(&[COMMIT_RECORD], out);
         pairs.begin('a', Work::Write(PAIR), out);
         pairs.begin('b', Work::Single(2), out);
         pairs.written(1, out);
         assert_eq!(*out, [Swap(PAIR, PARTS[0], 50), Swap(PAIR, PARTS[1], 20)]);
         pairs.written(1, out);
-        let ended = Record::Ended(PAIR);
-        Pairs::recover(&[DECIDED, ended], out);
+        let end_record = Record::Ended(PAIR);
+        Pairs::recover(&[COMMIT_RECORD, end_record], out);
         assert_eq!(
             out[2..],
-            [Persist(ended, 1), Reply('a', Some(0)), Admit('b', 3)]
+            [Persist(end_record, 1), Reply('a', Some(0)), Admit('b', 3)]
         );
     }
 }

@@ -17,7 +17,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out: &mut Effects<C, S::Reply, R>,
     ) {
         if ballot <= self.promised() {
-            return self.refuse(from, out);
+            return self.send_rejection(from, out);
         }
         self.become_follower(ballot, out);
         self.set_election_timer(out);
@@ -29,7 +29,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out.push(Output::Send { to: from, message });
     }
 
-    fn refuse(&self, to: u32, out: &mut Effects<C, S::Reply, R>) {
+    fn send_rejection(&self, to: u32, out: &mut Effects<C, S::Reply, R>) {
         let promised = self.promised();
         let message = MultiPaxosMessage::Refused { promised };
         out.push(Output::Send { to, message });
@@ -51,7 +51,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         } = accept;
         // The higher ballot's leader has already read this log in phase one, and would miss entries accepted now.
         if ballot < self.promised() {
-            return self.refuse(from, out);
+            return self.send_rejection(from, out);
         }
         if ballot > self.promised() {
             self.become_follower(ballot, out);
@@ -61,15 +61,15 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.set_election_timer(out);
         // An acknowledgement covers a whole prefix of the leader's log, so entries after a gap cannot be accepted.
         let gap = after > self.joined;
-        let through = after + entries.len() as Index;
-        if !gap && through > self.joined {
+        let last_index = after + entries.len() as Index;
+        if !gap && last_index > self.joined {
             let record = Record::Accepted {
                 ballot,
                 after,
                 entries,
                 chosen: self.applied_to,
             };
-            self.joined = through;
+            self.joined = last_index;
             self.save(record, out);
         } else if self.unsynced > 0 {
             // The reply depends on an earlier record that is not durable yet. Persisting another record delays the reply until it is.

@@ -1,4 +1,4 @@
-//! Candidate: phase one, once for all entries to come.
+//! The candidate role, which runs phase one once for all future entries.
 
 use std::sync::Arc;
 
@@ -65,29 +65,29 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// The entries to propose again: for each index after the chosen prefix, the value accepted in the highest ballot.
     ///
-    /// An entry that follows one of a later leader becomes a no-op. That leader's election quorum did not have it, so it was never
-    /// chosen, and applying it would put a deposed leader's command after its successor's.
+    /// An entry becomes a no-op if it follows an entry proposed by a later leader. The later leader's election quorum did not have the entry, so it
+    /// was never chosen, and applying it would put a deposed leader's command after its successor's.
     fn inherited_entries(&mut self) -> Arc<[Entry<C>]> {
         let mut promises = std::mem::take(&mut self.promises);
         // Include the local log even if the quorum was reached without this replica's promise.
         let local_slots = self.accepted_after(self.applied_to);
         promises.insert(self.me, local_slots);
-        let length = promises.values().map(|accepted| accepted.len()).max();
-        let at = |index: usize| {
-            let accepted = promises.values().filter_map(move |all| all.get(index));
+        let max_length = promises.values().map(|accepted| accepted.len()).max();
+        let highest_entry_at = |index: usize| {
+            let accepted = promises.values().filter_map(move |slots| slots.get(index));
             highest(accepted).cloned()
         };
         let ballot = self.promised();
-        let last = self.log()[..self.applied_to as usize].last();
-        let mut newest = last.map(|slot| slot.value.proposed);
-        let in_order = |mut entry: Entry<C>| {
-            if Some(entry.proposed) < newest {
+        let last_applied_slot = self.log()[..self.applied_to as usize].last();
+        let mut newest_ballot = last_applied_slot.map(|slot| slot.value.proposed);
+        let enforce_primary_order = |mut entry: Entry<C>| {
+            if Some(entry.proposed) < newest_ballot {
                 (entry.proposed, entry.payload) = (ballot, Payload::Noop);
             }
-            newest = Some(entry.proposed);
+            newest_ballot = Some(entry.proposed);
             entry
         };
-        let adopted = (0..length.unwrap_or(0)).filter_map(at);
-        adopted.map(in_order).collect()
+        let adopted_entries = (0..max_length.unwrap_or(0)).filter_map(highest_entry_at);
+        adopted_entries.map(enforce_primary_order).collect()
     }
 }

@@ -88,9 +88,9 @@ impl<C: Clone> Durable<C> {
                     value: entry.clone(),
                 });
                 // Keep later slots: they may have been chosen, and candidates need them in phase one.
-                let (from, to) = (*after as usize, *after as usize + entries.len());
-                let replaced = from..to.min(self.log.len());
-                self.log.splice(replaced, slots);
+                let (start, end) = (*after as usize, *after as usize + entries.len());
+                let replaced_range = start..end.min(self.log.len());
+                self.log.splice(replaced_range, slots);
             }
         }
     }

@@ -17,7 +17,7 @@ struct Progress {
     sent: Index,
     /// The highest index at which the replica's durable log matches the leader's.
     joined: Index,
-    /// The latest round that the replica acknowledged.
+    /// The latest heartbeat round that the replica acknowledged.
     round: u64,
 }
 
@@ -149,8 +149,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     pub(super) fn heartbeat_timeout(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
-            let confirmed = self.confirmed_round();
-            self.leading.waiting.begin_round(confirmed);
+            let confirmed_round = self.confirmed_round();
+            self.leading.waiting.begin_round(confirmed_round);
             self.broadcast(out);
         }
     }
@@ -168,12 +168,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         out.push(Output::timer(Timer::Heartbeat, heartbeat));
     }
 
-    /// Phase 2a.
+    /// Phase 2a: sends replica `to` its next batch of entries.
     fn send_entries(&mut self, to: u32, out: &mut Effects<C, S::Reply, R>) {
         let after = self.leading.progress[to as usize].sent;
-        let next = self.log().iter().skip(after as usize);
-        let next = next.take(self.parameters.batch.max(1) as usize);
-        let entries: Arc<[_]> = next.map(|slot| slot.value.clone()).collect();
+        let unsent_slots = self.log().iter().skip(after as usize);
+        let batch = unsent_slots.take(self.parameters.batch.max(1) as usize);
+        let entries: Arc<[_]> = batch.map(|slot| slot.value.clone()).collect();
         self.leading.progress[to as usize].sent += entries.len() as Index;
         let message = MultiPaxosMessage::Accept(Accept {
             ballot: self.promised(),
@@ -198,7 +198,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         if self.role != Role::Leader || ballot != self.promised() {
             return;
         }
-        let last = self.last();
+        let last_index = self.last();
         let progress = &mut self.leading.progress[from as usize];
         progress.joined = progress.joined.max(joined);
         progress.round = progress.round.max(round);
@@ -207,12 +207,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         } else {
             progress.sent.max(joined)
         };
-        if from != self.me && (gap || progress.sent < last) {
+        if from != self.me && (gap || progress.sent < last_index) {
             self.send_entries(from, out);
         }
-        let marks = self.leading.progress.iter().map(|progress| progress.joined);
-        let needed = self.parameters.commit_quorum.into();
-        self.choose_up_to(quorum::reached_by(needed, &marks), out);
+        let match_indexes = self.leading.progress.iter().map(|progress| progress.joined);
+        let quorum_size = self.parameters.commit_quorum.into();
+        self.apply_up_to(quorum::reached_by(quorum_size, &match_indexes), out);
         self.answer_reads(out);
     }
 
@@ -231,26 +231,26 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         quorum::reached_by(self.parameters.commit_quorum.into(), &rounds)
     }
 
-    /// Answers the confirmed reads, then begins a round for those that arrived meanwhile.
+    /// Answers the reads whose heartbeat round is confirmed, then begins a new round for reads that arrived in the meantime.
     fn answer_reads(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if !self.leading.waiting.has_reads() {
             return;
         }
-        let confirmed = self.confirmed_round();
-        self.answer_confirmed_reads(confirmed, out);
-        let idle = confirmed == self.leading.waiting.round();
-        if idle && self.leading.waiting.begin_round(confirmed) {
+        let confirmed_round = self.confirmed_round();
+        self.answer_confirmed_reads(confirmed_round, out);
+        let no_round_in_flight = confirmed_round == self.leading.waiting.round();
+        if no_round_in_flight && self.leading.waiting.begin_round(confirmed_round) {
             self.broadcast(out);
             self.answer_confirmed_reads(self.confirmed_round(), out);
         }
     }
 
-    fn answer_confirmed_reads(&mut self, confirmed: u64, out: &mut Effects<C, S::Reply, R>) {
+    fn answer_confirmed_reads(&mut self, confirmed_round: u64, out: &mut Effects<C, S::Reply, R>) {
         // An earlier leader may have acknowledged any inherited entry, so a read must reflect them all.
         if self.applied_to < self.leading.inherited {
             return;
         }
-        for (request, query) in self.leading.waiting.take_reads(confirmed) {
+        for (request, query) in self.leading.waiting.take_reads(confirmed_round) {
             let answer = ClientReply::Done(self.state().query(&query));
             out.push(Output::Reply { request, answer });
         }

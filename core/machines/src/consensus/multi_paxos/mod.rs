@@ -22,8 +22,9 @@
 //! and exactly-once semantics for stamped commands. Liveness, while an election quorum
 //! is up and connected: a leader emerges, and commands are committed.
 //!
-//! An acceptor takes a leader's entries in order, from the first that it does not know to be chosen. This is simpler than independent
-//! slots, and as fast unless messages are lost. Driver requirements: as for [`super::paxos`]. Membership is fixed, and the log is never compacted.
+//! An acceptor accepts a leader's entries in order, starting at the first entry that it does not know to be chosen. This is simpler than independent
+//! slots, and as fast unless messages are lost. The driver requirements are the same as for [`super::paxos`]. Membership is fixed, and the log is
+//! never compacted.
 //!
 //! Sources: Lamport 2001, "Paxos made simple", section 3; Howard, Malkhi and Spiegelman 2016, "Flexible Paxos: quorum
 //! intersection revisited".
@@ -64,7 +65,7 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     role: Role,
     /// The last applied index. All entries up to it are chosen.
     applied_to: Index,
-    /// `None` unless [`MultiPaxos::limit_apply`] was called.
+    /// Limits how far a follower applies the log; `None` unless [`MultiPaxos::limit_apply`] was called.
     apply_limit: Option<ApplyLimit>,
     /// The highest index at which the local log matches the leader's.
     joined: Index,
@@ -77,7 +78,7 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     applied: Sessions<S, S::Reply>,
     /// Replication progress and pending requests. Empty unless this replica leads.
     leading: LeaderState<S::Query, R>,
-    /// `None` until the replica restarts in place.
+    /// Cached recovery state; `None` until the replica restarts in place.
     checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
@@ -112,7 +113,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             leading: LeaderState::default(),
             checkpoint: None,
         };
-        replica.choose_up_to(replica.durable.chosen, out);
+        replica.apply_up_to(replica.durable.chosen, out);
         replica.set_election_timer(out);
         replica
     }
@@ -183,17 +184,17 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
     }
 
-    /// A follower learns that the entries up to `index` are chosen.
+    /// Records on a follower that the entries up to `index` are chosen, and applies them up to the apply limit.
     fn learn_chosen(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
-        let until = self.apply_limit.as_mut().map_or(index, |apply_limit| {
+        let apply_through = self.apply_limit.as_mut().map_or(index, |apply_limit| {
             apply_limit.chosen = apply_limit.chosen.max(index);
             apply_limit.chosen.min(apply_limit.limit)
         });
-        self.choose_up_to(until, out);
+        self.apply_up_to(apply_through, out);
     }
 
     /// Applies the chosen entries up to `index`, in order.
-    fn choose_up_to(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
+    fn apply_up_to(&mut self, index: Index, out: &mut Effects<C, S::Reply, R>) {
         while let Some(slot) = self.durable.log.get(self.applied_to as usize) {
             if self.applied_to >= index {
                 break;
@@ -210,12 +211,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.joined = self.joined.max(self.applied_to);
     }
 
-    /// The last index of its log.
+    /// The index of the last log entry.
     fn last(&self) -> Index {
         self.durable.log.len() as Index
     }
 
-    /// Changes the durable state.
+    /// Applies `record` to the in-memory copy of the durable state, and persists the record.
     fn save(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
         self.durable.write(&record);
         self.persist(record, out);
@@ -273,8 +274,8 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// The last index known to be chosen. It exceeds [`Self::chosen`] while [`Self::limit_apply`] holds entries back.
     pub fn known_chosen(&self) -> Index {
-        let known = self.apply_limit.map_or(0, |apply_limit| apply_limit.chosen);
-        known.max(self.applied_to)
+        let chosen_index = self.apply_limit.map_or(0, |apply_limit| apply_limit.chosen);
+        chosen_index.max(self.applied_to)
     }
 
     /// The state machine, with all entries up to log index [`Self::chosen`] applied.

@@ -1,4 +1,5 @@
-//! Restarts in place. The result is that of [`MultiPaxos::recover`], but the cost depends only on the records since the last restart.
+//! Restarts a replica in place. The result is the same as with [`MultiPaxos::recover`], but the cost depends only on the records written since the
+//! last restart.
 
 use super::super::{Sessions, StateMachine};
 use super::{Durable, Effects, Index, MultiPaxos, Record};
@@ -11,7 +12,7 @@ pub(super) struct Checkpoint<C, S: StateMachine<C>> {
     disk: Durable<C>,
     /// No record since the last recovery has changed the log up to this index.
     unchanged: Index,
-    /// The last index in `state`.
+    /// The last log index applied to `state`.
     applied: Index,
     state: Sessions<S, S::Reply>,
 }
@@ -29,23 +30,23 @@ impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
 }
 
 impl<C, S: StateMachine<C>> Checkpoint<C, S> {
-    /// Notes a record that may not reach the disk.
+    /// Invalidates the cached state that `record` overwrites. The record may or may not reach the disk.
     pub(super) fn note(&mut self, record: &Record<C>) {
         let Record::Accepted { after, entries, .. } = record else {
             return;
         };
         self.unchanged = self.unchanged.min(*after);
         // Quorums that do not intersect can overwrite a chosen entry.
-        let applied = self.disk.log.get(*after as usize..self.applied as usize);
-        let mut overwritten = applied.unwrap_or_default().iter().zip(entries.iter());
-        if overwritten.any(|(old, new)| old.value.proposed != new.proposed) {
+        let applied_slots = self.disk.log.get(*after as usize..self.applied as usize);
+        let mut overwrites = applied_slots.unwrap_or_default().iter().zip(entries.iter());
+        if overwrites.any(|(old, new)| old.value.proposed != new.proposed) {
             (self.applied, self.state) = (0, Sessions::default());
         }
     }
 }
 
 impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
-    /// Drops the changes that the disk lacks. Returns an index up to which the log is unchanged. Only [`Self::restart`] may follow.
+    /// Discards the changes that are not on disk, and returns an index up to which the log is unchanged. The next call must be [`Self::restart`].
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C>]) -> Index {
         self.checkpoint
@@ -56,13 +57,13 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         checkpoint.records = records.len();
         let (memory, disk) = (&mut self.durable, &checkpoint.disk);
-        let unchanged = std::mem::replace(&mut checkpoint.unchanged, disk.log.len() as Index);
-        memory.log.truncate(unchanged as usize);
+        let unchanged_len = std::mem::replace(&mut checkpoint.unchanged, disk.log.len() as Index);
+        memory.log.truncate(unchanged_len as usize);
         memory
             .log
-            .extend_from_slice(&disk.log[unchanged as usize..]);
+            .extend_from_slice(&disk.log[unchanged_len as usize..]);
         (memory.promised, memory.chosen) = (disk.promised, disk.chosen);
-        unchanged
+        unchanged_len
     }
 
     /// Recovers from a disk that has only grown since the last restart, or is empty.
@@ -76,7 +77,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             applied: std::mem::take(&mut checkpoint.state),
             ..Self::recover(self.me, self.parameters, &[], out)
         };
-        self.choose_up_to(self.durable.chosen, out);
+        self.apply_up_to(self.durable.chosen, out);
         (checkpoint.applied, checkpoint.state) = (self.applied_to, self.applied.clone());
         self.checkpoint = (!records.is_empty()).then_some(checkpoint);
     }

@@ -56,11 +56,11 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         if decree < self.next() {
             return self.send_catch_up(from, decree, out);
         }
-        let open = self.open.entry(decree).or_default();
-        let message = match open.accept(ballot, value.clone()) {
+        let instance = self.open.entry(decree).or_default();
+        let message = match instance.accept(ballot, value.clone()) {
             Ok(()) => {
                 self.yield_to_higher_ballot(decree, ballot, out);
-                // This acceptor may be the only one that a later quorum shares with this one, so the value must survive a crash.
+                // This acceptor may be the only member that the current quorum shares with a later quorum, so the value must survive a crash.
                 out.push(Output::Persist(Record::Accepted {
                     decree,
                     ballot,
@@ -79,8 +79,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
 
     /// Sends a lagging process the chosen values, starting at decree `first`.
     pub(super) fn send_catch_up(&self, to: u32, first: Number, out: &mut Effects<C, S::Reply, R>) {
-        let known = self.chosen.get(first as usize - 1..).unwrap_or_default();
-        let values: Arc<[_]> = known.iter().take(MAX_CATCH_UP).cloned().collect();
+        let chosen_values = self.chosen.get(first as usize - 1..).unwrap_or_default();
+        let values: Arc<[_]> = chosen_values.iter().take(MAX_CATCH_UP).cloned().collect();
         if !values.is_empty() {
             let message = PaxosMessage::Decided { first, values };
             out.push(Output::Send { to, message });
@@ -91,16 +91,16 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn learn(
         &mut self,
         from: u32,
-        first: Number,
+        first_decree: Number,
         values: &[Proposal<C>],
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        let next = self.next();
-        let known = next.saturating_sub(first) as usize;
-        if first <= next && known < values.len() {
-            self.take_chosen(&values[known..], out);
+        let next_decree = self.next();
+        let known_count = next_decree.saturating_sub(first_decree) as usize;
+        if first_decree <= next_decree && known_count < values.len() {
+            self.apply_chosen(&values[known_count..], out);
         }
-        if first > next || values.len() == MAX_CATCH_UP {
+        if first_decree > next_decree || values.len() == MAX_CATCH_UP {
             let message = PaxosMessage::Ask { first: self.next() };
             out.push(Output::Send { to: from, message });
         }

@@ -82,8 +82,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     fn restore(&mut self, record: &Record<C>) {
         match record.clone() {
             Record::Promised { decree, ballot } => {
-                let accepted = self.open.remove(&decree);
-                let accepted = accepted.and_then(|decree| decree.accepted().cloned());
+                let instance = self.open.remove(&decree);
+                let accepted = instance.and_then(|decree| decree.accepted().cloned());
                 self.open.insert(decree, Decree::restored(ballot, accepted));
             }
             Record::Accepted {
@@ -161,8 +161,8 @@ impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
 
     /// The highest ballot that this process has promised, accepted or started for the first undecided log index, [`Self::next`].
     pub fn ballot(&self) -> Ballot {
-        let next = self.open.get(&self.next());
-        next.map_or_else(Ballot::default, Decree::ballot)
+        let next_decree = self.open.get(&self.next());
+        next_decree.map_or_else(Ballot::default, Decree::ballot)
     }
 
     /// Number of pending client requests.

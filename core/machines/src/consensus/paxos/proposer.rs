@@ -1,4 +1,4 @@
-//! Proposer: proposes pending requests for the next decree, and retries in a later one if another value is chosen.
+//! The proposer role. It proposes pending requests for the next decree, and retries in a later decree if another value is chosen.
 //!
 //! A proposal takes requests from the front of the queue, so a chosen value completes as many requests as it has commands. A read is
 //! proposed as a no-op: once that is chosen, every write acknowledged before the read arrived has been applied.
@@ -50,7 +50,7 @@ impl<C: Clone, Q, R> Proposer<C, Q, R> {
     /// Builds a proposal from at most `limit` pending requests.
     fn propose(&mut self, ballot: Ballot, limit: u32) -> Proposal<C> {
         self.proposed_in.push(ballot);
-        let payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
+        let to_payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
             ClientCommand::Read(_) => Payload::Noop,
             ClientCommand::Execute { stamp, command } => Payload::Command {
                 stamp: *stamp,
@@ -58,7 +58,7 @@ impl<C: Clone, Q, R> Proposer<C, Q, R> {
             },
         };
         let commands = self.waiting.iter().take(limit.max(1) as usize);
-        let commands: Arc<[_]> = commands.map(payload).collect();
+        let commands: Arc<[_]> = commands.map(to_payload).collect();
         Proposal { ballot, commands }
     }
 }
@@ -76,16 +76,16 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
     }
 
-    /// Phase 1a: asks all acceptors for their promises, itself included, once its ballot is durable.
+    /// Phase 1a: persists a new ballot, then requests promises from all acceptors, including the local one.
     pub(super) fn begin_ballot(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if self.proposer.waiting.is_empty() {
             return;
         }
         let decree = self.next();
         self.proposer.refusals.clear();
-        let open = self.open.entry(decree).or_default();
-        let ballot = open.stand(self.me, self.proposer.highest_seen);
-        let accepted = open.accepted().cloned();
+        let instance = self.open.entry(decree).or_default();
+        let ballot = instance.stand(self.me, self.proposer.highest_seen);
+        let accepted = instance.accepted().cloned();
         self.proposer.current_ballot = Some(ballot);
         out.push(Output::Persist(Record::Promised { decree, ballot }));
         for to in 0..self.parameters.acceptors {
@@ -101,8 +101,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             };
             out.push(Output::Send { to, message });
         }
-        let patience = self.parameters.timeout;
-        out.push(ballot_timer(patience, patience));
+        let timeout = self.parameters.timeout;
+        out.push(ballot_timer(timeout, timeout));
     }
 
     /// Abandons the current ballot and backs off for a random time.
@@ -115,16 +115,16 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn yield_to_higher_ballot(
         &mut self,
         decree: Number,
-        to: Ballot,
+        higher_ballot: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
         let is_proposing = decree == self.next() && self.proposer.current_ballot.is_some();
-        if is_proposing && to.proposer != self.me {
+        if is_proposing && higher_ballot.proposer != self.me {
             self.back_off(out);
         }
     }
 
-    /// Phase 2a, once a quorum has promised.
+    /// Counts a promise, and starts phase 2a once a quorum has promised.
     pub(super) fn count_promise(
         &mut self,
         from: u32,
@@ -139,12 +139,12 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         }
         debug_assert_eq!(ballot.proposer, self.me, "a ballot has one proposer");
         let (quorum, batch) = (self.quorum(), self.parameters.batch);
-        let Some(open) = self.open.get_mut(&decree) else {
+        let Some(instance) = self.open.get_mut(&decree) else {
             return;
         };
-        let new = || self.proposer.propose(ballot, batch);
-        if let Some(value) = open.count_promise(from, ballot, accepted, quorum, new) {
-            let ask = |to| Output::Send {
+        let new_proposal = || self.proposer.propose(ballot, batch);
+        if let Some(value) = instance.count_promise(from, ballot, accepted, quorum, new_proposal) {
+            let accept_request = |to| Output::Send {
                 to,
                 message: PaxosMessage::Accept {
                     decree,
@@ -152,7 +152,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                     value: value.clone(),
                 },
             };
-            out.extend((0..self.parameters.acceptors).map(ask));
+            out.extend((0..self.parameters.acceptors).map(accept_request));
         }
     }
 
@@ -165,8 +165,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         out: &mut Effects<C, S::Reply, R>,
     ) {
         let quorum = self.quorum();
-        let open = self.open.get_mut(&decree);
-        let chosen = open.and_then(|open| open.count_accept(from, ballot, quorum));
+        let instance = self.open.get_mut(&decree);
+        let chosen = instance.and_then(|open| open.count_accept(from, ballot, quorum));
         if let Some(value) = chosen {
             let values: Arc<[_]> = [value].into();
             let (me, values) = (self.me, &values);
@@ -178,7 +178,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                     values: values.clone(),
                 },
             }));
-            self.take_chosen(values, out);
+            self.apply_chosen(values, out);
         }
     }
 
@@ -194,41 +194,41 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         if decree != self.next() || self.proposer.current_ballot != Some(ballot) {
             return;
         }
-        let needed = self.quorum();
+        let quorum_size = self.quorum();
         let proposer = &mut self.proposer;
         proposer.highest_seen = proposer.highest_seen.max(promised);
         proposer.refusals.insert(from);
-        if self.parameters.acceptors - (proposer.refusals.len() as u32) < needed {
+        if self.parameters.acceptors - (proposer.refusals.len() as u32) < quorum_size {
             self.back_off(out);
         }
     }
 
     /// Applies and persists the next chosen values. Remaining requests are proposed immediately if this proposer won the last decree, and
     /// after a random backoff otherwise.
-    pub(super) fn take_chosen(
+    pub(super) fn apply_chosen(
         &mut self,
         values: &[Proposal<C>],
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        let mut won = false;
+        let mut won_last_decree = false;
         for value in values {
             let decree = self.next();
-            won = self.proposer.proposed_in.contains(&value.ballot);
+            won_last_decree = self.proposer.proposed_in.contains(&value.ballot);
             self.execute(value, out);
             self.open.remove(&decree);
             self.chosen.push(value.clone());
             self.proposer.proposed_in.clear();
             self.proposer.highest_seen = Ballot::default();
         }
-        let first = self.next() - values.len() as Number;
-        let records = (first..).zip(values.iter().cloned());
+        let first_decree = self.next() - values.len() as Number;
+        let records = (first_decree..).zip(values.iter().cloned());
         out.extend(
             records.map(|(decree, value)| Output::Persist(Record::Chosen { decree, value })),
         );
         self.proposer.current_ballot = None;
         if self.proposer.waiting.is_empty() {
             out.push(Output::CancelTimer(Timer::Ballot));
-        } else if won {
+        } else if won_last_decree {
             self.begin_ballot(out);
         } else {
             self.back_off(out);
@@ -243,10 +243,10 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                 Payload::Noop => None,
                 Payload::Command { stamp, command } => self.applied.apply(*stamp, command),
             };
-            let asked = proposed_here
+            let pending_request = proposed_here
                 .then(|| self.proposer.waiting.pop_front())
                 .flatten();
-            if let Some((request, command)) = asked {
+            if let Some((request, command)) = pending_request {
                 let reply = match command {
                     ClientCommand::Read(query) => Some(self.applied.machine().query(&query)),
                     ClientCommand::Execute { .. } => reply,
@@ -258,7 +258,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 }
 
-/// Sets a timer for a random time in this range, after which a ballot begins.
+/// Sets the timer that starts the next ballot, with a random delay between `min` and `max`.
 const fn ballot_timer<M, P, R, V>(min: Span, max: Span) -> Output<M, P, Timer, R, V> {
     let timer = Timer::Ballot;
     Output::SetTimer { timer, min, max }

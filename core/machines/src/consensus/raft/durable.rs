@@ -106,11 +106,11 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
     /// Entries since the previous snapshot are retained for slightly lagging followers. A log that does not contain the snapshot's last
     /// entry is discarded.
     pub(super) fn install_snapshot(&mut self, snapshot: &Arc<Snapshot<C, S>>) {
-        let before = self.snapshot.replace(Arc::clone(snapshot));
+        let old_snapshot = self.snapshot.replace(Arc::clone(snapshot));
         if self.log.position(snapshot.last.index) != Some(snapshot.last) {
             self.log = Log::after(snapshot.last, snapshot.configuration);
-        } else if let Some(before) = before {
-            self.log.compact_through(before.last);
+        } else if let Some(previous) = old_snapshot {
+            self.log.compact_through(previous.last);
         }
     }
 
@@ -131,20 +131,20 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
 /// Tracks which in-memory changes are not durable yet.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Disk {
-    /// True if the step has changed something that no record holds yet. False between steps.
+    /// True if the current step has made a change that no record contains yet. Always false between steps.
     dirty: bool,
-    /// Index after which the step has changed the log. `None` between steps.
+    /// The index after which the current step has changed the log. Always `None` between steps.
     changed_after: Option<Index>,
-    /// True if the step has brought a snapshot that no record holds yet. False between steps.
+    /// True if the current step has installed a snapshot that no record contains yet. Always false between steps.
     new_snapshot: bool,
-    /// For each issued record that is not durable: the index up to which it makes the log in memory durable.
+    /// One item per unsynced record: the index up to which the in-memory log will be durable once that record is synced.
     unsynced: VecDeque<Index>,
     /// Index up to which the log in memory is durable.
     durable: Index,
 }
 
 impl Disk {
-    pub(super) fn holding(durable: Index) -> Self {
+    pub(super) fn synced_up_to(durable: Index) -> Self {
         Self {
             durable,
             ..Self::default()
@@ -159,10 +159,13 @@ impl Disk {
     /// Notes a log change after index `after`. Earlier records no longer make entries beyond that index durable.
     pub(super) fn mark_log(&mut self, after: Index) {
         self.dirty = true;
-        self.changed_after = Some(self.changed_after.map_or(after, |before| before.min(after)));
+        self.changed_after = Some(
+            self.changed_after
+                .map_or(after, |earlier_change| earlier_change.min(after)),
+        );
         self.durable = self.durable.min(after);
-        let later = self.unsynced.iter_mut();
-        later.for_each(|index| *index = (*index).min(after));
+        let unsynced_indexes = self.unsynced.iter_mut();
+        unsynced_indexes.for_each(|index| *index = (*index).min(after));
     }
 
     /// Notes a new snapshot.
@@ -227,14 +230,14 @@ mod tests {
     #[test]
     fn records_rebuild_the_state() {
         let (mut state, mut disk) = (Durable::default(), Disk::default());
-        let mut copy = Durable::default();
-        copy.write(&append(&mut state, &mut disk, 1));
-        copy.write(&append(&mut state, &mut disk, 1));
+        let mut rebuilt_state = Durable::default();
+        rebuilt_state.write(&append(&mut state, &mut disk, 1));
+        rebuilt_state.write(&append(&mut state, &mut disk, 1));
         state.log.truncate(1);
         disk.mark_log(1);
         state.voted_for = Some(2);
-        copy.write(&append(&mut state, &mut disk, 3));
-        assert_eq!(copy, state);
+        rebuilt_state.write(&append(&mut state, &mut disk, 3));
+        assert_eq!(rebuilt_state, state);
     }
 
     #[test]
@@ -252,7 +255,7 @@ mod tests {
     }
     #[test]
     fn recovered_entries_count_as_durable_until_overwritten() {
-        let mut disk = Disk::holding(3);
+        let mut disk = Disk::synced_up_to(3);
         assert_eq!((disk.durable(), disk.is_synced()), (3, true));
         disk.mark_log(2);
         assert_eq!((disk.durable(), disk.is_synced()), (2, false));

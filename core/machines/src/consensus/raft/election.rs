@@ -19,7 +19,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Requests votes without raising the term. Pre-votes are not binding, so this replica's own needs no sync.
+    /// Requests votes without raising the term. Pre-votes are not binding, so this replica counts its own pre-vote without a disk sync.
     fn start_pre_vote(&mut self, out: &mut Effects<C, S, R>) {
         self.begin_campaign(Role::PreCandidate, out);
         let (term, last_log) = (self.term(), self.durable.log.last());
@@ -31,9 +31,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.count_pre_vote(self.me, term, true, out);
     }
 
-    /// On conversion to candidate: a new term, a vote for itself, and `RequestVote` to all others.
+    /// Becomes a candidate: increments the term, votes for itself, and sends `RequestVote` to all other replicas.
     ///
-    /// The requests leave when the vote is durable: a candidate that forgot its vote could vote again in its term.
+    /// The requests are sent only once the vote is durable, because a candidate that forgot its vote could vote again in the same term.
     pub(super) fn start_election(&mut self, out: &mut Effects<C, S, R>) {
         self.durable.term += 1;
         self.durable.voted_for = Some(self.me);
@@ -55,23 +55,23 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.set_election_timer(out);
     }
 
-    /// Answers as it would vote in the candidate's next term, but refuses while it has a live leader.
+    /// Grants a pre-vote if this replica would vote for the candidate in its next term and has no live leader.
     pub(super) fn answer_pre_vote(
         &self,
         now: Instant,
         from: u32,
-        asked: Term,
+        request_term: Term,
         last_log: Position,
         out: &mut Effects<C, S, R>,
     ) {
         let term = self.term();
         let up_to_date = last_log >= self.durable.log.last();
-        let granted = asked >= term && up_to_date && !self.has_live_leader(now);
+        let granted = request_term >= term && up_to_date && !self.has_live_leader(now);
         out.push(Output::Send {
             to: from,
             message: RaftMessage::PreVoteReply {
                 term,
-                asked,
+                asked: request_term,
                 granted,
             },
         });
@@ -79,24 +79,23 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// True if this replica leads, or has heard from a leader within the minimum election timeout.
     pub(super) fn has_live_leader(&self, now: Instant) -> bool {
-        let recently = |at| now.since(at) < self.parameters.election_min;
-        self.volatile.role == Role::Leader || self.volatile.heard_at.is_some_and(recently)
+        let is_recent = |heard_at| now.since(heard_at) < self.parameters.election_min;
+        self.volatile.role == Role::Leader || self.volatile.heard_at.is_some_and(is_recent)
     }
 
-    /// `RequestVote`, receiver implementation: one vote per term, first come first served, and only for a candidate whose
-    /// log is at least as up-to-date.
+    /// Handles `RequestVote`. A replica grants one vote per term, to the first candidate whose log is at least as up-to-date as its own.
     pub(super) fn answer_request_vote(
         &mut self,
         from: u32,
-        asked: Term,
+        request_term: Term,
         last_log: Position,
         out: &mut Effects<C, S, R>,
     ) {
         // Two majorities share a voter, so one vote per term allows at most one leader per term.
         let can_vote = self.voted_for().is_none_or(|candidate| candidate == from);
         let up_to_date = last_log >= self.durable.log.last();
-        // A committed entry is on a majority. Each of those replicas refuses a candidate that lacks it, so the winner has it.
-        if asked == self.term() && can_vote && up_to_date {
+        // A committed entry is stored on a majority. Each of those replicas rejects a candidate that lacks the entry, so the winner must have it.
+        if request_term == self.term() && can_vote && up_to_date {
             self.grant_vote(from, out);
         } else {
             let term = self.term();
@@ -130,12 +129,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn count_pre_vote(
         &mut self,
         from: u32,
-        asked: Term,
+        request_term: Term,
         granted: bool,
         out: &mut Effects<C, S, R>,
     ) {
-        let counts = self.volatile.role == Role::PreCandidate && asked == self.term();
-        if counts && self.record_vote(from, granted) {
+        let is_current = self.volatile.role == Role::PreCandidate && request_term == self.term();
+        if is_current && self.record_vote(from, granted) {
             self.start_election(out);
         }
     }
@@ -148,30 +147,30 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out: &mut Effects<C, S, R>,
     ) {
         // A vote from an earlier term binds the voter only in that term.
-        let counts = self.volatile.role == Role::Candidate && term == self.term();
-        if counts && self.record_vote(from, granted) {
+        let is_current = self.volatile.role == Role::Candidate && term == self.term();
+        if is_current && self.record_vote(from, granted) {
             self.become_leader(out);
         }
     }
 
-    /// A candidate's own vote counts once it is durable; in a group of one it decides.
+    /// Counts the candidate's own vote once it is durable. In a single-replica group, that vote wins the election.
     pub(super) fn count_own_vote(&mut self, out: &mut Effects<C, S, R>) {
         if self.disk.is_synced() {
             self.count_vote(self.me, self.term(), true, out);
         }
     }
 
-    /// Records a vote. Returns true once a majority has granted theirs.
+    /// Records a vote. Returns true once a majority has voted for this replica.
     fn record_vote(&mut self, from: u32, granted: bool) -> bool {
-        if let Some(answer) = self.volatile.votes.get_mut(from as usize) {
-            *answer = Some(granted);
+        if let Some(vote) = self.volatile.votes.get_mut(from as usize) {
+            *vote = Some(granted);
         }
         let votes = &self.volatile.votes;
-        let answer = |member: u32| votes.get(member as usize).copied().flatten();
-        self.configuration().vote(answer) == Vote::Won
+        let vote_of = |member: u32| votes.get(member as usize).copied().flatten();
+        self.configuration().vote(vote_of) == Vote::Won
     }
 
-    /// A candidate that hears from a leader of its own term has lost the election.
+    /// Steps down if `term` is the current term: a candidate that hears from a leader of its own term has lost the election.
     pub(super) fn yield_to_leader(&mut self, term: Term, out: &mut Effects<C, S, R>) {
         if term == self.term() {
             self.become_follower(out);

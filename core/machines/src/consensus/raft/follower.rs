@@ -1,4 +1,4 @@
-//! `AppendEntries`, receiver implementation (figure 2).
+//! The follower's handling of `AppendEntries` (Raft paper, figure 2).
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
@@ -17,7 +17,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ) {
         // A deposed leader must not overwrite entries that its successor has committed.
         if append.term < self.term() {
-            return self.refuse(from, append.round, out);
+            return self.reject_stale_leader(from, append.round, out);
         }
         self.record_leader_contact(now, from, out);
         let log = &self.durable.log;
@@ -32,7 +32,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
     }
 
-    /// Records contact with the current leader, and resets the election timer unless the follower is sticky.
+    /// Records contact with the current leader, and resets the election timer unless sticky followers are enabled and a leader was already known.
     pub(super) fn record_leader_contact(
         &mut self,
         now: Instant,
@@ -47,38 +47,38 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     /// Rejects a message from the leader of an earlier term.
-    pub(super) fn refuse(&self, from: u32, round: u64, out: &mut Effects<C, S, R>) {
+    pub(super) fn reject_stale_leader(&self, from: u32, round: u64, out: &mut Effects<C, S, R>) {
         out.push(self.reply(from, round, Appended::Stale));
     }
 
-    /// Appends and commits (receiver rules 3 to 5). The reply waits for the disk even if an earlier message brought the same entries, because the leader
-    /// counts this copy.
+    /// Appends and commits entries (receiver rules 3 to 5). The reply waits for the disk even if an earlier message delivered the same entries,
+    /// because the leader counts the reply towards a commit.
     fn accept_entries(&mut self, from: u32, append: &AppendEntries<C>, out: &mut Effects<C, S, R>) {
         debug_assert_eq!(
             append.term,
             self.term(),
             "only the current leader changes the log"
         );
-        let previous = append.previous.index;
-        if let Some(after) = self.durable.log.merge(previous, &append.entries) {
+        let previous_index = append.previous.index;
+        if let Some(after) = self.durable.log.merge(previous_index, &append.entries) {
             self.disk.mark_log(after);
         }
-        let index = previous + append.entries.len() as u64;
-        let message = self.reply_message(append.round, Appended::Matched { index });
+        let match_index = previous_index + append.entries.len() as u64;
+        let message = self.reply_message(append.round, Appended::Matched { index: match_index });
         self.send_durably(from, message, out);
-        // Entries beyond `index` have not been compared with the leader's log, and may be left over from a deposed leader.
-        self.commit_up_to(append.leader_commit.min(index), out);
+        // Entries beyond `match_index` have not been compared with the leader's log, and may be left over from a deposed leader.
+        self.commit_up_to(append.leader_commit.min(match_index), out);
     }
 
-    /// The conflict at `previous`: the term there and its first index, so that the leader can skip the whole term at once
-    /// (end of section 5.3).
+    /// Describes the conflict at index `previous` by the local entry's term and that term's first index, so that the leader can skip the whole term at
+    /// once (end of section 5.3).
     fn conflict_at(&self, previous: Index) -> Appended {
         let log = &self.durable.log;
-        let local = log.position(previous);
+        let local_position = log.position(previous);
         Appended::Conflict {
             previous,
-            term: local.map(|position| position.term),
-            first: local.map_or(log.last().index + 1, |position| {
+            term: local_position.map(|position| position.term),
+            first: local_position.map_or(log.last().index + 1, |position| {
                 log.first_of_same_term(position)
             }),
         }

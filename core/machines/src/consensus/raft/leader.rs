@@ -23,16 +23,16 @@ pub(super) struct Progress {
     probing: bool,
     /// True if the replica has replied since the last quorum check.
     recently_active: bool,
-    /// The latest round that the replica acknowledged.
+    /// The latest heartbeat round that the replica acknowledged.
     round: u64,
     /// Retransmission state of the snapshot in flight.
     snapshot_retry: SnapshotRetry,
 }
 
-/// Volatile state on leaders, reinitialized after election (figure 2). Empty on others.
+/// Volatile state on leaders, reinitialized after election (figure 2). It is empty in other roles.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct LeaderState<Q, R> {
-    /// Progress of each replica, by its index; those of the leader itself and of replicas that never were members are unused.
+    /// Progress by replica index. The elements for the leader itself and for replicas that were never members are unused.
     pub(super) progress: Vec<Progress>,
     /// Joining replicas, which receive the log but do not vote.
     pub(super) learners: Members,
@@ -54,18 +54,18 @@ impl<Q, R> Default for LeaderState<Q, R> {
 }
 
 impl<Q, R> LeaderState<Q, R> {
-    fn over(replicas: Members, next: Index) -> Self {
-        let mut leading = Self::default();
-        leading.track(replicas, next);
-        leading
+    fn for_replicas(replicas: Members, next_index: Index) -> Self {
+        let mut state = Self::default();
+        state.track(replicas, next_index);
+        state
     }
 
     /// Starts tracking `replicas`, in the probing state.
-    pub(super) fn track(&mut self, replicas: Members, next: Index) {
+    pub(super) fn track(&mut self, replicas: Members, next_index: Index) {
         let length = replicas.bound().max(self.progress.len());
-        self.progress.resize(length, Progress::from(next));
+        self.progress.resize(length, Progress::from(next_index));
         for replica in replicas.iter() {
-            self.progress[replica as usize] = Progress::from(next);
+            self.progress[replica as usize] = Progress::from(next_index);
         }
     }
 }
@@ -101,7 +101,7 @@ impl Progress {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    /// A new leader commits an entry of its own term as soon as possible, since that commits all entries before it.
+    /// Becomes leader and appends a no-op, because committing an entry of the new term also commits all earlier entries.
     pub(super) fn become_leader(&mut self, out: &mut Effects<C, S, R>) {
         debug_assert_eq!(self.volatile.role, Role::Candidate);
         debug_assert_eq!(self.voted_for(), Some(self.me));
@@ -109,7 +109,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.volatile.leader = Some(self.me);
         self.volatile.votes.clear();
         // Match indices restart at 0: another leader may have overwritten entries that were acknowledged in an earlier term.
-        self.leading = LeaderState::over(
+        self.leading = LeaderState::for_replicas(
             self.configuration().voters(),
             self.durable.log.last().index + 1,
         );
@@ -121,11 +121,11 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.broadcast(out);
     }
 
-    /// Of the voters that have stored `index` and have been sent the rest, the one that has most of the log and has replied most recently.
-    /// Ties go to the lowest index, which a rollout restarts last.
+    /// Picks the successor for a leadership transfer among the voters that have stored `index` and have been sent all later entries. Prefers the
+    /// highest match index, then the most recent reply, then the lowest replica index, which a rollout restarts last.
     pub(super) fn best_follower(&self, index: Index) -> Option<u32> {
         let voters = self.configuration().voters().iter();
-        let last = self.durable.log.last().index;
+        let last_index = self.durable.log.last().index;
         let rank = |voter: u32| {
             let progress = self.leading.progress.get(voter as usize)?;
             let rank = (
@@ -135,14 +135,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 Reverse(voter),
             );
             let has_caught_up =
-                !progress.probing && progress.matched >= index && progress.next > last;
+                !progress.probing && progress.matched >= index && progress.next > last_index;
             (voter != self.me && has_caught_up).then_some(rank)
         };
-        let (.., Reverse(best)) = voters.filter_map(rank).max()?;
-        Some(best)
+        let (.., Reverse(best_voter)) = voters.filter_map(rank).max()?;
+        Some(best_voter)
     }
 
-    /// Adds an entry to the leader's log; its own copy counts once it is durable.
+    /// Appends an entry to the leader's log. The leader's copy counts towards a commit only once it is durable.
     pub(super) fn append(&mut self, content: Content<C>) -> Index {
         self.disk.mark_log(self.durable.log.last().index);
         let term = self.term();
@@ -158,7 +158,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.broadcast(out);
     }
 
-    /// Sends `AppendEntries` to all, with or without entries, and restarts the heartbeat timer.
+    /// Sends `AppendEntries` to every follower, with or without entries, and restarts the heartbeat timer.
     pub(super) fn broadcast(&mut self, out: &mut Effects<C, S, R>) {
         self.send_entries_to(|_, _| true, out);
         let heartbeat = self.parameters.heartbeat;
@@ -167,35 +167,37 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Sends new entries to the followers that are up to date. The others get them after their next reply.
     pub(super) fn replicate(&mut self, out: &mut Effects<C, S, R>) {
-        let in_flight = u64::from(self.parameters.in_flight);
+        let max_in_flight = u64::from(self.parameters.in_flight);
         self.send_entries_to(
-            |progress, last| progress.next <= last && progress.has_pipeline_room(in_flight),
+            |progress, last_index| {
+                progress.next <= last_index && progress.has_pipeline_room(max_in_flight)
+            },
             out,
         );
     }
 
-    /// Sends `AppendEntries` to some replicas; receivers of the same entries share them.
+    /// Sends `AppendEntries` to the replicas selected by `should_send`. Consecutive receivers of the same batch share one allocation.
     fn send_entries_to(
         &mut self,
-        wanted: impl Fn(&Progress, Index) -> bool,
+        should_send: impl Fn(&Progress, Index) -> bool,
         out: &mut Effects<C, S, R>,
     ) {
-        let last = self.durable.log.last().index;
-        let mut shared: Option<(Index, Arc<[Entry<C>]>)> = None;
+        let last_index = self.durable.log.last().index;
+        let mut cached_batch: Option<(Index, Arc<[Entry<C>]>)> = None;
         for to in self.others() {
             let progress = &self.leading.progress[to as usize];
-            let next = progress.next;
-            if !wanted(progress, last) {
+            let next_index = progress.next;
+            if !should_send(progress, last_index) {
                 continue;
             }
-            if self.is_compacted(next) {
+            if self.is_compacted(next_index) {
                 self.send_snapshot(to, out);
             } else {
-                let entries = match shared.take() {
-                    Some((first, entries)) if first == next => entries,
-                    Some(_) | None => self.batch(next),
+                let entries = match cached_batch.take() {
+                    Some((batch_start, entries)) if batch_start == next_index => entries,
+                    Some(_) | None => self.batch(next_index),
                 };
-                shared = Some((next, entries.clone()));
+                cached_batch = Some((next_index, entries.clone()));
                 self.send_entries(to, entries, out);
             }
         }
@@ -206,22 +208,22 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         index <= self.durable.log.start().index
     }
 
-    fn batch(&self, next: Index) -> Arc<[Entry<C>]> {
+    fn batch(&self, next_index: Index) -> Arc<[Entry<C>]> {
         let limit = u64::from(self.parameters.max_batch.max(1));
-        self.durable.log.slice(next - 1, limit)
+        self.durable.log.slice(next_index - 1, limit)
     }
 
     fn send_next_batch(&mut self, to: u32, out: &mut Effects<C, S, R>) {
-        let next = self.leading.progress[to as usize].next;
-        if self.is_compacted(next) {
+        let next_index = self.leading.progress[to as usize].next;
+        if self.is_compacted(next_index) {
             self.send_snapshot(to, out);
         } else {
-            self.send_entries(to, self.batch(next), out);
+            self.send_entries(to, self.batch(next_index), out);
         }
     }
 
-    /// Sends `AppendEntries` to one replica, with its next entries. They need not be durable here: the disk works in parallel
-    /// (dissertation, section 10.2.1).
+    /// Sends `entries` to one replica. They need not be durable on the leader yet, because its disk write runs in parallel (dissertation, section
+    /// 10.2.1).
     fn send_entries(&mut self, to: u32, entries: Arc<[Entry<C>]>, out: &mut Effects<C, S, R>) {
         let term = self.term();
         let progress = &mut self.leading.progress[to as usize];
@@ -280,14 +282,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Handles a successful `AppendEntries`: updates `nextIndex` and `matchIndex`, and sends the remaining entries.
     fn handle_match(&mut self, from: u32, index: Index, out: &mut Effects<C, S, R>) {
-        let last = self.durable.log.last().index;
+        let last_index = self.durable.log.last().index;
         let progress = &mut self.leading.progress[from as usize];
         // Replies can be reordered, so an older one must not lower the match index.
-        progress.matched = progress.matched.max(index.min(last));
+        progress.matched = progress.matched.max(index.min(last_index));
         progress.next = progress.next.max(progress.matched + 1);
         progress.probing = false;
         progress.snapshot_retry = SnapshotRetry::default();
-        // Another copy of a committed entry changes nothing.
+        // Acknowledging an entry that is already committed cannot advance the commit index.
         if progress.matched > self.volatile.commit_index {
             self.advance_commit_index(out);
         }
@@ -295,9 +297,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.volatile.role != Role::Leader {
             return;
         }
-        let in_flight = u64::from(self.parameters.in_flight);
+        let max_in_flight = u64::from(self.parameters.in_flight);
         let progress = &self.leading.progress[from as usize];
-        if progress.next <= last && progress.has_pipeline_room(in_flight) {
+        if progress.next <= last_index && progress.has_pipeline_room(max_in_flight) {
             self.send_next_batch(from, out);
         }
         if self.leading.learners.contains(from) {
@@ -307,42 +309,44 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Handles a failed consistency check: rewinds to an index at which the logs may agree, and retries.
     ///
-    /// Late refusals are ignored: those of entries that have matched since, or of an attempt other than the last.
+    /// A rejection is ignored if its entries have matched since, or if it answers a probe other than the latest one.
     fn back_off(
         &mut self,
         from: u32,
         previous: Index,
         term: Option<Term>,
-        first: Index,
+        conflict_start: Index,
         out: &mut Effects<C, S, R>,
     ) {
         let progress = &self.leading.progress[from as usize];
-        let late =
+        let is_outdated =
             previous <= progress.matched || (progress.probing && progress.next != previous + 1);
-        if late {
+        if is_outdated {
             return;
         }
         let last_of_term = term.and_then(|term| self.durable.log.last_of_term(term));
-        let resume = last_of_term.map_or(first, |index| index + 1).min(previous);
+        let resume_index = last_of_term
+            .map_or(conflict_start, |index| index + 1)
+            .min(previous);
         let progress = &mut self.leading.progress[from as usize];
-        progress.next = resume.max(progress.matched + 1);
+        progress.next = resume_index.max(progress.matched + 1);
         progress.probing = true;
         self.send_next_batch(from, out);
     }
 
-    /// Commits the entries that a majority has, but counts copies only of an entry of the current term (section 5.4.2).
+    /// Advances the commit index to the last entry that a majority has stored, if that entry is from the current term (section 5.4.2).
     pub(super) fn advance_commit_index(&mut self, out: &mut Effects<C, S, R>) {
         let index = self.reached_by_majority(self.disk.durable(), |progress| progress.matched);
         let position = self.durable.log.position(index);
         // An entry of an earlier term can be on a majority and still be overwritten, by a candidate whose last entry has a higher
         // term (figure 8). An entry of this term on a majority makes every such candidate lose.
-        let of_this_term = position.is_some_and(|position| position.term == self.term());
-        if index > self.volatile.commit_index && of_this_term {
+        let is_current_term = position.is_some_and(|position| position.term == self.term());
+        if index > self.volatile.commit_index && is_current_term {
             self.commit_up_to(index, out);
             if self.announces_commits {
                 // The other followers get the commit index with their next entries.
                 self.send_entries_to(
-                    |progress, last| !progress.probing && progress.next > last,
+                    |progress, last_index| !progress.probing && progress.next > last_index,
                     out,
                 );
             }
@@ -367,7 +371,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         })
     }
 
-    /// Latest round that a majority has answered; this replica answers itself at once.
+    /// The latest heartbeat round that a majority has acknowledged. The leader counts as having acknowledged the current round.
     pub(super) fn confirmed_round(&self) -> u64 {
         self.reached_by_majority(self.leading.waiting.round(), |progress| progress.round)
     }

@@ -46,8 +46,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self
     }
 
-    /// Before a step: drops expired rounds. After a restart, the replica assumes that it has just granted a lease, because it
-    /// has forgotten when it last heard from a leader.
+    /// Drops expired rounds; called before each step. After a restart, the replica assumes that it has just granted a lease, because it has forgotten
+    /// when it last heard from a leader.
     pub(super) fn expire_lease(&mut self, now: Instant) {
         let Some(lease) = &mut self.lease else {
             return;
@@ -55,11 +55,11 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if std::mem::take(&mut lease.has_restarted) {
             self.volatile.heard_at = Some(now);
         }
-        let expired = lease.rounds.partition_point(|(_, expiry)| *expiry <= now);
-        lease.rounds.drain(..expired);
+        let expired_count = lease.rounds.partition_point(|(_, expiry)| *expiry <= now);
+        lease.rounds.drain(..expired_count);
     }
 
-    /// After a step: records the round that the step has started, if any.
+    /// Records the heartbeat round that the step has started, if any; called after each step.
     pub(super) fn record_lease_round(&mut self, now: Instant) {
         let Some(lease) = &mut self.lease else {
             return;
@@ -75,8 +75,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// True if a majority has confirmed a round whose lease has not expired, and the leader's state is up to date.
     pub(super) fn holds_lease(&self) -> bool {
-        let oldest = self.lease.as_ref().and_then(|lease| lease.rounds.front());
-        oldest.is_some_and(|(round, _)| {
+        let oldest_round = self.lease.as_ref().and_then(|lease| lease.rounds.front());
+        oldest_round.is_some_and(|(round, _)| {
             *round <= self.confirmed_round() && self.has_committed_in_term()
         })
     }

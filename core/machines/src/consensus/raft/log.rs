@@ -1,4 +1,4 @@
-//! Log: entries by index from 1, each with the term of the leader that created it (section 5.3).
+//! The Raft log. Entries are indexed from 1, and each carries the term of the leader that created it (section 5.3).
 
 use super::super::Payload;
 use super::members::Configuration;
@@ -45,10 +45,10 @@ pub struct Entry<C> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Log<C> {
-    /// Position of the last entry that was dropped.
+    /// Position of the last entry removed by compaction.
     start: Position,
     entries: Vec<Entry<C>>,
-    /// Configurations among the entries, by index, and the last one before them.
+    /// The configuration entries with their log indices, preceded by the latest configuration that was compacted away.
     configurations: Vec<(Index, Configuration)>,
 }
 
@@ -94,8 +94,8 @@ impl<C> Log<C> {
 
     /// The entry at an index, if the log has it.
     pub fn get(&self, index: Index) -> Option<&Entry<C>> {
-        let before = index.checked_sub(self.start.index + 1)?;
-        self.entries.get(before as usize)
+        let offset = index.checked_sub(self.start.index + 1)?;
+        self.entries.get(offset as usize)
     }
 
     /// The entries with their indices, first to last.
@@ -110,17 +110,19 @@ impl<C> Log<C> {
 
     /// The configuration before the latest one.
     pub(super) fn configuration_before(&self) -> Option<Configuration> {
-        let (_, before) = self.configurations.iter().rev().nth(1)?;
-        Some(*before)
+        let (_, previous) = self.configurations.iter().rev().nth(1)?;
+        Some(*previous)
     }
 
-    /// The configuration that held at an index of the log.
+    /// The configuration in effect at log index `index`.
     pub(super) fn configuration_at(&self, index: Index) -> Option<(Index, Configuration)> {
-        let mut before = self.configurations.iter().rev();
-        before.find(|(at, _)| *at <= index).copied()
+        let mut newest_first = self.configurations.iter().rev();
+        newest_first
+            .find(|(entry_index, _)| *entry_index <= index)
+            .copied()
     }
 
-    /// Position at an index, including the one before the first entry; `None` before that and after the last.
+    /// The term and index of the entry at `index`, which may be the last compacted entry. Returns `None` if `index` is out of range.
     pub(super) fn position(&self, index: Index) -> Option<Position> {
         if index == self.start.index {
             return Some(self.start);
@@ -131,14 +133,15 @@ impl<C> Log<C> {
 
     /// Compacts the log up to and including `start`.
     pub(super) fn compact_through(&mut self, start: Position) {
-        let dropped = start.index.saturating_sub(self.start.index) as usize;
-        self.entries.drain(..dropped.min(self.entries.len()));
+        let drop_count = start.index.saturating_sub(self.start.index) as usize;
+        self.entries.drain(..drop_count.min(self.entries.len()));
         self.start = self.start.max(start);
-        let passed = self.configurations.iter();
-        let passed = passed
+        let configurations = self.configurations.iter();
+        let compacted_count = configurations
             .take_while(|(index, _)| *index <= start.index)
             .count();
-        self.configurations.drain(..passed.saturating_sub(1));
+        self.configurations
+            .drain(..compacted_count.saturating_sub(1));
     }
 
     pub(super) fn push(&mut self, entry: Entry<C>) {
@@ -151,27 +154,28 @@ impl<C> Log<C> {
 
     /// Drops the entries after an index.
     pub(super) fn truncate(&mut self, after: Index) {
-        let stay = after.saturating_sub(self.start.index);
-        self.entries.truncate(stay as usize);
-        let last = self.last().index;
+        let keep_count = after.saturating_sub(self.start.index);
+        self.entries.truncate(keep_count as usize);
+        let last_index = self.last().index;
         while self
             .configurations
-            .pop_if(|(index, _)| *index > last)
+            .pop_if(|(index, _)| *index > last_index)
             .is_some()
         {}
     }
 
     /// First index with the term of the entry at `index`.
     pub(super) fn first_of_same_term(&self, Position { term, index }: Position) -> Index {
-        let of_term = |index: &Index| self.get(*index).is_some_and(|entry| entry.term == term);
-        let before = (1..index).rev().take_while(of_term).count() as u64;
-        index - before
+        let has_same_term =
+            |index: &Index| self.get(*index).is_some_and(|entry| entry.term == term);
+        let earlier_count = (1..index).rev().take_while(has_same_term).count() as u64;
+        index - earlier_count
     }
 
-    /// Last index with a term, if the log has one; terms never decrease along a log.
+    /// The index of the last entry from `term`, if any. Binary search works because terms never decrease along the log.
     pub(super) fn last_of_term(&self, term: Term) -> Option<Index> {
-        let not_later = self.entries.partition_point(|entry| entry.term <= term) as u64;
-        let last = self.position(self.start.index + not_later)?;
+        let prefix_len = self.entries.partition_point(|entry| entry.term <= term) as u64;
+        let last = self.position(self.start.index + prefix_len)?;
         (last.term == term).then_some(last.index)
     }
 }
@@ -186,28 +190,28 @@ impl<C: Clone> Log<C> {
         entries[start..end].into()
     }
 
-    /// `AppendEntries`, receiver rules 3 and 4: drops entries that conflict with those after `previous`, appends missing
-    /// ones, and keeps all others, since a late message must not shorten the log. Compacted entries are committed, and
-    /// so the same everywhere. Returns the index after which the log has changed, if it has.
+    /// Applies receiver rules 3 and 4 of `AppendEntries`: drops conflicting entries after `previous` and appends missing ones. All other entries are
+    /// kept, because a delayed message must not shorten the log. Compacted entries are committed, so they count as matching. Returns the index after
+    /// which the log changed, or `None` if it is unchanged.
     pub(super) fn merge(&mut self, previous: Index, entries: &[Entry<C>]) -> Option<Index> {
-        let same = |(index, entry): &(Index, &Entry<C>)| {
+        let is_stored = |(index, entry): &(Index, &Entry<C>)| {
             *index <= self.start.index
                 || self
                     .get(*index)
                     .is_some_and(|stored| stored.term == entry.term)
         };
-        let known = (previous + 1..).zip(entries).take_while(same).count();
-        let missing = &entries[known..];
-        if missing.is_empty() {
+        let stored_count = (previous + 1..).zip(entries).take_while(is_stored).count();
+        let new_entries = &entries[stored_count..];
+        if new_entries.is_empty() {
             return None;
         }
-        let after = previous + known as u64;
+        let after = previous + stored_count as u64;
         self.truncate(after);
-        let configurations = (after + 1..).zip(missing);
+        let configurations = (after + 1..).zip(new_entries);
         let configurations =
             configurations.filter_map(|(index, entry)| Some((index, entry.configuration()?)));
         self.configurations.extend(configurations);
-        self.entries.extend_from_slice(missing);
+        self.entries.extend_from_slice(new_entries);
         Some(after)
     }
 }
@@ -239,15 +243,19 @@ mod tests {
 
     #[test]
     fn merging_truncates_only_conflicting_entries() {
-        let two = [entry(2), entry(2)];
-        for (local_terms, previous, changed, length) in [
+        let incoming_entries = [entry(2), entry(2)];
+        for (local_terms, previous, changed_after, length) in [
             (vec![1], 1, Some(1), 3),
             (vec![1, 1, 1, 1], 1, Some(1), 3),
             (vec![1, 2, 2, 2], 1, None, 4),
             (vec![1, 2, 1], 1, Some(2), 3),
         ] {
             let mut merged = log(&local_terms);
-            assert_eq!(merged.merge(previous, &two), changed, "{local_terms:?}");
+            assert_eq!(
+                merged.merge(previous, &incoming_entries),
+                changed_after,
+                "{local_terms:?}"
+            );
             assert_eq!(merged.last().index, length, "{local_terms:?}");
         }
     }
@@ -255,13 +263,16 @@ mod tests {
     #[test]
     fn the_first_and_last_index_of_a_term_are_found() {
         let log = log(&[1, 1, 4, 4, 4, 6]);
-        let at = |index| log.position(index).unwrap();
+        let position_at = |index| log.position(index).unwrap();
         assert_eq!(
-            (log.first_of_same_term(at(5)), log.first_of_same_term(at(2))),
+            (
+                log.first_of_same_term(position_at(5)),
+                log.first_of_same_term(position_at(2))
+            ),
             (3, 1)
         );
-        let last = [1, 2, 4, 6, 7].map(|term| log.last_of_term(term));
-        assert_eq!(last, [Some(2), None, Some(5), Some(6), None]);
+        let last_indexes = [1, 2, 4, 6, 7].map(|term| log.last_of_term(term));
+        assert_eq!(last_indexes, [Some(2), None, Some(5), Some(6), None]);
     }
 
     #[test]
@@ -291,30 +302,30 @@ mod tests {
 
     #[test]
     fn truncating_a_configuration_entry_reverts_the_configuration() {
-        let with = |count| Configuration::of(Members::first(count));
-        let change = |count| Entry {
+        let config_of = |count| Configuration::of(Members::first(count));
+        let config_entry = |count| Entry {
             term: 1,
-            content: Content::Configuration(with(count)),
+            content: Content::Configuration(config_of(count)),
         };
         let mut log = log(&[1]);
         assert_eq!(log.configuration(), None);
-        log.push(change(3));
-        log.merge(2, &[entry(1), change(4), change(5)]);
-        assert_eq!(log.configuration(), Some((5, with(5))));
-        assert_eq!(log.configuration_before(), Some(with(4)));
+        log.push(config_entry(3));
+        log.merge(2, &[entry(1), config_entry(4), config_entry(5)]);
+        assert_eq!(log.configuration(), Some((5, config_of(5))));
+        assert_eq!(log.configuration_before(), Some(config_of(4)));
         log.truncate(4);
-        assert_eq!(log.configuration(), Some((4, with(4))));
-        assert_eq!(log.configuration_at(3), Some((2, with(3))));
+        assert_eq!(log.configuration(), Some((4, config_of(4))));
+        assert_eq!(log.configuration_at(3), Some((2, config_of(3))));
         log.compact_through(log.position(3).unwrap());
         assert_eq!(
             log.configuration_before(),
-            Some(with(3)),
+            Some(config_of(3)),
             "it held until then"
         );
         log.compact_through(log.position(4).unwrap());
         assert_eq!(
             (log.configuration(), log.configuration_before()),
-            (Some((4, with(4))), None)
+            (Some((4, config_of(4))), None)
         );
     }
 

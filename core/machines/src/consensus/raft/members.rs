@@ -64,9 +64,9 @@ impl Members {
 
     /// The replicas in ascending order.
     pub fn iter(self) -> impl Iterator<Item = u32> + Clone {
-        let rest = |left: &u64| Some(left & (left - 1)).filter(|rest| *rest != 0);
-        let first = Some(self.0).filter(|all| *all != 0);
-        std::iter::successors(first, rest).map(u64::trailing_zeros)
+        let clear_lowest_bit = |bits: &u64| Some(bits & (bits - 1)).filter(|rest| *rest != 0);
+        let initial_bits = Some(self.0).filter(|bits| *bits != 0);
+        std::iter::successors(initial_bits, clear_lowest_bit).map(u64::trailing_zeros)
     }
 }
 
@@ -116,12 +116,12 @@ impl Configuration {
     ///
     /// A joint configuration needs majorities of both the old and the new members.
     pub fn reached(self, mark: impl Fn(u32) -> u64 + Clone) -> u64 {
-        let reached = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
-        let members = reached(self.members);
+        let majority_mark = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
+        let members_mark = majority_mark(self.members);
         if self.is_joint() {
-            members.min(reached(self.outgoing))
+            members_mark.min(majority_mark(self.outgoing))
         } else {
-            members
+            members_mark
         }
     }
 
@@ -149,8 +149,8 @@ mod tests {
     use super::*;
     use std::collections::BTreeMap;
 
-    /// Committed indices and results of votes from the tests of etcd.
-    const CASES: &str = "etcd-raft/quorum_cases.csv";
+    /// The data file with the expected commit indices and vote results from etcd's quorum tests.
+    const QUORUM_CASES_FILE: &str = "etcd-raft/quorum_cases.csv";
 
     fn members(replicas: &[u32]) -> Members {
         replicas.iter().copied().collect()
@@ -158,18 +158,18 @@ mod tests {
 
     #[test]
     fn a_set_contains_its_members() {
-        let some = members(&[5, 0, 63, 5]);
-        assert_eq!(some.iter().collect::<Vec<_>>(), [0, 5, 63]);
-        assert_eq!((some.len(), some.is_empty()), (3, false));
-        assert!(some.contains(63) && !some.contains(1) && !some.contains(64));
-        assert_eq!(some.with(64), some, "there is no room for it");
-        assert_eq!(some.without(members(&[0, 1])), members(&[5, 63]));
+        let set = members(&[5, 0, 63, 5]);
+        assert_eq!(set.iter().collect::<Vec<_>>(), [0, 5, 63]);
+        assert_eq!((set.len(), set.is_empty()), (3, false));
+        assert!(set.contains(63) && !set.contains(1) && !set.contains(64));
+        assert_eq!(set.with(64), set, "there is no room for it");
+        assert_eq!(set.without(members(&[0, 1])), members(&[5, 63]));
         assert_eq!(Members::first(3), members(&[0, 1, 2]));
         assert_eq!(Members::first(64).len(), 64);
         assert_eq!(Members::default().iter().count(), 0);
     }
 
-    /// Figure 10: two of the old three and three of the new five have no replica in common.
+    /// As in figure 10 of the Raft paper, a majority of the three old members can be disjoint from a majority of the five new members.
     #[test]
     fn only_a_joint_configuration_overlaps_with_both() {
         let (old, new) = (Members::first(3), Members::first(5));
@@ -190,7 +190,7 @@ mod tests {
         values: BTreeMap<u32, &'a str>,
     }
 
-    /// The list after `name=(`.
+    /// Parses the comma-separated items of `name=(...)` in `text`.
     fn list<'a>(text: &'a str, name: &str) -> Vec<&'a str> {
         let start = text
             .find(&format!("{name}=("))
@@ -202,19 +202,19 @@ mod tests {
     }
 
     fn case(command: &str) -> Case<'_> {
-        let numbers = |name| -> Vec<u32> {
+        let parse_ids = |name| -> Vec<u32> {
             let members = list(command, name).into_iter();
             members.map(|member| member.parse().unwrap()).collect()
         };
-        let mut all = [numbers("cfg"), numbers("cfgj")].concat();
-        all.sort_unstable();
-        all.dedup();
+        let mut all_ids = [parse_ids("cfg"), parse_ids("cfgj")].concat();
+        all_ids.sort_unstable();
+        all_ids.dedup();
         // etcd's replica ids may be large, so use their rank as the index.
-        let place = |number| all.binary_search(&number).unwrap() as u32;
-        let half = |name| numbers(name).into_iter().map(place).collect();
+        let rank_of = |id| all_ids.binary_search(&id).unwrap() as u32;
+        let parse_members = |name| parse_ids(name).into_iter().map(rank_of).collect();
         let configuration = Configuration {
-            members: half("cfg"),
-            outgoing: half("cfgj"),
+            members: parse_members("cfg"),
+            outgoing: parse_members("cfgj"),
         };
         let values = [list(command, "idx"), list(command, "votes")].concat();
         let voters = configuration.voters();
@@ -225,15 +225,15 @@ mod tests {
         }
     }
 
-    fn committed(case: &Case<'_>) -> String {
-        let mark = |member| case.values[&member].parse().unwrap_or(0);
-        match case.configuration.reached(mark) {
+    fn format_commit_index(case: &Case<'_>) -> String {
+        let match_index = |member| case.values[&member].parse().unwrap_or(0);
+        match case.configuration.reached(match_index) {
             u64::MAX => "<empty majority quorum>∞".into(),
             index => index.to_string(),
         }
     }
 
-    fn voted(case: &Case<'_>) -> String {
+    fn format_vote_result(case: &Case<'_>) -> String {
         let answer = |member| match case.values[&member] {
             "y" => Some(true),
             "n" => Some(false),
@@ -245,18 +245,18 @@ mod tests {
     #[test]
     #[ignore = "needs the shared data"]
     fn shared_data_quorum_cases_match_etcd() {
-        let text = std::fs::read_to_string(crate::shared_data::path(CASES)).unwrap();
+        let text = std::fs::read_to_string(crate::shared_data::path(QUORUM_CASES_FILE)).unwrap();
         for line in text.lines().skip(1) {
             let mut fields = line.split('"');
             let command = fields.nth(1).unwrap();
             let expected = fields.next().unwrap().trim_start_matches(',');
             let case = case(command);
-            let found = if command.starts_with("vote") {
-                voted(&case)
+            let actual = if command.starts_with("vote") {
+                format_vote_result(&case)
             } else {
-                committed(&case)
+                format_commit_index(&case)
             };
-            assert_eq!(found, expected, "{command}");
+            assert_eq!(actual, expected, "{command}");
         }
     }
 }

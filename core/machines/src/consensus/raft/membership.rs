@@ -21,12 +21,15 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         latest.is_none_or(|(index, _)| index <= self.volatile.commit_index)
     }
 
-    /// True if this replica may stand for election: it is a member, or it was one until a change that may yet be lost. Such a
-    /// replica may be the only one whose log is long enough (dissertation, section 4.2.2).
+    /// True if this replica may start an election: it is a voter, or it was removed by a change that is not committed yet. A removed replica may be
+    /// the only one whose log is long enough to win (dissertation, section 4.2.2).
     pub(super) fn may_campaign(&self) -> bool {
         let was_member = || {
-            let before = self.durable.log.configuration_before();
-            before.unwrap_or(self.initial).voters().contains(self.me)
+            let previous_config = self.durable.log.configuration_before();
+            previous_config
+                .unwrap_or(self.initial)
+                .voters()
+                .contains(self.me)
         };
         self.configuration().voters().contains(self.me)
             || (!self.is_configuration_committed() && was_member())
@@ -61,42 +64,50 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Takes the next step of a membership change, once the previous step is committed.
     pub(super) fn change_members(&mut self, out: &mut Effects<C, S, R>) {
-        let now = self.configuration();
-        let wanted = self.parameters.members.unwrap_or(now.members);
-        let is_done = now == Configuration::of(wanted) && wanted.contains(self.me);
+        let current_config = self.configuration();
+        let target = self.parameters.members.unwrap_or(current_config.members);
+        let is_done = current_config == Configuration::of(target) && target.contains(self.me);
         // Allow one change at a time, and none until this leader has committed an entry of its own term.
         let may_change = !self.parameters.own_entry_first || self.has_committed_in_term();
         if is_done || !self.is_configuration_committed() || !may_change {
             return;
         }
-        if now.is_joint() {
-            self.enter(Configuration::of(now.members), out);
-        } else if now.members != wanted {
-            self.begin_change(now.members, self.next_members(now.members, wanted), out);
+        if current_config.is_joint() {
+            self.append_configuration(Configuration::of(current_config.members), out);
+        } else if current_config.members != target {
+            self.begin_change(
+                current_config.members,
+                self.next_members(current_config.members, target),
+                out,
+            );
         } else {
             self.volatile.leader = None;
             self.become_follower(out);
         }
     }
 
-    /// The members after the next step towards `wanted`. Single-server changes add before they remove, and remove the leader last.
-    fn next_members(&self, members: Members, wanted: Members) -> Members {
+    /// The members after the next step towards `target`. Single-server changes add before they remove, and remove the leader last.
+    fn next_members(&self, members: Members, target: Members) -> Members {
         let first_of = |replicas: Members| Members::from_iter(replicas.iter().next());
-        let (joining, leaving) = (wanted.without(members), members.without(wanted));
-        let others = leaving.without(Members::from_iter([self.me]));
+        let (joining, leaving) = (target.without(members), members.without(target));
+        let leaving_followers = leaving.without(Members::from_iter([self.me]));
         match self.parameters.transition {
-            Transition::Joint | Transition::Direct => wanted,
+            Transition::Joint | Transition::Direct => target,
             Transition::OneByOne if !joining.is_empty() => members.and(first_of(joining)),
-            Transition::OneByOne if !others.is_empty() => members.without(first_of(others)),
+            Transition::OneByOne if !leaving_followers.is_empty() => {
+                members.without(first_of(leaving_followers))
+            }
             Transition::OneByOne => members.without(leaving),
         }
     }
 
-    fn begin_change(&mut self, members: Members, next: Members, out: &mut Effects<C, S, R>) {
+    fn begin_change(&mut self, members: Members, new_members: Members, out: &mut Effects<C, S, R>) {
         // A leader that is added back during its own removal needs no catch-up.
-        let joining = next.without(members).without(Members::from_iter([self.me]));
+        let joining = new_members
+            .without(members)
+            .without(Members::from_iter([self.me]));
         if self.leading.learners != joining {
-            self.admit(joining, out);
+            self.add_learners(joining, out);
         }
         let mut learners = joining.iter();
         if self.parameters.learners && !learners.all(|learner| self.has_caught_up(learner)) {
@@ -107,14 +118,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Transition::Joint => members,
             Transition::OneByOne | Transition::Direct => Members::default(),
         };
-        let members = next;
-        self.enter(Configuration { members, outgoing }, out);
+        let members = new_members;
+        self.append_configuration(Configuration { members, outgoing }, out);
     }
 
     /// Begins to send the log to replicas that join.
-    fn admit(&mut self, joining: Members, out: &mut Effects<C, S, R>) {
-        let next = self.durable.log.last().index + 1;
-        self.leading.track(joining, next);
+    fn add_learners(&mut self, joining: Members, out: &mut Effects<C, S, R>) {
+        let next_index = self.durable.log.last().index + 1;
+        self.leading.track(joining, next_index);
         self.leading.learners = joining;
         if self.parameters.learners {
             self.broadcast(out);
@@ -123,13 +134,13 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// True if the learner lags by at most one batch.
     fn has_caught_up(&self, learner: u32) -> bool {
-        let last = self.durable.log.last().index;
-        let lacks = self.leading.progress[learner as usize].lag(last);
-        lacks.is_some_and(|entries| entries <= self.parameters.max_batch.max(1).into())
+        let last_index = self.durable.log.last().index;
+        let lag = self.leading.progress[learner as usize].lag(last_index);
+        lag.is_some_and(|entries| entries <= self.parameters.max_batch.max(1).into())
     }
 
     /// Appends and broadcasts a configuration, which takes effect immediately.
-    fn enter(&mut self, configuration: Configuration, out: &mut Effects<C, S, R>) {
+    fn append_configuration(&mut self, configuration: Configuration, out: &mut Effects<C, S, R>) {
         self.append(Content::Configuration(configuration));
         self.broadcast(out);
     }

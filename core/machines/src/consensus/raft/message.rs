@@ -1,4 +1,4 @@
-//! Messages, timers, inputs and replies of a replica, in the paper's names.
+//! Messages, timers, inputs and replies of a replica, named as in the Raft paper.
 
 use netsplit_base::machine::Output;
 
@@ -139,7 +139,7 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
 }
 
 impl<C, S: StateMachine<C>> RaftMessage<C, S> {
-    /// Term that its receiver must adopt if it is newer; a `PreVote` has none.
+    /// The message's term, which the receiver must adopt if it is newer than its own. Returns `None` for a `PreVote`.
     pub(super) fn binding_term(&self) -> Option<Term> {
         match self {
             Self::PreVote { .. } => None,

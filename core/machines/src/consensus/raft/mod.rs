@@ -15,8 +15,8 @@
 //!   |            |--AppendEntries-->|---->|       the commit index travels with the next message
 //! ```
 //!
-//! Use it where one order of all writes must survive crashes of a minority. A write costs a round trip to the
-//! fastest majority and an fsync on each side; an outage of the leader costs an election timeout and a vote.
+//! Use Raft when a total order of all writes must survive the crash of a minority. A write costs a round trip to the fastest majority and an fsync on
+//! each side. A leader outage costs an election timeout and a vote.
 //!
 //! Safety (figure 3): **election safety** (at most one leader per term), **leader append-only**, **log matching** (two
 //! logs with the same index and term agree up to there), **leader completeness** (a committed entry is in the log of
@@ -33,8 +33,8 @@
 //! [`Raft::transfer_leadership`] saves the election timeout of a planned shutdown. [`Raft::with_sticky_followers`] and
 //! [`Raft::with_commit_announcements`] give the timing of hashicorp/raft and of etcd.
 //!
-//! Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm" (sections without
-//! another name), and Ongaro 2014, "Consensus: bridging theory and practice" (the dissertation).
+//! Sources: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm", and Ongaro 2014, "Consensus: bridging theory and
+//! practice" (the dissertation). Section numbers refer to the paper unless the dissertation is named.
 
 mod durable;
 mod election;
@@ -86,9 +86,9 @@ struct Volatile {
     apply_limit: Index,
     /// Leader of the term, once known.
     leader: Option<u32>,
-    /// Time of the last message from that leader, by the local clock.
+    /// Time of the last message from the leader, by the local clock.
     heard_at: Option<Instant>,
-    /// Answers to a candidate, one per replica; empty in other roles.
+    /// The votes that this candidate has received, by replica index; empty in other roles.
     votes: Vec<Option<bool>>,
 }
 
@@ -136,11 +136,11 @@ pub struct Raft<C, S: StateMachine<C>, R> {
     applied: Sessions<S, S::Reply>,
     /// Volatile state on leaders, reinitialized after election.
     leading: LeaderState<S::Query, R>,
-    /// `None` unless lease reads are enabled.
+    /// The lease state; `None` unless lease reads are enabled.
     lease: Option<Lease>,
     is_sticky: bool,
     announces_commits: bool,
-    /// `None` until the replica restarts in place.
+    /// Cached recovery state; `None` until the replica restarts in place.
     checkpoint: Option<Box<restart::Checkpoint<C, S>>>,
 }
 
@@ -158,7 +158,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             me,
             initial: Configuration::of(initial),
             parameters,
-            disk: Disk::holding(durable.log.last().index),
+            disk: Disk::synced_up_to(durable.log.last().index),
             durable,
             volatile: Volatile {
                 role: Role::Follower,
@@ -228,10 +228,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 } => self.receive_snapshot(now, from, (term, round), &snapshot, out),
                 RaftMessage::PreVoteReply {
                     term,
-                    asked: transfer::TRANSFER,
+                    asked: transfer::TRANSFER_TERM,
                     granted,
                 } => self.receive_transfer(term, granted, out),
-                // Replies to a role that this replica no longer has.
+                // Ignore replies to requests that this replica sent as a candidate or leader.
                 RaftMessage::PreVoteReply { .. }
                 | RaftMessage::RequestVoteReply { .. }
                 | RaftMessage::AppendEntriesReply { .. } => {}
@@ -315,7 +315,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     round,
                 } => self.handle_append_reply(from, term, appended, round, out),
                 RaftMessage::AppendEntries(AppendEntries { round, .. })
-                | RaftMessage::InstallSnapshot { round, .. } => self.refuse(from, round, out),
+                | RaftMessage::InstallSnapshot { round, .. } => {
+                    self.reject_stale_leader(from, round, out)
+                }
                 RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } => {}
             },
             Input::Timer(Timer::Heartbeat) => self.heartbeat_timeout(out),
@@ -339,7 +341,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     fn observe_term(&mut self, message: &RaftMessage<C, S>, out: &mut Effects<C, S, R>) {
         if let Some(term) = message.binding_term().filter(|term| *term > self.term()) {
             self.durable.term = term;
-            // Only a new term frees the vote. A replica that steps down within its term keeps it, or it could vote twice.
+            // Only a new term resets the vote. A replica that steps down within its term keeps its vote, or it could vote twice.
             self.durable.voted_for = None;
             self.disk.mark();
             self.volatile.leader = None;
@@ -355,18 +357,18 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.commit_up_to(self.volatile.commit_index, out);
     }
 
-    /// Rules for all servers: applies committed entries, in order (section 5.3).
+    /// Advances the commit index to `index`, and applies the committed entries in order (section 5.3).
     fn commit_up_to(&mut self, index: Index, out: &mut Effects<C, S, R>) {
         // A new leader or a delayed message can announce a lower index, but a commit is final.
         self.volatile.commit_index = self.volatile.commit_index.max(index);
-        let mut until = self.volatile.commit_index;
+        let mut apply_through = self.volatile.commit_index;
         if self.volatile.role != Role::Leader {
-            until = until.min(self.volatile.apply_limit);
+            apply_through = apply_through.min(self.volatile.apply_limit);
         }
         if self.checkpoint.is_some() {
-            self.replay(until, out);
+            self.replay(apply_through, out);
         }
-        self.apply_up_to(until, out);
+        self.apply_up_to(apply_through, out);
         debug_assert!(
             self.volatile.last_applied <= self.volatile.commit_index,
             "only committed entries are applied"
@@ -375,18 +377,18 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     #[inline]
-    fn apply_up_to(&mut self, until: Index, out: &mut Effects<C, S, R>) {
-        while self.volatile.last_applied < until {
-            let next = self.volatile.last_applied + 1;
-            let Some(entry) = self.durable.log.get(next) else {
+    fn apply_up_to(&mut self, last_index: Index, out: &mut Effects<C, S, R>) {
+        while self.volatile.last_applied < last_index {
+            let next_index = self.volatile.last_applied + 1;
+            let Some(entry) = self.durable.log.get(next_index) else {
                 return;
             };
             if let Content::Payload(Payload::Command { stamp, command }) = &entry.content {
                 let answer = self.applied.apply(*stamp, command);
                 let answer = answer.map_or(ClientReply::Expired, ClientReply::Done);
-                self.leading.answer_write(next, answer, out);
+                self.leading.answer_write(next_index, answer, out);
             }
-            self.volatile.last_applied = next;
+            self.volatile.last_applied = next_index;
         }
     }
 
@@ -397,7 +399,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Sends a message that relies on the durability of this replica's term, vote and log.
     ///
-    /// If a record of an earlier step is not durable yet, another record makes the message wait.
+    /// If a record from an earlier step is not durable yet, this method persists another record so that the message waits for both.
     fn send_durably(&mut self, to: u32, message: RaftMessage<C, S>, out: &mut Effects<C, S, R>) {
         if !self.disk.is_synced() {
             self.save(out);

@@ -6,7 +6,7 @@ use super::super::{ClientCommand, ClientReply, Payload, StateMachine};
 use super::{Content, Effect, Effects, Index, Raft, ReadMode, Role};
 
 impl<Q, R> super::leader::LeaderState<Q, R> {
-    /// Replies to the command at an index, if a client waits for it here.
+    /// Replies to the client that is waiting on this replica for the command at `index`, if there is one.
     pub(super) fn answer_write<C, S: StateMachine<C>>(
         &mut self,
         index: Index,
@@ -51,12 +51,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         (query, seen): (S::Query, Index),
         out: &mut Effects<C, S, R>,
     ) {
-        let may_answer = match self.parameters.read_mode {
+        let can_serve_locally = match self.parameters.read_mode {
             ReadMode::LeaderLocal | ReadMode::ReadIndex => false,
             ReadMode::Any => true,
             ReadMode::Causal => seen <= self.volatile.last_applied,
         };
-        if may_answer {
+        if can_serve_locally {
             out.push(self.answer_read(request, &query));
         } else if self.volatile.role == Role::Leader {
             self.handle_request(request, ClientCommand::Read(query), out);
@@ -78,33 +78,33 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.answer_reads(out);
     }
 
-    /// Answers the confirmed reads, then begins a round for those that arrived meanwhile.
+    /// Answers the reads whose heartbeat round is confirmed, then begins a new round for reads that arrived in the meantime.
     pub(super) fn answer_reads(&mut self, out: &mut Effects<C, S, R>) {
         if !self.leading.waiting.has_reads() {
             return;
         }
-        let confirmed = self.confirmed_round();
-        self.answer_confirmed_reads(confirmed, out);
-        let idle = confirmed == self.leading.waiting.round();
-        if idle && self.retry_reads() {
+        let confirmed_round = self.confirmed_round();
+        self.answer_confirmed_reads(confirmed_round, out);
+        let no_round_in_flight = confirmed_round == self.leading.waiting.round();
+        if no_round_in_flight && self.retry_reads() {
             self.broadcast(out);
             self.answer_confirmed_reads(self.confirmed_round(), out);
         }
     }
 
-    fn answer_confirmed_reads(&mut self, confirmed: u64, out: &mut Effects<C, S, R>) {
+    fn answer_confirmed_reads(&mut self, confirmed_round: u64, out: &mut Effects<C, S, R>) {
         // A new leader's commit index may lag its predecessor's, so its state may still lack acknowledged writes.
         if !self.has_committed_in_term() {
             return;
         }
-        let reads = self.leading.waiting.take_reads(confirmed).into_iter();
+        let reads = self.leading.waiting.take_reads(confirmed_round).into_iter();
         out.extend(reads.map(|(request, query)| self.answer_read(request, &query)));
     }
 
-    /// Begins another round if reads wait for one. Returns true if it did.
+    /// Begins another heartbeat round if any read is waiting for confirmation. Returns true if a round began.
     pub(super) fn retry_reads(&mut self) -> bool {
-        let confirmed = self.confirmed_round();
-        self.leading.waiting.begin_round(confirmed)
+        let confirmed_round = self.confirmed_round();
+        self.leading.waiting.begin_round(confirmed_round)
     }
 
     /// True if an entry of this term is committed, so that every entry before it is known to be committed.

@@ -1,4 +1,5 @@
-//! Restarts in place. The result is that of [`Raft::recover`], but the cost depends only on the records since the last restart.
+//! Restarts a replica in place. The result is the same as with [`Raft::recover`], but the cost depends only on the records written since the last
+//! restart.
 
 use super::super::{Sessions, StateMachine};
 use super::{Disk, Durable, Effects, Index, Raft, Record};
@@ -9,7 +10,7 @@ pub(super) struct Checkpoint<C, S: StateMachine<C>> {
     /// The number of records in `disk`.
     records: usize,
     disk: Durable<C, S>,
-    /// The last index in `state`.
+    /// The last log index applied to `state`.
     applied: Index,
     state: Sessions<S, S::Reply>,
     /// True from a restart until the replica has replayed its log.
@@ -29,7 +30,7 @@ impl<C, S: StateMachine<C>> Default for Checkpoint<C, S> {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    /// Drops the changes that the disk lacks. Returns the last unchanged index of the log. Only [`Self::restart`] may follow.
+    /// Discards the changes that are not on disk, and returns the last unchanged log index. The next call must be [`Self::restart`].
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C, S>]) -> Index {
         self.checkpoint
@@ -40,25 +41,26 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         (checkpoint.records, checkpoint.is_replaying) = (records.len(), true);
         let (memory, disk) = (&mut self.durable, &checkpoint.disk);
-        let (mut unchanged, last) = (disk.log.start().index, disk.log.last().index);
+        let (mut last_unchanged, last_on_disk) = (disk.log.start().index, disk.log.last().index);
         if memory.log.start() == disk.log.start() {
-            unchanged = self.disk.durable().clamp(unchanged, last);
-            while unchanged < last
-                && memory.log.position(unchanged + 1) == disk.log.position(unchanged + 1)
+            last_unchanged = self.disk.durable().clamp(last_unchanged, last_on_disk);
+            while last_unchanged < last_on_disk
+                && memory.log.position(last_unchanged + 1) == disk.log.position(last_unchanged + 1)
             {
-                unchanged += 1;
+                last_unchanged += 1;
             }
-            memory.log.truncate(unchanged);
-            memory
-                .log
-                .merge(unchanged, &disk.log.slice(unchanged, last));
+            memory.log.truncate(last_unchanged);
+            memory.log.merge(
+                last_unchanged,
+                &disk.log.slice(last_unchanged, last_on_disk),
+            );
         } else {
             memory.log = disk.log.clone();
         }
         (memory.term, memory.voted_for) = (disk.term, disk.voted_for);
         memory.snapshot.clone_from(&disk.snapshot);
-        self.disk = Disk::holding(last);
-        unchanged
+        self.disk = Disk::synced_up_to(last_on_disk);
+        last_unchanged
     }
 
     /// Recovers from a disk that has only grown since the last restart, or is empty. The result replaces this replica.
@@ -76,14 +78,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Applies the committed entries up to `until` after a restart, starting from the state that the previous replay reached.
     #[cold]
     pub(super) fn replay(&mut self, until: Index, out: &mut Effects<C, S, R>) {
-        let applied = self.volatile.last_applied;
-        let is_due = |checkpoint: &mut Box<Checkpoint<C, S>>| {
-            checkpoint.is_replaying && applied < until && checkpoint.applied <= until
+        let last_applied = self.volatile.last_applied;
+        let can_replay = |checkpoint: &mut Box<Checkpoint<C, S>>| {
+            checkpoint.is_replaying && last_applied < until && checkpoint.applied <= until
         };
-        let Some(mut checkpoint) = self.checkpoint.take_if(is_due) else {
+        let Some(mut checkpoint) = self.checkpoint.take_if(can_replay) else {
             return;
         };
-        if checkpoint.applied > applied {
+        if checkpoint.applied > last_applied {
             self.applied = std::mem::take(&mut checkpoint.state);
             self.volatile.last_applied = checkpoint.applied;
         }

@@ -8,7 +8,7 @@ use super::{Appended, Configuration, Effects, Index, Position, Raft, RaftMessage
 use std::sync::Arc;
 
 /// Number of rejections after which the leader resends a snapshot. The number doubles with each resend.
-const RESEND_AFTER: u32 = 8;
+const MIN_RESEND_REJECTIONS: u32 = 8;
 
 /// A snapshot of the replicated state, which replaces a committed prefix of the log (section 7; dissertation, chapter 5).
 ///
@@ -57,7 +57,10 @@ impl SnapshotRetry {
         self.rejections_left = self.rejections_left.saturating_sub(1);
         let is_due = self.rejections_left == 0;
         if is_due {
-            self.resend_interval = self.resend_interval.saturating_mul(2).max(RESEND_AFTER);
+            self.resend_interval = self
+                .resend_interval
+                .saturating_mul(2)
+                .max(MIN_RESEND_REJECTIONS);
             self.rejections_left = self.resend_interval;
         }
         is_due
@@ -65,16 +68,17 @@ impl SnapshotRetry {
 }
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
-    /// Takes a snapshot if enough was applied since the last one.
+    /// Takes a snapshot if enough entries have been applied since the previous snapshot.
     pub(super) fn take_snapshot_if_due(&mut self) {
         let Some(min_entries) = self.parameters.snapshot_after else {
             return;
         };
-        let before = self.durable.snapshot.as_ref();
-        let before = before.map_or(0, |snapshot| snapshot.last.index);
-        // Only the state machine is copied. Counting sessions, which can grow as fast as the log, would postpone a snapshot forever.
-        let needed = self.state().size().max(min_entries.max(1).into());
-        if self.volatile.last_applied - before >= needed {
+        let last_snapshot = self.durable.snapshot.as_ref();
+        let snapshot_index = last_snapshot.map_or(0, |snapshot| snapshot.last.index);
+        // The threshold uses only the state machine's size. Including the sessions, which can grow as fast as the log, would postpone the snapshot
+        // forever.
+        let threshold = self.state().size().max(min_entries.max(1).into());
+        if self.volatile.last_applied - snapshot_index >= threshold {
             self.take_snapshot();
         }
     }
@@ -93,7 +97,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.disk.mark_snapshot();
     }
 
-    /// Sends the latest snapshot to a follower that lacks entries which the log no longer has.
+    /// Sends the latest snapshot to a follower that needs compacted entries.
     pub(super) fn send_snapshot(&mut self, to: u32, out: &mut Effects<C, S, R>) {
         let Some(snapshot) = self.durable.snapshot.clone() else {
             return;
@@ -109,7 +113,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out.push(Output::Send { to, message });
     }
 
-    /// `InstallSnapshot`, receiver implementation (figure 13).
+    /// Handles `InstallSnapshot` from a leader (Raft paper, figure 13).
     pub(super) fn receive_snapshot(
         &mut self,
         now: Instant,
@@ -119,7 +123,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out: &mut Effects<C, S, R>,
     ) {
         if term < self.term() {
-            return self.refuse(from, round, out);
+            return self.reject_stale_leader(from, round, out);
         }
         self.record_leader_contact(now, from, out);
         let index = snapshot.last.index;

@@ -7,9 +7,9 @@ use netsplit_base::machine::Output;
 use super::super::StateMachine;
 use super::{Effects, Raft, RaftMessage, Role, Term};
 
-/// Marks a `PreVoteReply` that announces a transfer, and is `granted` for the successor. No candidate asks for this term, and the
-/// released [`RaftMessage`] cannot gain a variant.
-pub(super) const TRANSFER: Term = Term::MAX;
+/// A sentinel term that marks a `PreVoteReply` as a transfer announcement, in which `granted` is true only for the successor. No real pre-vote uses
+/// this term. A sentinel is needed because a new [`RaftMessage`] variant would break the released API.
+pub(super) const TRANSFER_TERM: Term = Term::MAX;
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// True if this replica leads a group that has another voter.
@@ -44,20 +44,20 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             return;
         };
         let term = self.term();
-        let announce = |to| Output::Send {
+        let announcement = |to| Output::Send {
             to,
             message: RaftMessage::PreVoteReply {
                 term,
-                asked: TRANSFER,
+                asked: TRANSFER_TERM,
                 granted: to == successor,
             },
         };
-        out.extend(self.others().map(announce));
+        out.extend(self.others().map(announcement));
         (self.volatile.leader, self.volatile.heard_at) = (Some(successor), None);
         self.become_follower(out);
     }
 
-    /// The leader of `term` has stepped down.
+    /// Handles the announcement that the leader of `term` has stepped down. The successor starts an election immediately.
     pub(super) fn receive_transfer(
         &mut self,
         term: Term,

@@ -24,7 +24,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self
     }
 
-    /// A sticky replica's refusal of a vote request. It does not adopt the candidate's term.
+    /// Builds the rejection of a vote request, if this replica is sticky and knows a leader other than the candidate. The replica does not adopt the
+    /// candidate's term.
     pub(super) fn sticky_refusal(&self, input: &Input<C, S, R>) -> Option<Effect<C, S, R>> {
         let leader = self.volatile.leader.filter(|_| self.is_sticky)?;
         let Input::Received { from, message } = input else {
@@ -45,7 +46,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         (*from != leader).then_some(Output::Send { to: *from, message })
     }
 
-    /// At an election timeout: true if a sticky follower has heard from its leader recently. Otherwise it forgets that leader.
+    /// Returns true if a sticky follower has heard from its leader recently, and otherwise makes it forget the leader. Called on an election timeout.
     pub(super) fn keeps_leader(&mut self, now: Instant) -> bool {
         if self.is_sticky && !self.has_live_leader(now) {
             self.volatile.leader = None;

@@ -23,14 +23,14 @@ impl Controller {
         log: &[Record<R>],
         out: &mut Vec<Output<T, R>>,
     ) -> Self {
-        let last = log.iter().rev().find_map(|record| match record {
+        let last_election = log.iter().rev().find_map(|record| match record {
             Record::Decided(election) => Some(*election),
             Record::Appended(_) | Record::Truncated(_) => None,
         });
         out.push(Output::timer(Timer::Ask, Span::ZERO));
         Self {
             settings,
-            election: last.unwrap_or_default(),
+            election: last_election.unwrap_or_default(),
             detectors: Vec::new(),
             leaving: 0,
         }
@@ -56,11 +56,11 @@ impl Controller {
             .resize(self.settings.replicas as usize, detector);
         if self.election.term == 0 {
             self.start_term(0, (1 << self.settings.replicas) - 1, out);
-        } else if !self.is_present(now, self.election.leader) {
+        } else if !self.is_live(now, self.election.leader) {
             self.replace_leader(now, out);
         }
-        let in_sync = self.election.in_sync & self.present(now);
-        if in_sync != self.election.in_sync && self.is_present(now, self.election.leader) {
+        let in_sync = self.election.in_sync & self.live_mask(now);
+        if in_sync != self.election.in_sync && self.is_live(now, self.election.leader) {
             self.set_in_sync(in_sync, out);
         }
         self.release_leaving(now, out);
@@ -71,33 +71,34 @@ impl Controller {
         out.push(Output::timer(Timer::Ask, self.settings.heartbeat));
     }
 
-    /// Removes the replicas that shut down from the ISR. It waits while the ISR needs another live replica to catch up first.
+    /// Removes the replicas that are shutting down from the ISR, unless the ISR would be too small until another live replica catches up.
     fn release_leaving<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let Election {
             leader, in_sync, ..
         } = self.election;
-        let staying = self.present(now) & !self.leaving;
-        let needed = self.settings.minimum.min(staying.count_ones()).max(1);
-        let remaining = in_sync & staying;
-        if in_sync & self.leaving == 0 || remaining.count_ones() < needed {
+        let staying_mask = self.live_mask(now) & !self.leaving;
+        let min_isr_size = self.settings.minimum.min(staying_mask.count_ones()).max(1);
+        let remaining_isr = in_sync & staying_mask;
+        if in_sync & self.leaving == 0 || remaining_isr.count_ones() < min_isr_size {
             return;
         }
-        if remaining & 1 << leader == 0 {
-            self.start_term(remaining.trailing_zeros(), remaining, out);
+        if remaining_isr & 1 << leader == 0 {
+            self.start_term(remaining_isr.trailing_zeros(), remaining_isr, out);
         } else {
-            self.set_in_sync(remaining, out);
+            self.set_in_sync(remaining_isr, out);
         }
     }
 
-    fn is_present(&self, now: Instant, replica: u32) -> bool {
+    fn is_live(&self, now: Instant, replica: u32) -> bool {
         let detector = self.detectors.get(replica as usize);
         detector.is_none_or(|detector| detector.is_up(now))
     }
 
     /// The replicas whose session has not timed out, as a bit mask. Only these may be in the ISR.
-    fn present(&self, now: Instant) -> u32 {
-        let present = (0..self.settings.replicas).filter(|replica| self.is_present(now, *replica));
-        present.fold(0, |bits, replica| bits | 1 << replica)
+    fn live_mask(&self, now: Instant) -> u32 {
+        let live_replicas =
+            (0..self.settings.replicas).filter(|replica| self.is_live(now, *replica));
+        live_replicas.fold(0, |bits, replica| bits | 1 << replica)
     }
 
     fn set_in_sync<T, R>(&mut self, in_sync: u32, out: &mut Vec<Output<T, R>>) {
@@ -109,14 +110,17 @@ impl Controller {
     /// Elects the first live replica in the ISR. If there is none, an unclean election takes any live replica.
     fn replace_leader<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         let in_sync = self.election.in_sync & !(1 << self.election.leader);
-        let mut present =
-            (0..self.settings.replicas).filter(|replica| self.is_present(now, *replica));
-        if let Some(next) = present.clone().find(|replica| in_sync & 1 << replica != 0) {
-            self.start_term(next, in_sync, out);
-        } else if self.settings.unclean
-            && let Some(next) = present.next()
+        let mut live_replicas =
+            (0..self.settings.replicas).filter(|replica| self.is_live(now, *replica));
+        if let Some(new_leader) = live_replicas
+            .clone()
+            .find(|replica| in_sync & 1 << replica != 0)
         {
-            self.start_term(next, 1 << next, out);
+            self.start_term(new_leader, in_sync, out);
+        } else if self.settings.unclean
+            && let Some(new_leader) = live_replicas.next()
+        {
+            self.start_term(new_leader, 1 << new_leader, out);
         }
     }
 
@@ -149,7 +153,7 @@ impl Controller {
             && (proposed_isr.term, proposed_isr.version)
                 == (self.election.term, self.election.version)
         {
-            self.set_in_sync(proposed_isr.in_sync & self.present(now), out);
+            self.set_in_sync(proposed_isr.in_sync & self.live_mask(now), out);
             let message = Message::Ping(self.election);
             out.push(Output::Send { to: from, message });
         }

@@ -8,7 +8,7 @@ use super::replica::{Replica, Role};
 use super::{Acknowledge, Election, Message, Output, Position, Reply, Timer};
 
 /// Maximum number of entries per message.
-const BATCH: u64 = 256;
+const MAX_BATCH: u64 = 256;
 
 /// State of a replica that leads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -36,7 +36,7 @@ struct Progress {
     has_advanced: bool,
     /// The last time at which the follower is known to have been caught up.
     caught_up_at: Instant,
-    /// A later time and the log end at that time. Reaching that index advances `caught_up_at` to that time.
+    /// A timestamp and the leader's durable index at that time. When the follower reaches that index, the timestamp becomes `caught_up_at`.
     mark: Option<(Instant, u64)>,
 }
 
@@ -70,11 +70,11 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             waiting: VecDeque::new(),
         });
         self.retransmit(now, out);
-        out.push(Output::timer(Timer::Check, self.half_of_lag()));
+        out.push(Output::timer(Timer::Check, self.lag_check_interval()));
         self.confirm(out);
     }
 
-    fn half_of_lag(&self) -> Span {
+    fn lag_check_interval(&self) -> Span {
         Span(self.settings.lag.0 / 2)
     }
 
@@ -92,8 +92,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Queues a request until the last entry is sufficiently replicated.
-    pub(super) fn wait(&mut self, request: Option<T>, out: &mut Vec<Output<T, R>>) {
-        let last = self.log.last().index;
+    pub(super) fn await_replication(&mut self, request: Option<T>, out: &mut Vec<Output<T, R>>) {
+        let last_index = self.log.last().index;
         let Some(request) = request else {
             return;
         };
@@ -101,13 +101,13 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             let answer = Reply::Kept;
             out.push(Output::Reply { request, answer });
         } else if let Role::Leader(leader_state) = &mut self.role {
-            leader_state.waiting.push_back((last, request));
+            leader_state.waiting.push_back((last_index, request));
         }
     }
 
     /// Acknowledges `request` once the current log is sufficiently replicated, which may be immediately.
-    pub(super) fn confirm_to(&mut self, request: T, out: &mut Vec<Output<T, R>>) {
-        self.wait(Some(request), out);
+    pub(super) fn acknowledge_when_replicated(&mut self, request: T, out: &mut Vec<Output<T, R>>) {
+        self.await_replication(Some(request), out);
         self.confirm(out);
     }
 
@@ -121,20 +121,20 @@ impl<T: Clone, R: Copy> Replica<T, R> {
 
     /// Sends a follower its next batch. Only one batch is in flight, as with Kafka's fetch requests.
     fn send_next_batch(&mut self, now: Instant, to: u32, out: &mut Vec<Output<T, R>>) {
-        let durable = self.log.durable();
+        let durable_index = self.log.durable();
         let Role::Leader(leader_state) = &self.role else {
             return;
         };
         let follower = leader_state.followers[to as usize];
-        let is_waiting = follower.stored.is_none_or(|stored| stored == follower.sent);
-        if follower.sent < durable && is_waiting {
-            self.send(now, to, durable.min(follower.sent + BATCH), out);
+        let is_idle = follower.stored.is_none_or(|stored| stored == follower.sent);
+        if follower.sent < durable_index && is_idle {
+            self.send(now, to, durable_index.min(follower.sent + MAX_BATCH), out);
         }
     }
 
     /// Sends a follower its unsent entries up to `last`. An empty message serves as a heartbeat.
     fn send(&mut self, now: Instant, to: u32, last: u64, out: &mut Vec<Output<T, R>>) {
-        let durable = self.log.durable();
+        let durable_index = self.log.durable();
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
@@ -147,7 +147,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             entries,
         };
         follower.sent = follower.sent.max(last);
-        follower.mark.get_or_insert((now, durable));
+        follower.mark.get_or_insert((now, durable_index));
         out.push(Output::Send { to, message });
     }
 
@@ -163,11 +163,11 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             {
                 follower.sent = stored;
             }
-            let last = match follower.stored {
-                Some(_) => self.log.durable().min(follower.sent + BATCH),
+            let last_index = match follower.stored {
+                Some(_) => self.log.durable().min(follower.sent + MAX_BATCH),
                 None => follower.sent,
             };
-            self.send(now, to, last, out);
+            self.send(now, to, last_index, out);
         }
         if let Role::Leader(leader_state) = &self.role
             && let Some(proposed_isr) = leader_state.proposed_isr
@@ -189,16 +189,16 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             return;
         };
         let follower = &mut leader_state.followers[from as usize];
-        let before = follower.stored;
-        follower.stored = before.max(Some(index));
-        follower.has_advanced |= before != follower.stored;
+        let previous_index = follower.stored;
+        follower.stored = previous_index.max(Some(index));
+        follower.has_advanced |= previous_index != follower.stored;
         follower.sent = follower.sent.max(index);
-        if let Some((at, _)) = follower.mark.take_if(|(_, end)| index >= *end) {
-            follower.caught_up_at = at;
+        if let Some((marked_at, _)) = follower.mark.take_if(|(_, end)| index >= *end) {
+            follower.caught_up_at = marked_at;
         }
-        let is_back = index >= leader_state.committed.max(leader_state.start)
+        let can_rejoin_isr = index >= leader_state.committed.max(leader_state.start)
             && leader_state.proposed_isr.is_none();
-        if is_back && self.election.in_sync & 1 << from == 0 {
+        if can_rejoin_isr && self.election.in_sync & 1 << from == 0 {
             self.propose_isr(self.election.in_sync | 1 << from, out);
         }
         self.confirm(out);
@@ -213,10 +213,10 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         last: Position,
         out: &mut Vec<Output<T, R>>,
     ) {
-        let common = last.index.min(self.log.up_to_term(last.term));
+        let common_index = last.index.min(self.log.up_to_term(last.term));
         if let Role::Leader(leader_state) = &mut self.role {
             let follower = &mut leader_state.followers[from as usize];
-            follower.sent = common.max(follower.stored.unwrap_or(0));
+            follower.sent = common_index.max(follower.stored.unwrap_or(0));
             let sent = follower.sent;
             self.send(now, from, sent, out);
         }
@@ -228,15 +228,15 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             return;
         };
         let lag = self.settings.lag;
-        let behind = self.others().filter(|replica| {
+        let lagging_replicas = self.others().filter(|replica| {
             let follower = &leader_state.followers[*replica as usize];
             now > follower.caught_up_at + lag
         });
-        let behind = behind.fold(0, |bits, replica| bits | 1 << replica);
-        if leader_state.proposed_isr.is_none() && self.election.in_sync & behind != 0 {
-            self.propose_isr(self.election.in_sync & !behind, out);
+        let lagging_mask = lagging_replicas.fold(0, |bits, replica| bits | 1 << replica);
+        if leader_state.proposed_isr.is_none() && self.election.in_sync & lagging_mask != 0 {
+            self.propose_isr(self.election.in_sync & !lagging_mask, out);
         }
-        out.push(Output::timer(Timer::Check, self.half_of_lag()));
+        out.push(Output::timer(Timer::Check, self.lag_check_interval()));
     }
 
     /// Proposes a new ISR to the controller.
@@ -262,23 +262,25 @@ impl<T: Clone, R: Copy> Replica<T, R> {
 
     /// Advances the high watermark and acknowledges pending requests. During an ISR change, both the old and the proposed members count.
     fn confirm(&mut self, out: &mut Vec<Output<T, R>>) {
-        let (durable, lacks) = (self.log.durable(), self.lacks_copies());
+        let (durable_index, is_below_min_isr) = (self.log.durable(), self.lacks_copies());
         let others = self.others();
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
         let in_sync = self.election.in_sync | leader_state.proposed_isr.unwrap_or(0);
         let others = others.filter(|replica| in_sync & 1 << replica != 0);
-        let stored =
+        let stored_indexes =
             others.map(|replica| leader_state.followers[replica as usize].stored.unwrap_or(0));
-        leader_state.committed = leader_state.committed.max(stored.fold(durable, u64::min));
-        let (confirmed, answer) = match self.settings.acknowledge {
-            Acknowledge::None | Acknowledge::Leader => (durable, Reply::Kept),
-            Acknowledge::All if lacks => (leader_state.committed, Reply::TooFew),
+        leader_state.committed = leader_state
+            .committed
+            .max(stored_indexes.fold(durable_index, u64::min));
+        let (confirmed_index, answer) = match self.settings.acknowledge {
+            Acknowledge::None | Acknowledge::Leader => (durable_index, Reply::Kept),
+            Acknowledge::All if is_below_min_isr => (leader_state.committed, Reply::TooFew),
             Acknowledge::All => (leader_state.committed, Reply::Kept),
         };
         while let Some((index, _)) = leader_state.waiting.front()
-            && *index <= confirmed
+            && *index <= confirmed_index
             && let Some((_, request)) = leader_state.waiting.pop_front()
         {
             out.push(Output::Reply { request, answer });

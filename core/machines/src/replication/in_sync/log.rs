@@ -30,7 +30,7 @@ pub(super) struct Log<R> {
     entries: Vec<Entry<R>>,
     /// Volatile: the last index that is on disk.
     durable: u64,
-    /// Volatile: records since the process started.
+    /// Volatile: the number of records issued since the process started.
     records: u64,
     /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
     writing: VecDeque<(u64, u64)>,
@@ -60,14 +60,14 @@ impl<R: Copy> Log<R> {
         self.writing.push_back((self.records, self.last().index));
     }
 
-    /// Appends an entry. Returns its record.
+    /// Appends an entry, and returns the record to persist.
     pub(super) fn append(&mut self, entry: Entry<R>) -> Record<R> {
         self.entries.push(entry);
         self.count_record();
         Record::Appended(entry)
     }
 
-    /// Drops the entries after an index. Returns the record, unless there are none.
+    /// Drops the entries after index `after`. Returns the record to persist, or `None` if nothing was dropped.
     pub(super) fn truncate(&mut self, after: u64) -> Option<Record<R>> {
         if after >= self.last().index {
             return None;
@@ -91,7 +91,7 @@ impl<R: Copy> Log<R> {
         }
     }
 
-    /// The last entry.
+    /// The position of the last entry.
     pub(super) fn last(&self) -> Position {
         self.at(self.entries.len() as u64)
     }
@@ -108,11 +108,11 @@ impl<R: Copy> Log<R> {
     /// The entries with an index in `after + 1..=last`.
     pub(super) fn between(&self, after: u64, last: u64) -> &[Entry<R>] {
         let last = last.min(self.entries.len() as u64);
-        let found = self.entries.get(after as usize..last as usize);
-        found.unwrap_or_default()
+        let slice = self.entries.get(after as usize..last as usize);
+        slice.unwrap_or_default()
     }
 
-    /// Number of entries of that term or an earlier one. Terms never fall along a log.
+    /// Number of entries from `term` or earlier. Binary search works because terms never decrease along the log.
     pub(super) fn up_to_term(&self, term: u64) -> u64 {
         self.entries.partition_point(|entry| entry.term <= term) as u64
     }

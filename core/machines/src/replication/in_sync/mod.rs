@@ -108,7 +108,7 @@ pub enum Message<R> {
     Ping(Election),
     /// A replica's response to `Ping`.
     Pong,
-    /// The leader's request to the controller to change the ISR. With term 0, any replica's request to leave it before a shutdown.
+    /// The leader's request to the controller to change the ISR. Any replica may send it with term 0 to leave the ISR before a shutdown.
     Alter(Election),
     /// Log entries from the leader, or a heartbeat if there are none.
     Entries {

@@ -46,9 +46,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     pub(super) fn step(&mut self, now: Instant, input: Input<T, R>, out: &mut Vec<Output<T, R>>) {
         match input {
             Input::Append { request, what } => self.append(request, what, out),
-            Input::Confirm { request } => match self.refusal(true) {
+            Input::Confirm { request } => match self.rejection_reason(true) {
                 Some(answer) => out.push(Output::Reply { request, answer }),
-                None => self.confirm_to(request, out),
+                None => self.acknowledge_when_replicated(request, out),
             },
             Input::Received { from, message } => self.receive(now, from, message, out),
             Input::Timer(Timer::Repeat) => self.retransmit(now, out),
@@ -179,16 +179,16 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             if self.log.at(after.index) == after {
                 return self.extend(after.index, entries, out);
             }
-            let before = after.index.saturating_sub(1);
-            out.extend(self.log.truncate(before).map(Output::Persist));
+            let previous_index = after.index.saturating_sub(1);
+            out.extend(self.log.truncate(previous_index).map(Output::Persist));
         }
         let (term, last) = (self.election.term, self.log.last());
         let message = Message::Differs { term, last };
         out.push(Output::Send { to: from, message });
     }
 
-    fn extend(&mut self, before: u64, entries: &[Entry<R>], out: &mut Vec<Output<T, R>>) {
-        for (index, entry) in (before + 1..).zip(entries) {
+    fn extend(&mut self, previous_index: u64, entries: &[Entry<R>], out: &mut Vec<Output<T, R>>) {
+        for (index, entry) in (previous_index + 1..).zip(entries) {
             if self.log.at(index).term != entry.term {
                 out.extend(self.log.truncate(index - 1).map(Output::Persist));
                 out.push(Output::Persist(self.log.append(*entry)));
@@ -197,7 +197,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         let Role::Follower(matched) = &mut self.role else {
             return;
         };
-        *matched = (*matched).max(before + entries.len() as u64);
+        *matched = (*matched).max(previous_index + entries.len() as u64);
         let matched = *matched;
         // Unsynced entries are acknowledged once they are durable.
         if self.log.durable() >= matched {
@@ -205,10 +205,10 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    fn acknowledge(&self, matched: u64, out: &mut Vec<Output<T, R>>) {
+    fn acknowledge(&self, match_index: u64, out: &mut Vec<Output<T, R>>) {
         let message = Message::Stored {
             term: self.election.term,
-            index: self.log.durable().min(matched),
+            index: self.log.durable().min(match_index),
         };
         out.push(Output::Send {
             to: self.election.leader,
@@ -216,24 +216,27 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         });
     }
 
-    /// The reason to reject a request, if any. The minimum ISR size applies only if a client `waits` for an acknowledgement.
-    fn refusal(&self, waits: bool) -> Option<Reply> {
+    /// The reason to reject a request, if any. The minimum ISR size applies only if the client awaits an acknowledgement.
+    fn rejection_reason(&self, awaits_ack: bool) -> Option<Reply> {
         match self.role {
             Role::Follower(_) => Some(Reply::NotLeader {
                 hint: Some(self.election.leader).filter(|leader| *leader != self.me),
             }),
-            Role::Leader(_) => (waits && self.lacks_copies()).then_some(Reply::TooFew),
+            Role::Leader(_) => (awaits_ack && self.lacks_copies()).then_some(Reply::TooFew),
         }
     }
 
-    fn append(&mut self, request: Option<T>, what: R, out: &mut Vec<Output<T, R>>) {
-        if let Some(answer) = self.refusal(request.is_some()) {
+    fn append(&mut self, request: Option<T>, payload: R, out: &mut Vec<Output<T, R>>) {
+        if let Some(answer) = self.rejection_reason(request.is_some()) {
             out.extend(request.map(|request| Output::Reply { request, answer }));
             return;
         }
         let term = self.election.term;
-        let record = self.log.append(Entry { term, what });
-        self.wait(request, out);
+        let record = self.log.append(Entry {
+            term,
+            what: payload,
+        });
+        self.await_replication(request, out);
         out.push(Output::Persist(record));
     }
 

@@ -28,7 +28,7 @@ struct Group {
     /// Pending events by time, each with its process and incarnation.
     events: BTreeMap<(Instant, u32), (u32, u32, Event)>,
     count: u32,
-    /// Pairs that cannot reach each other.
+    /// Pairs of processes that a network partition separates.
     cut: BTreeSet<(u32, u32)>,
     replies: BTreeMap<u32, Reply>,
 }
@@ -67,7 +67,7 @@ impl Group {
         let (mut out, disk) = (Vec::new(), &self.disks[process as usize]);
         let machine = InSync::recover(self.settings, process, disk, &mut out);
         self.processes[process as usize] = Some(machine);
-        self.perform(process, out);
+        self.handle_outputs(process, out);
     }
 
     /// Crashes a process, dropping its unsynced records.
@@ -77,48 +77,49 @@ impl Group {
         self.written[process as usize] = 0;
     }
 
-    fn after(&mut self, millis: u64, process: u32, event: Event) {
+    fn schedule(&mut self, millis: u64, process: u32, event: Event) {
         self.count += 1;
-        let at = self.now + Span::from_millis(millis);
-        let life = self.lives[process as usize];
-        self.events.insert((at, self.count), (process, life, event));
+        let event_time = self.now + Span::from_millis(millis);
+        let incarnation = self.lives[process as usize];
+        self.events
+            .insert((event_time, self.count), (process, incarnation, event));
     }
 
-    fn perform(&mut self, process: u32, outputs: Vec<Output<u32, u32>>) {
-        let mut writes = false;
+    fn handle_outputs(&mut self, process: u32, outputs: Vec<Output<u32, u32>>) {
+        let mut awaits_sync = false;
         for output in outputs {
             match output {
                 Output::Persist(record) => {
                     self.written[process as usize] += 1;
                     let records = self.written[process as usize];
-                    // On disk a millisecond later, unless the process crashes before.
-                    self.after(1, process, Event::Leave(Output::Persist(record)));
-                    self.after(1, process, Event::Synced(records));
-                    writes = true;
+                    // The record reaches the disk a millisecond later, unless the process crashes first.
+                    self.schedule(1, process, Event::Leave(Output::Persist(record)));
+                    self.schedule(1, process, Event::Synced(records));
+                    awaits_sync = true;
                 }
-                Output::Send { .. } | Output::Reply { .. } if writes => {
-                    self.after(1, process, Event::Leave(output));
+                Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
+                    self.schedule(1, process, Event::Leave(output));
                 }
-                output => self.leave(process, output),
+                output => self.execute_output(process, output),
             }
         }
     }
 
-    fn leave(&mut self, process: u32, output: Output<u32, u32>) {
+    fn execute_output(&mut self, process: u32, output: Output<u32, u32>) {
         match output {
             Output::Send { to, message } => {
                 let from = process;
-                self.after(1, to, Event::Arrive { from, message });
+                self.schedule(1, to, Event::Arrive { from, message });
             }
             Output::Reply { request, answer } => {
                 self.replies.insert(request, answer);
             }
             Output::Persist(record) => self.disks[process as usize].push(record),
             Output::SetTimer { timer, min, .. } => {
-                let set = self.timers.entry((process, timer)).or_default();
-                *set += 1;
-                let event = Event::Timer(timer, *set);
-                self.after(min.0 / 1_000_000, process, event);
+                let generation = self.timers.entry((process, timer)).or_default();
+                *generation += 1;
+                let event = Event::Timer(timer, *generation);
+                self.schedule(min.0 / 1_000_000, process, event);
             }
             Output::CancelTimer(timer) => {
                 *self.timers.entry((process, timer)).or_default() += 1;
@@ -132,9 +133,9 @@ impl Group {
         while let Some(entry) = self.events.first_entry()
             && entry.key().0 <= end
         {
-            let ((at, _), (process, life, event)) = entry.remove_entry();
-            self.now = at;
-            if life == self.lives[process as usize] {
+            let ((event_time, _), (process, incarnation, event)) = entry.remove_entry();
+            self.now = event_time;
+            if incarnation == self.lives[process as usize] {
                 self.handle_event(process, event);
             }
         }
@@ -143,12 +144,12 @@ impl Group {
 
     fn handle_event(&mut self, process: u32, event: Event) {
         let input = match event {
-            Event::Leave(output) => return self.leave(process, output),
+            Event::Leave(output) => return self.execute_output(process, output),
             Event::Arrive { from, .. } if self.is_partitioned(from, process) => return,
             Event::Arrive { from, message } => Input::Received { from, message },
             Event::Synced(records) => Input::Synced { records },
-            Event::Timer(timer, set) => {
-                if self.timers[&(process, timer)] != set {
+            Event::Timer(timer, generation) => {
+                if self.timers[&(process, timer)] != generation {
                     return;
                 }
                 Input::Timer(timer)
@@ -166,19 +167,25 @@ impl Group {
         if let Some(machine) = &mut self.processes[process as usize] {
             machine.step(self.now, input, &mut out);
         }
-        self.perform(process, out);
+        self.handle_outputs(process, out);
     }
 
     /// Appends a number at a replica, and lets ten milliseconds pass.
-    fn append(&mut self, replica: u32, what: u32) -> Option<Reply> {
-        let request = Some(what);
-        self.step(replica, Input::Append { request, what });
+    fn append(&mut self, replica: u32, value: u32) -> Option<Reply> {
+        let request = Some(value);
+        self.step(
+            replica,
+            Input::Append {
+                request,
+                what: value,
+            },
+        );
         self.run(10);
-        self.replies.get(&what).copied()
+        self.replies.get(&value).copied()
     }
 
-    fn replica(&self, number: u32) -> Option<&Replica<u32, u32>> {
-        match &self.processes[number as usize] {
+    fn replica(&self, index: u32) -> Option<&Replica<u32, u32>> {
+        match &self.processes[index as usize] {
             Some(InSync::Replica(replica)) => Some(replica),
             Some(InSync::Controller(_)) | None => None,
         }
@@ -186,17 +193,17 @@ impl Group {
 
     /// The replica that leads the latest term.
     fn leader(&self) -> Option<u32> {
-        let leads = |process: &u32| self.replica(*process).is_some_and(Replica::leads);
+        let is_leader = |process: &u32| self.replica(*process).is_some_and(Replica::leads);
         let term = |process: &u32| {
             self.replica(*process)
                 .map(|replica| replica.election().term)
         };
-        (0..3).filter(leads).max_by_key(term)
+        (0..3).filter(is_leader).max_by_key(term)
     }
 
-    fn log(&self, number: u32) -> Vec<u32> {
+    fn log(&self, index: u32) -> Vec<u32> {
         let entries = self
-            .replica(number)
+            .replica(index)
             .map(|replica| replica.entries(0, u64::MAX));
         let entries = entries.into_iter().flatten();
         entries.map(|entry| entry.what).collect()
@@ -210,16 +217,16 @@ impl Group {
     }
 }
 
-const KEPT: Option<Reply> = Some(Reply::Kept);
+const ACKNOWLEDGED: Option<Reply> = Some(Reply::Kept);
 
 #[test]
 fn an_entry_is_acknowledged_once_the_whole_isr_has_it() {
     let mut group = Group::new(SETTINGS);
     assert_eq!(group.leader(), Some(0));
-    assert_eq!(group.append(0, 7), KEPT);
+    assert_eq!(group.append(0, 7), ACKNOWLEDGED);
     assert_eq!([0, 1, 2].map(|process| group.log(process)), [[7], [7], [7]]);
-    let elsewhere = Reply::NotLeader { hint: Some(0) };
-    assert_eq!(group.append(1, 8), Some(elsewhere));
+    let redirect = Reply::NotLeader { hint: Some(0) };
+    assert_eq!(group.append(1, 8), Some(redirect));
 }
 
 #[test]
@@ -231,7 +238,7 @@ fn an_unresponsive_follower_stalls_commits_until_it_leaves_the_isr() {
     assert_eq!(group.in_sync(), 0b111);
     group.run(800);
     assert_eq!(group.in_sync(), 0b011, "a second and up to half of one");
-    assert_eq!(group.replies.get(&7), KEPT.as_ref());
+    assert_eq!(group.replies.get(&7), ACKNOWLEDGED.as_ref());
     group.crash(1);
     assert_eq!(group.append(0, 8), None);
     group.run(500);
@@ -245,7 +252,7 @@ fn an_unresponsive_follower_stalls_commits_until_it_leaves_the_isr() {
     group.cut.clear();
     group.run(200);
     assert_eq!(group.in_sync(), 0b101, "it has caught up");
-    assert_eq!(group.append(0, 10), KEPT);
+    assert_eq!(group.append(0, 10), ACKNOWLEDGED);
     assert_eq!(group.log(2), [7, 8, 10]);
 }
 
@@ -257,11 +264,11 @@ fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
             minimum: 1,
             ..SETTINGS
         });
-        assert_eq!(group.append(0, 7), KEPT);
+        assert_eq!(group.append(0, 7), ACKNOWLEDGED);
         group.crash(1);
         group.crash(2);
         group.run(3_000);
-        assert_eq!(group.append(0, 8), KEPT, "one copy is all copies");
+        assert_eq!(group.append(0, 8), ACKNOWLEDGED, "one copy is all copies");
         group.crash(0);
         group.start(1);
         group.start(2);
@@ -278,7 +285,10 @@ fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
 
 #[test]
 fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
-    for (acknowledge, reply) in [(Acknowledge::All, None), (Acknowledge::Leader, KEPT)] {
+    for (acknowledge, reply) in [
+        (Acknowledge::All, None),
+        (Acknowledge::Leader, ACKNOWLEDGED),
+    ] {
         let mut group = Group::new(InSyncSettings {
             acknowledge,
             ..SETTINGS
@@ -289,7 +299,7 @@ fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
         assert_eq!(group.leader(), Some(1));
         group.cut.clear();
         group.run(500);
-        assert_eq!(group.append(1, 8), KEPT);
+        assert_eq!(group.append(1, 8), ACKNOWLEDGED);
         assert_eq!(group.log(0), [8], "what it had taken alone is gone");
     }
 }
@@ -297,24 +307,24 @@ fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
 #[test]
 fn a_leader_that_restarts_within_the_timeout_keeps_leading() {
     let mut group = Group::new(SETTINGS);
-    assert_eq!(group.append(0, 7), KEPT);
+    assert_eq!(group.append(0, 7), ACKNOWLEDGED);
     group.crash(0);
     group.run(50);
     group.start(0);
     group.run(100);
     assert_eq!(group.leader(), Some(0));
-    assert_eq!(group.append(0, 8), KEPT);
+    assert_eq!(group.append(0, 8), ACKNOWLEDGED);
     assert_eq!(group.log(1), [7, 8]);
 }
 
 /// Appends to the current leader under random crashes, restarts and partitions. Returns the number of acknowledged entries
 /// that are missing after every process has recovered.
-fn play(settings: InSyncSettings, seed: u64) -> usize {
-    let luck = Luck::new(Seed(seed));
-    let draw = |turn: u64, below| {
+fn count_lost_entries(settings: InSyncSettings, seed: u64) -> usize {
+    let rng = Luck::new(Seed(seed));
+    let draw = |turn: u64, bound| {
         let key = DrawKey::ordinal(turn);
-        luck.draw(Entity::named("test"), Purpose::Timer, key)
-            .below(below)
+        rng.draw(Entity::named("test"), Purpose::Timer, key)
+            .below(bound)
     };
     let mut group = Group::new(settings);
     for turn in 0..150 {
@@ -325,8 +335,8 @@ fn play(settings: InSyncSettings, seed: u64) -> usize {
             4 => group.cut = [(index, draw(turn << 2 | 2, 4))].into(),
             5 => group.cut.clear(),
             0..=3 | 6.. => {
-                let leads = |process: &u32| group.replica(*process).is_some_and(Replica::leads);
-                if let Some(leader) = (0..3).find(leads) {
+                let is_leader = |process: &u32| group.replica(*process).is_some_and(Replica::leads);
+                if let Some(leader) = (0..3).find(is_leader) {
                     group.append(leader, 1_000 + turn as u32);
                 }
             }
@@ -346,30 +356,36 @@ fn play(settings: InSyncSettings, seed: u64) -> usize {
         [0, 1, 2].iter().all(|process| group.log(*process) == log),
         "{seed}"
     );
-    let kept = group
+    let acks = group
         .replies
         .iter()
         .filter(|(_, reply)| **reply == Reply::Kept);
-    let kept: Vec<_> = kept.collect();
-    assert!(kept.len() > 10, "{seed}: {} were kept", kept.len());
-    kept.iter().filter(|(what, _)| !log.contains(what)).count()
+    let acks: Vec<_> = acks.collect();
+    assert!(acks.len() > 10, "{seed}: {} were kept", acks.len());
+    acks.iter()
+        .filter(|(value, _)| !log.contains(value))
+        .count()
 }
 
 #[test]
 fn acks_all_loses_no_acknowledged_entry() {
     for seed in 0..200 {
-        assert_eq!(play(SETTINGS, seed), 0, "seed {seed}");
-        let alone = InSyncSettings {
+        assert_eq!(count_lost_entries(SETTINGS, seed), 0, "seed {seed}");
+        let min_isr_one = InSyncSettings {
             minimum: 1,
             ..SETTINGS
         };
-        assert_eq!(play(alone, seed), 0, "seed {seed}, one copy is enough");
+        assert_eq!(
+            count_lost_entries(min_isr_one, seed),
+            0,
+            "seed {seed}, one copy is enough"
+        );
     }
 }
 
 #[test]
 fn weaker_acks_and_unclean_elections_lose_acknowledged_entries() {
-    for weaker in [
+    for weak_settings in [
         InSyncSettings {
             acknowledge: Acknowledge::None,
             ..SETTINGS
@@ -384,7 +400,9 @@ fn weaker_acks_and_unclean_elections_lose_acknowledged_entries() {
             ..SETTINGS
         },
     ] {
-        let lost: usize = (0..40).map(|seed| play(weaker, seed)).sum();
-        assert!(lost > 0, "{weaker:?}");
+        let lost_count: usize = (0..40)
+            .map(|seed| count_lost_entries(weak_settings, seed))
+            .sum();
+        assert!(lost_count > 0, "{weak_settings:?}");
     }
 }

@@ -17,22 +17,22 @@ pub struct Replica<T> {
     pub(super) settings: LeaderFollowerSettings,
     pub(super) me: u32,
     pub(super) log: Log,
-    /// Durable: the latest term for which it was appointed.
+    /// Durable: the latest term in which this replica was appointed leader.
     appointed: u64,
     /// The highest term seen.
     pub(super) term: u64,
-    /// The leader of that term, if known.
+    /// The leader of `term`, if known.
     pub(super) leader: Option<u32>,
     pub(super) role: Role<T>,
     /// Bit mask of the replicas that the monitor can reach.
     pub(super) present: u32,
-    /// End of its lease, if leaders are fenced.
+    /// When this replica's leader lease expires. It matters only if fencing is enabled.
     lease: Instant,
     /// The last index known to match the leader's log.
     pub(super) matched: u64,
     /// Volatile: state for follower reads.
     pub(super) follows: FollowerReads<T>,
-    /// The last index that it may apply as a follower.
+    /// The last log index that this replica may apply as a follower.
     pub(super) apply_limit: u64,
     /// The minimum number of replicas that store a write before it is acknowledged.
     pub(super) min_in_sync: u32,
@@ -42,25 +42,26 @@ pub struct Replica<T> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Role<T> {
     Follower,
-    /// Promoted: becomes leader once the record with this sequence number is durable.
+    /// The replica has been promoted, and becomes leader once the record with this sequence number is durable.
     Appointed(u64),
     Leader(Leader<T>),
 }
 
 impl<T: Clone> Replica<T> {
-    /// Always restarts as a follower, because a former leader may have sent entries that never reached its own disk.
+    /// Recovers a replica from its records. It always starts as a follower, because a former leader may have sent entries that never reached its own
+    /// disk.
     pub(super) fn recover(settings: LeaderFollowerSettings, me: u32, log: &[Record]) -> Self {
-        let mut recovered = Log::default();
-        recovered.recover(log);
-        Self::start(settings, me, recovered)
+        let mut recovered_log = Log::default();
+        recovered_log.recover(log);
+        Self::start(settings, me, recovered_log)
     }
 
     /// Recovers in place from a disk that has only grown, and reads only its new records. Returns the last unchanged index of the log.
     #[doc(hidden)]
     pub fn restart(&mut self, records: &[Record]) -> u64 {
-        let unchanged = self.log.recover(records);
+        let last_unchanged = self.log.recover(records);
         *self = Self::start(self.settings, self.me, std::mem::take(&mut self.log));
-        unchanged
+        last_unchanged
     }
 
     fn start(settings: LeaderFollowerSettings, me: u32, log: Log) -> Self {
@@ -102,15 +103,15 @@ impl<T: Clone> Replica<T> {
             Input::Timer(Timer::Release) => self.release(now, out),
             Input::Timer(Timer::Refer) => self.redirect_timed_out(now, out),
             Input::Timer(Timer::Ask) => {}
-            Input::Synced { records } => self.synced(now, records, out),
+            Input::Synced { records } => self.handle_synced(now, records, out),
         }
     }
 
-    fn request(&mut self, now: Instant, request: T, what: Request, out: &mut Vec<Output<T>>) {
+    fn request(&mut self, now: Instant, request: T, operation: Request, out: &mut Vec<Output<T>>) {
         if self.leads() {
-            return self.handle_as_leader(now, request, what, out);
+            return self.handle_as_leader(now, request, operation, out);
         }
-        if let Request::Read { key, seen } = what {
+        if let Request::Read { key, seen } = operation {
             return self.handle_follower_read(now, request, (key, seen), out);
         }
         let answer = self.redirect();
@@ -192,7 +193,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Becomes a follower in a term. If it was the leader, its pending requests fail with an unknown outcome.
+    /// Becomes a follower in `term`. A former leader fails its pending requests with an unknown outcome.
     pub(super) fn become_follower(
         &mut self,
         term: u64,
@@ -242,22 +243,22 @@ impl<T: Clone> Replica<T> {
         out.extend(self.log.truncate(index).map(Output::Persist));
     }
 
-    fn extend(&mut self, before: u64, entries: &[Entry], out: &mut Vec<Output<T>>) {
-        for (index, entry) in (before + 1..).zip(entries) {
+    fn extend(&mut self, previous_index: u64, entries: &[Entry], out: &mut Vec<Output<T>>) {
+        for (index, entry) in (previous_index + 1..).zip(entries) {
             if self.log.at(index).term == entry.term {
                 continue;
             }
             self.drop_after(index - 1, out);
             out.push(Output::Persist(self.log.append(*entry)));
         }
-        self.matched = self.matched.max(before + entries.len() as u64);
+        self.matched = self.matched.max(previous_index + entries.len() as u64);
         // Unsynced entries are acknowledged once they are durable.
         if self.log.durable() >= self.matched {
             self.acknowledge(out);
         }
     }
 
-    fn synced(&mut self, now: Instant, records: u64, out: &mut Vec<Output<T>>) {
+    fn handle_synced(&mut self, now: Instant, records: u64, out: &mut Vec<Output<T>>) {
         self.log.note_synced(records);
         match self.role {
             Role::Follower if self.matched > 0 => self.acknowledge(out),
@@ -274,7 +275,7 @@ impl<T: Clone> Replica<T> {
     fn acknowledge(&mut self, out: &mut Vec<Output<T>>) {
         let mut index = self.log.durable().min(self.matched);
         self.apply_entries();
-        // A version bound limits how far reads lag, so the leader must know what reads can see.
+        // With a staleness bound in versions, acknowledge only entries that reads can see, so that the leader can enforce the bound.
         if self.settings.versions.is_some() {
             index = index.min(self.apply_limit.max(self.log.applied()));
         }

@@ -9,10 +9,10 @@ use super::follower::{Replica, Role};
 use super::{Acknowledge, Answer, Entry, Message, Output, Position, Reads, Reply, Request, Timer};
 
 /// Maximum number of entries per message.
-const BATCH: usize = 64;
+const MAX_BATCH: usize = 64;
 
 /// Maximum number of unacknowledged entries per follower.
-const WINDOW: u64 = 1024;
+const MAX_IN_FLIGHT: u64 = 1024;
 
 /// State of a replica that leads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -21,11 +21,11 @@ pub(super) struct Leader<T> {
     start: u64,
     /// The last index that may be sent.
     released: u64,
-    /// Entries delayed by `lag`, as release time and index.
+    /// Entries delayed by `lag`, as `(release time, log index)` pairs.
     held: VecDeque<(Instant, u64)>,
     /// Progress by replica index. The leader's own slot is unused.
     followers: Vec<Progress>,
-    /// The last index that enough replicas have.
+    /// The commit index: the last index stored by enough replicas to be acknowledged.
     confirmed: u64,
     /// Replies that wait until an index is confirmed, in order.
     waiting: VecDeque<(u64, T, Answer)>,
@@ -40,9 +40,10 @@ struct Progress {
     stored: Option<u64>,
     /// True if the follower has advanced since the last retransmission timer.
     has_advanced: bool,
-    /// True once all entries that it missed have been sent. Under steady load it catches up only if writes then wait for it.
+    /// True once the follower has been sent every entry that it missed. Synchronous writes wait for it from then on, or it would never catch up under
+    /// steady load.
     is_streaming: bool,
-    /// The expiry of its permission to serve bounded-staleness reads; `None` once expired.
+    /// When the follower's permission to serve bounded-staleness reads expires; `None` once it has expired.
     reads_until: Option<Instant>,
 }
 
@@ -69,30 +70,32 @@ impl<T> Leader<T> {
 
     /// The last index that this many followers have stored.
     fn stored_by(&self, followers: u32) -> u64 {
-        let stored = self
+        let stored_indexes = self
             .followers
             .iter()
             .map(|progress| progress.stored.unwrap_or(0));
-        let copies = |index: u64| {
-            stored
+        let copy_count = |index: u64| {
+            stored_indexes
                 .clone()
                 .filter(|stored_index| *stored_index >= index)
                 .count()
         };
-        let reached = stored
+        let replicated_indexes = stored_indexes
             .clone()
-            .filter(|index| copies(*index) >= followers as usize);
-        reached.max().unwrap_or(0)
+            .filter(|index| copy_count(*index) >= followers as usize);
+        replicated_indexes.max().unwrap_or(0)
     }
 
-    /// The highest index that keeps every follower that may serve reads within `versions` of the leader.
-    fn version_bound_index(&self, versions: u32) -> Option<u64> {
-        let reading = self
+    /// The highest index that keeps every follower that may serve reads within `max_lag` versions of the leader.
+    fn version_bound_index(&self, max_lag: u32) -> Option<u64> {
+        let readable_followers = self
             .followers
             .iter()
             .filter(|progress| progress.reads_until.is_some());
-        let slowest = reading.map(|progress| progress.stored.unwrap_or(0)).min()?;
-        Some(slowest + u64::from(versions))
+        let min_stored_index = readable_followers
+            .map(|progress| progress.stored.unwrap_or(0))
+            .min()?;
+        Some(min_stored_index + u64::from(max_lag))
     }
 }
 
@@ -125,9 +128,13 @@ impl<T: Clone> Replica<T> {
     }
 
     /// The reply that acknowledges the last entry.
-    fn written(&self) -> Answer {
-        let carries = matches!(self.settings.reads, Reads::OwnWrites | Reads::Causal);
-        let seen = if carries { self.log.last().index } else { 0 };
+    fn write_reply(&self) -> Answer {
+        let has_session_token = matches!(self.settings.reads, Reads::OwnWrites | Reads::Causal);
+        let seen = if has_session_token {
+            self.log.last().index
+        } else {
+            0
+        };
         let reply = Reply::Written;
         Answer { reply, seen }
     }
@@ -141,14 +148,14 @@ impl<T: Clone> Replica<T> {
         &mut self,
         now: Instant,
         request: T,
-        what: Request,
+        operation: Request,
         out: &mut Vec<Output<T>>,
     ) {
-        let (key, expected, value) = match what {
+        let (key, expected, value) = match operation {
             // The client may have read an entry on a faster follower before the leader's own disk has it.
             Request::Read { key, seen } if self.is_pending(seen) => {
                 let answer = self.pending_value(key);
-                return self.wait(request, answer, out);
+                return self.reply_when_confirmed(request, answer, out);
             }
             Request::Read { key, .. } => {
                 let answer = self.value_of(key);
@@ -162,16 +169,16 @@ impl<T: Clone> Replica<T> {
             } => (key, Some(expected), value),
         };
         if expected.is_some_and(|expected| self.log.newest(key).0 != expected) {
-            return self.wait(request, Answer::new(Reply::Other), out);
+            return self.reply_when_confirmed(request, Answer::new(Reply::Other), out);
         }
         let term = self.term;
         let entry = Entry { term, key, value };
         // Replicate in parallel with the disk write. This is safe because a crashed leader restarts as a follower.
         let record = self.log.append(entry);
-        self.hold(now, out);
+        self.delay_replication(now, out);
         out.push(Output::Persist(record));
-        let answer = self.written();
-        self.wait(request, answer, out);
+        let answer = self.write_reply();
+        self.reply_when_confirmed(request, answer, out);
     }
 
     fn is_pending(&self, index: u64) -> bool {
@@ -179,12 +186,12 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Delays replication of the last entry by `lag`.
-    fn hold(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let (lag, last) = (self.settings.lag, self.log.last().index);
+    fn delay_replication(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+        let (lag, last_index) = (self.settings.lag, self.log.last().index);
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        leader_state.held.push_back((now + lag, last));
+        leader_state.held.push_back((now + lag, last_index));
         if lag == Span::ZERO {
             self.release(now, out);
         } else if leader_state.held.len() == 1 {
@@ -197,14 +204,14 @@ impl<T: Clone> Replica<T> {
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        while let Some((at, index)) = leader_state.held.front().copied()
-            && at <= now
+        while let Some((release_time, index)) = leader_state.held.front().copied()
+            && release_time <= now
         {
             leader_state.released = index;
             leader_state.held.pop_front();
         }
-        if let Some((at, _)) = leader_state.held.front() {
-            out.push(Output::timer(Timer::Release, *at - now));
+        if let Some((release_time, _)) = leader_state.held.front() {
+            out.push(Output::timer(Timer::Release, *release_time - now));
         }
         for follower in self.others() {
             self.send_batches(follower, out);
@@ -216,17 +223,19 @@ impl<T: Clone> Replica<T> {
         if let Role::Leader(leader_state) = &self.role
             && leader_state.confirmed < leader_state.start
         {
-            self.wait(request, answer, out);
+            self.reply_when_confirmed(request, answer, out);
         } else {
             out.push(Output::Reply { request, answer });
         }
     }
 
     /// Replies once every entry currently in the log is confirmed.
-    fn wait(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
-        let last = self.log.last().index;
+    fn reply_when_confirmed(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
+        let last_index = self.log.last().index;
         if let Role::Leader(leader_state) = &mut self.role {
-            leader_state.waiting.push_back((last, request, answer));
+            leader_state
+                .waiting
+                .push_back((last_index, request, answer));
         }
         self.confirm(out);
     }
@@ -237,10 +246,10 @@ impl<T: Clone> Replica<T> {
             return;
         };
         let follower = &mut leader_state.followers[to as usize];
-        let on_the_way = follower.sent - follower.stored.unwrap_or(follower.sent);
-        let waiting = leader_state.released.saturating_sub(follower.sent) as usize;
-        let entries = self.log.after(follower.sent, BATCH.min(waiting));
-        if entries.is_empty() || on_the_way >= WINDOW {
+        let in_flight = follower.sent - follower.stored.unwrap_or(follower.sent);
+        let unsent_count = leader_state.released.saturating_sub(follower.sent) as usize;
+        let entries = self.log.after(follower.sent, MAX_BATCH.min(unsent_count));
+        if entries.is_empty() || in_flight >= MAX_IN_FLIGHT {
             return;
         }
         let message = Message::Entries {
@@ -269,12 +278,12 @@ impl<T: Clone> Replica<T> {
                 Some(_) => follower.has_advanced = false,
             }
         }
-        self.announce(out);
+        self.announce_commit_index(out);
         out.push(Output::timer(Timer::Repeat, self.settings.heartbeat));
     }
 
     /// Announces the commit index to the followers, if their reads depend on it.
-    fn announce(&self, out: &mut Vec<Output<T>>) {
+    fn announce_commit_index(&self, out: &mut Vec<Output<T>>) {
         if let Role::Leader(leader_state) = &self.role
             && self.settings.shows_only_confirmed()
         {
@@ -317,10 +326,10 @@ impl<T: Clone> Replica<T> {
             return;
         };
         let follower = &mut leader_state.followers[from as usize];
-        let before = follower
+        let previous_index = follower
             .stored
             .replace(index.max(follower.stored.unwrap_or(0)));
-        follower.has_advanced = before != follower.stored;
+        follower.has_advanced = previous_index != follower.stored;
         follower.sent = follower.sent.max(index);
         follower.is_streaming |=
             follower.sent >= leader_state.released && self.present & 1 << from != 0;
@@ -330,10 +339,10 @@ impl<T: Clone> Replica<T> {
 
     /// Handles a log mismatch by rewinding to the last entry that may match.
     pub(super) fn handle_mismatch(&mut self, from: u32, last: Position, out: &mut Vec<Output<T>>) {
-        let common = last.index.min(self.log.up_to_term(last.term));
+        let common_index = last.index.min(self.log.up_to_term(last.term));
         if let Role::Leader(leader_state) = &mut self.role {
             let follower = &mut leader_state.followers[from as usize];
-            follower.sent = common.max(follower.stored.unwrap_or(0));
+            follower.sent = common_index.max(follower.stored.unwrap_or(0));
             self.probe(from, out);
         }
     }
@@ -343,26 +352,26 @@ impl<T: Clone> Replica<T> {
         if std::mem::replace(&mut self.present, present) != present
             && let Role::Leader(leader_state) = &mut self.role
         {
-            for (number, follower) in leader_state.followers.iter_mut().enumerate() {
-                follower.is_streaming &= present & 1 << number != 0;
+            for (replica, follower) in leader_state.followers.iter_mut().enumerate() {
+                follower.is_streaming &= present & 1 << replica != 0;
             }
         }
     }
 
     /// Tells the monitor which followers have every acknowledged write. Later writes wait for these followers.
-    pub(super) fn report_in_sync(&self, asked: Instant, out: &mut Vec<Output<T>>) {
+    pub(super) fn report_in_sync(&self, inquiry_time: Instant, out: &mut Vec<Output<T>>) {
         let Role::Leader(leader_state) = &self.role else {
             return;
         };
-        let has_all = |replica: &u32| {
+        let has_caught_up = |replica: &u32| {
             leader_state.followers[*replica as usize].stored >= Some(leader_state.visible_index())
         };
-        let caught_up = self.others().filter(has_all);
+        let caught_up = self.others().filter(has_caught_up);
         let message = Message::Ping {
             term: self.term,
             leader: self.me,
             present: self.present & caught_up.fold(0, |bits, replica| bits | 1 << replica),
-            heard: Some(asked),
+            heard: Some(inquiry_time),
         };
         let to = self.settings.replicas;
         out.push(Output::Send { to, message });
@@ -374,32 +383,34 @@ impl<T: Clone> Replica<T> {
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let present = leader_state
+        let live_followers = leader_state
             .followers
             .iter()
             .enumerate()
-            .filter(|(number, _)| *number != self.me as usize && self.present & 1 << number != 0);
+            .filter(|(replica, _)| {
+                *replica != self.me as usize && self.present & 1 << replica != 0
+            });
         // A returning follower must catch up before writes wait for it again.
         let is_sync = self.settings.acknowledge == Acknowledge::Sync;
-        let stored = present.filter_map(|(_, follower)| {
+        let stored_indexes = live_followers.filter_map(|(_, follower)| {
             let stored = follower.stored.unwrap_or(0);
             (stored >= leader_state.confirmed || is_sync && follower.is_streaming).then_some(stored)
         });
-        let copied = match self.settings.acknowledge {
+        let replicated_index = match self.settings.acknowledge {
             Acknowledge::Async => None,
-            Acknowledge::SemiSync => stored.max(),
-            Acknowledge::Sync => stored.min(),
+            Acknowledge::SemiSync => stored_indexes.max(),
+            Acknowledge::Sync => stored_indexes.min(),
         };
-        let furthest = self
+        let version_bound = self
             .settings
             .versions
-            .and_then(|most| leader_state.version_bound_index(most));
-        let limits = copied.into_iter().chain(furthest);
+            .and_then(|max_lag| leader_state.version_bound_index(max_lag));
+        let limits = replicated_index.into_iter().chain(version_bound);
         if self.min_in_sync > 1 {
             local_index = local_index.min(leader_state.stored_by(self.min_in_sync - 1));
         }
-        let before = leader_state.confirmed;
-        leader_state.confirmed = before.max(limits.fold(local_index, u64::min));
+        let old_confirmed = leader_state.confirmed;
+        leader_state.confirmed = old_confirmed.max(limits.fold(local_index, u64::min));
         self.log.apply(leader_state.confirmed);
         while let Some((index, ..)) = leader_state.waiting.front()
             && *index <= leader_state.confirmed
@@ -407,8 +418,8 @@ impl<T: Clone> Replica<T> {
         {
             out.push(Output::Reply { request, answer });
         }
-        if leader_state.confirmed > before {
-            self.announce(out);
+        if leader_state.confirmed > old_confirmed {
+            self.announce_commit_index(out);
         }
     }
 }

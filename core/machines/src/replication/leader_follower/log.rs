@@ -34,11 +34,11 @@ pub(super) struct Log {
     entries: Vec<Entry>,
     /// Volatile: the last index that is on disk.
     durable: u64,
-    /// Volatile: records since the process started.
+    /// Volatile: the number of records issued since the process started.
     records: u64,
     /// Volatile: the sequence number of each unsynced record, and the last log index that it makes durable.
     writing: VecDeque<(u64, u64)>,
-    /// Volatile: values of the keys, from the entries up to `applied`, each with the index of its entry.
+    /// Volatile: each key's value as of index `applied`, with the index of the entry that wrote the value.
     table: SortedMap<u32, (u32, u64)>,
     /// Volatile: the last applied index.
     applied: u64,
@@ -72,19 +72,21 @@ impl Log {
             }
         }
         disk.records = records.len();
-        let synced = disk.entries.len().min(self.durable as usize);
-        let rest = self.entries[synced..].iter().zip(&disk.entries[synced..]);
-        let unchanged = synced
-            + rest
+        let synced_len = disk.entries.len().min(self.durable as usize);
+        let unsynced_pairs = self.entries[synced_len..]
+            .iter()
+            .zip(&disk.entries[synced_len..]);
+        let unchanged_len = synced_len
+            + unsynced_pairs
                 .take_while(|(in_memory, stored)| in_memory == stored)
                 .count();
-        self.truncate(unchanged as u64);
+        self.truncate(unchanged_len as u64);
         self.entries
-            .extend_from_slice(&self.checkpoint.entries[unchanged..]);
+            .extend_from_slice(&self.checkpoint.entries[unchanged_len..]);
         self.writing.clear();
         (self.records, self.durable) = (0, self.last().index);
         self.apply(self.durable);
-        unchanged as u64
+        unchanged_len as u64
     }
 
     /// The latest term for which the replica was appointed before its last recovery.
@@ -99,7 +101,7 @@ impl Log {
         self.records
     }
 
-    /// Appends an entry. Returns its record.
+    /// Appends an entry, and returns the record to persist.
     pub(super) fn append(&mut self, entry: Entry) -> Record {
         self.entries.push(entry);
         self.ahead.insert(entry.key, self.last().index);
@@ -107,7 +109,7 @@ impl Log {
         Record::Appended(entry)
     }
 
-    /// Drops the entries after an index. Returns the record, unless there are none.
+    /// Drops the entries after index `after`. Returns the record to persist, or `None` if nothing was dropped.
     pub(super) fn truncate(&mut self, after: u64) -> Option<Record> {
         if after >= self.last().index {
             return None;
@@ -129,12 +131,12 @@ impl Log {
     /// Reverts the applied entries after an index.
     fn unapply(&mut self, after: u64) {
         while self.applied > after
-            && let Some(previous) = self.undo.pop()
+            && let Some(previous_index) = self.undo.pop()
         {
             self.applied -= 1;
             let key = self.entries[self.applied as usize].key;
-            match self.entries.get((previous as usize).wrapping_sub(1)) {
-                Some(entry) => self.table.insert(key, (entry.value, previous)),
+            match self.entries.get((previous_index as usize).wrapping_sub(1)) {
+                Some(entry) => self.table.insert(key, (entry.value, previous_index)),
                 None => self.table.remove(&key),
             };
         }
@@ -171,8 +173,8 @@ impl Log {
 
     /// The applied value of a key, and the index that wrote it, or 0.
     pub(super) fn version(&self, key: u32) -> (Option<u32>, u64) {
-        let found = self.table.get(&key);
-        found.map_or((None, 0), |(value, index)| (Some(*value), *index))
+        let entry = self.table.get(&key);
+        entry.map_or((None, 0), |(value, index)| (Some(*value), *index))
     }
 
     /// The value of a key including unapplied entries, and the index of the unapplied entry that wrote it, or 0.
@@ -183,7 +185,7 @@ impl Log {
         }
     }
 
-    /// The last entry.
+    /// The position of the last entry.
     pub(super) fn last(&self) -> Position {
         self.at(self.entries.len() as u64)
     }
@@ -197,13 +199,13 @@ impl Log {
         })
     }
 
-    /// Up to `most` entries after `index`.
-    pub(super) fn after(&self, index: u64, most: usize) -> &[Entry] {
-        let rest = &self.entries[index as usize..];
-        &rest[..rest.len().min(most)]
+    /// Returns up to `limit` entries after `index`.
+    pub(super) fn after(&self, index: u64, limit: usize) -> &[Entry] {
+        let suffix = &self.entries[index as usize..];
+        &suffix[..suffix.len().min(limit)]
     }
 
-    /// Number of entries of that term or an earlier one. Terms never fall along a log.
+    /// Number of entries from `term` or earlier. Binary search works because terms never decrease along the log.
     pub(super) fn up_to_term(&self, term: u64) -> u64 {
         self.entries.partition_point(|entry| entry.term <= term) as u64
     }

@@ -1,7 +1,8 @@
 //! Monitor: pings all replicas, and promotes a new leader when the current one times out or steps down.
 //!
-//! With synchronous replication it promotes only an in-sync replica, which has every acknowledged write. As in Patroni's synchronous
-//! mode, a follower leaves that set durably before the leader stops waiting for it, and rejoins after the leader waits for it again.
+//! With synchronous replication, the monitor promotes only an in-sync replica, which has every acknowledged write. As in Patroni's synchronous mode, a
+//! follower's removal from the in-sync set is persisted before the leader stops waiting for that follower. The follower rejoins the set only after the
+//! leader waits for it again.
 
 use std::cmp::Reverse;
 
@@ -16,7 +17,7 @@ pub struct Monitor {
     settings: LeaderFollowerSettings,
     /// Durable: the current term.
     term: u64,
-    /// Durable: the leader of that term.
+    /// Durable: the leader of the current term.
     leader: u32,
     /// Durable: the in-sync replicas, as a bit mask; 0 unless replication is synchronous.
     in_sync: u32,
@@ -29,15 +30,15 @@ pub struct Monitor {
 /// The last response of a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct LastResponse {
-    /// Its failure detector, on the monitor's clock.
+    /// The replica's failure detector, which uses the monitor's clock.
     detector: FixedTimeout,
     /// The time of the response, by the replica's clock.
     stamp: Option<Instant>,
-    /// Last entry of its log.
+    /// Position of the replica's last durable log entry.
     last: Position,
-    /// False if it has reported that it is not leading the term for which it was appointed.
+    /// False if the replica has reported that it does not lead the term for which it was appointed.
     leads: bool,
-    /// The last time at which the leader may have been told to exclude it from acknowledgements.
+    /// The last time at which the leader may have been told not to wait for this replica.
     excluded_at: Instant,
 }
 
@@ -60,11 +61,11 @@ impl Monitor {
         log: &[Record],
         out: &mut Vec<Output<T>>,
     ) -> Self {
-        let appointed = log.iter().rev().find_map(|record| match record {
+        let last_appointment = log.iter().rev().find_map(|record| match record {
             Record::Appointed { term, leader } => Some((*term, *leader)),
             Record::Appended(_) | Record::Truncated(_) => None,
         });
-        let (term, leader) = appointed.unwrap_or_default();
+        let (term, leader) = last_appointment.unwrap_or_default();
         out.push(Output::timer(Timer::Ask, Span::ZERO));
         Self {
             settings,
@@ -82,26 +83,26 @@ impl Monitor {
     /// Replaces a failed leader, then pings every replica.
     pub(super) fn ping_replicas<T>(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         // After a start, give every replica a full timeout to respond.
-        let unheard = || LastResponse::at(now, self.settings.timeout);
+        let initial_response = || LastResponse::at(now, self.settings.timeout);
         self.replicas
-            .resize_with(self.settings.replicas as usize, unheard);
-        let term = self.term;
+            .resize_with(self.settings.replicas as usize, initial_response);
+        let previous_term = self.term;
         if !self.has_live_leader(now)
-            && let Some(next) = self.most_recent(now)
+            && let Some(new_leader) = self.best_candidate(now)
         {
-            self.appoint(next, out);
+            self.appoint(new_leader, out);
         }
-        let numbers = 0..self.settings.replicas;
-        let present = numbers
+        let replica_ids = 0..self.settings.replicas;
+        let live_replicas = replica_ids
             .clone()
-            .filter(|replica| self.is_present(now, *replica));
-        let present = present.fold(0, |bits, replica| bits | 1 << replica);
-        let in_sync = self.remaining_in_sync(present, term == 0);
-        if in_sync != self.in_sync || in_sync != 0 && term != self.term {
+            .filter(|replica| self.is_live(now, *replica));
+        let live_mask = live_replicas.fold(0, |bits, replica| bits | 1 << replica);
+        let in_sync = self.remaining_in_sync(live_mask, previous_term == 0);
+        if in_sync != self.in_sync || in_sync != 0 && previous_term != self.term {
             self.set_in_sync(in_sync, out);
         }
-        let present = present | in_sync;
-        for to in numbers {
+        let present = live_mask | in_sync;
+        for to in replica_ids {
             if present & 1 << to == 0 {
                 self.replicas[to as usize].excluded_at = now;
             }
@@ -122,15 +123,15 @@ impl Monitor {
     }
 
     /// The in-sync replicas without the unresponsive ones. The set is unchanged while the leader is unresponsive too.
-    fn remaining_in_sync(&self, present: u32, is_first_term: bool) -> u32 {
-        let leader = 1 << self.leader;
-        let in_sync = self.in_sync | leader;
-        let remaining = in_sync & present;
+    fn remaining_in_sync(&self, live_mask: u32, is_first_term: bool) -> u32 {
+        let leader_bit = 1 << self.leader;
+        let in_sync = self.in_sync | leader_bit;
+        let remaining = in_sync & live_mask;
         if self.settings.acknowledge != Acknowledge::Sync {
             0
         } else if is_first_term {
-            present
-        } else if present & leader != 0 && remaining.count_ones() >= self.min_in_sync {
+            live_mask
+        } else if live_mask & leader_bit != 0 && remaining.count_ones() >= self.min_in_sync {
             remaining
         } else {
             in_sync
@@ -147,12 +148,13 @@ impl Monitor {
     }
 
     /// Adds the followers that the leader reports as caught up, unless they were excluded since the inquiry.
-    fn readmit<T>(&mut self, caught_up: u32, asked: Instant, out: &mut Vec<Output<T>>) {
+    fn readmit<T>(&mut self, caught_up: u32, inquiry_time: Instant, out: &mut Vec<Output<T>>) {
         let replicas = self.replicas.iter().enumerate();
-        let awaited = replicas.filter(|(_, heard)| heard.excluded_at < asked);
-        let joined = caught_up & awaited.fold(0, |bits, (replica, _)| bits | 1 << replica);
-        if self.in_sync != 0 && joined & !self.in_sync != 0 {
-            self.set_in_sync(self.in_sync | joined, out);
+        let not_excluded = replicas.filter(|(_, response)| response.excluded_at < inquiry_time);
+        let rejoined_mask =
+            caught_up & not_excluded.fold(0, |bits, (replica, _)| bits | 1 << replica);
+        if self.in_sync != 0 && rejoined_mask & !self.in_sync != 0 {
+            self.set_in_sync(self.in_sync | rejoined_mask, out);
         }
     }
 
@@ -166,12 +168,12 @@ impl Monitor {
         if let Message::Ping {
             term,
             present,
-            heard: Some(asked),
+            heard: Some(inquiry_time),
             ..
         } = *message
             && term == self.term
         {
-            return self.readmit(present, asked, out);
+            return self.readmit(present, inquiry_time, out);
         }
         let Message::Pong {
             term,
@@ -183,20 +185,20 @@ impl Monitor {
             return;
         };
         let is_appointed = (from, term) == (self.leader, self.term);
-        let Some(heard) = self.replicas.get_mut(from as usize) else {
+        let Some(response) = self.replicas.get_mut(from as usize) else {
             return;
         };
-        heard.detector.heard(now);
-        (heard.stamp, heard.last) = (Some(at), last);
+        response.detector.heard(now);
+        (response.stamp, response.last) = (Some(at), last);
         if is_appointed {
-            heard.leads = leads;
+            response.leads = leads;
         }
     }
 
     pub(super) fn configure(&mut self, settings: LeaderFollowerSettings) {
         self.settings = settings;
-        for heard in &mut self.replicas {
-            heard.detector.configure(settings.timeout);
+        for response in &mut self.replicas {
+            response.detector.configure(settings.timeout);
         }
     }
 
@@ -206,11 +208,11 @@ impl Monitor {
     }
 
     fn has_live_leader(&self, now: Instant) -> bool {
-        let leads = self.replicas[self.leader as usize].leads;
-        self.term > 0 && leads && self.is_present(now, self.leader)
+        let is_leading = self.replicas[self.leader as usize].leads;
+        self.term > 0 && is_leading && self.is_live(now, self.leader)
     }
 
-    fn is_present(&self, now: Instant, replica: u32) -> bool {
+    fn is_live(&self, now: Instant, replica: u32) -> bool {
         self.replicas[replica as usize].detector.is_up(now)
     }
 
@@ -221,9 +223,10 @@ impl Monitor {
     }
 
     /// The responsive, eligible replica with the most up-to-date log.
-    fn most_recent(&self, now: Instant) -> Option<u32> {
-        let present = (0..self.settings.replicas).filter(|replica| self.is_present(now, *replica));
-        present
+    fn best_candidate(&self, now: Instant) -> Option<u32> {
+        let live_replicas =
+            (0..self.settings.replicas).filter(|replica| self.is_live(now, *replica));
+        live_replicas
             .filter(|replica| self.may_lead(*replica))
             .max_by_key(|replica| (self.replicas[*replica as usize].last, Reverse(*replica)))
     }

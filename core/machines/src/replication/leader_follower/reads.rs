@@ -21,7 +21,7 @@ use crate::replication::waiting::Waiting;
 /// A follower's state for serving reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct FollowerReads<T> {
-    /// Reads that wait for an index, each with its key.
+    /// Reads that wait for a log index to be applied, as `(request, key)` pairs.
     waiting: Waiting<u64, (T, u32)>,
     /// Leader positions not yet applied here, each with the time of its inquiry.
     ahead: VecDeque<(Instant, u64)>,
@@ -53,7 +53,7 @@ impl<T> FollowerReads<T> {
     /// True if staleness is at most `bound`.
     fn is_within(&self, now: Instant, bound: Span) -> bool {
         self.complete
-            .is_some_and(|complete| now <= complete + bound)
+            .is_some_and(|fresh_as_of| now <= fresh_as_of + bound)
     }
 }
 
@@ -66,19 +66,20 @@ impl<T: Clone> Replica<T> {
         (key, seen): (u32, u64),
         out: &mut Vec<Output<T>>,
     ) {
-        let may_answer = match self.settings.reads {
+        let can_serve_locally = match self.settings.reads {
             Reads::Leader => false,
             Reads::Any => true,
             Reads::OwnWrites | Reads::Causal => {
-                let is_there = seen <= self.reached() && !self.is_ahead();
-                if !is_there && self.settings.wait > Span::ZERO {
+                let has_caught_up =
+                    seen <= self.readable_index() && !self.has_applied_unconfirmed();
+                if !has_caught_up && self.settings.wait > Span::ZERO {
                     return self.wait_for_log(now, request, (key, seen), out);
                 }
-                is_there
+                has_caught_up
             }
             Reads::Bounded => self.follows.is_within(now, self.settings.bound),
         };
-        let answer = if may_answer {
+        let answer = if can_serve_locally {
             self.value_of(key)
         } else {
             self.redirect()
@@ -95,7 +96,7 @@ impl<T: Clone> Replica<T> {
     pub(super) fn pending_value(&self, key: u32) -> Answer {
         match self.log.newest(key) {
             (_, 0) => self.value_of(key),
-            ahead => self.answer_of(ahead),
+            unapplied_version => self.answer_of(unapplied_version),
         }
     }
 
@@ -128,7 +129,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// The last applied index that is known to match the current leader's log.
-    fn reached(&self) -> u64 {
+    fn readable_index(&self) -> u64 {
         self.log.applied().min(self.matched)
     }
 
@@ -141,26 +142,26 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// True if it has applied more than reads may show, as after a restart or under a new leader.
-    fn is_ahead(&self) -> bool {
+    /// True if this follower has applied entries that reads must not see yet, for example after a restart or a leader change.
+    fn has_applied_unconfirmed(&self) -> bool {
         self.settings.shows_only_confirmed() && self.log.applied() > self.applicable_index()
     }
 
     pub(super) fn apply_entries(&mut self) {
-        let ready = self.log.durable().min(self.applicable_index());
-        self.log.apply(ready.min(self.apply_limit));
+        let ready_index = self.log.durable().min(self.applicable_index());
+        self.log.apply(ready_index.min(self.apply_limit));
     }
 
     /// Handles the leader's commit announcement.
     pub(super) fn learn_confirmed(&mut self, last: Position, out: &mut Vec<Output<T>>) {
-        self.compare(last);
+        self.advance_match_index(last);
         self.follows.confirmed = self.follows.confirmed.max(last.index);
         self.apply_entries();
         self.catch_up(out);
     }
 
     /// Advances the match index if the log contains the leader's `entry`.
-    fn compare(&mut self, entry: Position) {
+    fn advance_match_index(&mut self, entry: Position) {
         if self.log.at(entry.index) == entry {
             self.matched = self.matched.max(entry.index);
         }
@@ -168,15 +169,15 @@ impl<T: Clone> Replica<T> {
 
     /// Updates the staleness bound and serves waiting reads, after entries were applied.
     pub(super) fn catch_up(&mut self, out: &mut Vec<Output<T>>) {
-        let reached = self.reached();
-        while let Some((asked, index)) = self.follows.ahead.front()
-            && *index <= reached
+        let last_readable = self.readable_index();
+        while let Some((inquiry_time, index)) = self.follows.ahead.front()
+            && *index <= last_readable
         {
-            self.follows.complete = Some(*asked);
+            self.follows.complete = Some(*inquiry_time);
             self.follows.ahead.pop_front();
         }
-        while !self.is_ahead()
-            && let Some((request, key)) = self.follows.waiting.take(0..=reached)
+        while !self.has_applied_unconfirmed()
+            && let Some((request, key)) = self.follows.waiting.take(0..=last_readable)
         {
             let answer = self.value_of(key);
             out.push(Output::Reply { request, answer });
@@ -185,12 +186,12 @@ impl<T: Clone> Replica<T> {
 
     /// Redirects timed-out reads to the leader.
     pub(super) fn redirect_timed_out(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let (late, next) = self.follows.waiting.take_late(now);
-        out.extend(late.into_iter().map(|(request, _)| {
+        let (timed_out, next_timeout) = self.follows.waiting.take_timed_out(now);
+        out.extend(timed_out.into_iter().map(|(request, _)| {
             let answer = self.redirect();
             Output::Reply { request, answer }
         }));
-        out.extend(next.map(|span| Output::timer(Timer::Refer, span)));
+        out.extend(next_timeout.map(|span| Output::timer(Timer::Refer, span)));
     }
 
     /// Serves all waiting reads after a promotion to leader.
@@ -228,7 +229,7 @@ impl<T: Clone> Replica<T> {
 
     /// Handles the leader's response to the inquiry sent at `at`.
     pub(super) fn learn_latest(&mut self, at: Instant, last: Position, out: &mut Vec<Output<T>>) {
-        self.compare(last);
+        self.advance_match_index(last);
         self.follows.ahead.push_back((at, last.index));
         self.catch_up(out);
     }

@@ -26,10 +26,10 @@ struct Group {
     /// Pending events by time, each with its process and incarnation.
     events: BTreeMap<(Instant, u32), (u32, u32, Event)>,
     count: u32,
-    /// Pairs that cannot reach each other.
+    /// Pairs of processes that a network partition separates.
     cut: BTreeSet<(u32, u32)>,
     replies: BTreeMap<u32, Answer>,
-    /// The last request.
+    /// The ID of the last request sent.
     asked: u32,
 }
 
@@ -63,7 +63,7 @@ impl Group {
         let (mut out, disk) = (Vec::new(), &self.disks[process as usize]);
         let machine = LeaderFollower::recover(self.settings, process, disk, &mut out);
         self.processes[process as usize] = Some(machine);
-        self.perform(process, out);
+        self.handle_outputs(process, out);
     }
 
     /// Crashes a process, dropping its unsynced records.
@@ -73,48 +73,49 @@ impl Group {
         self.written[process as usize] = 0;
     }
 
-    fn after(&mut self, millis: u64, process: u32, event: Event) {
+    fn schedule(&mut self, millis: u64, process: u32, event: Event) {
         self.count += 1;
-        let at = self.now + Span::from_millis(millis);
-        let life = self.lives[process as usize];
-        self.events.insert((at, self.count), (process, life, event));
+        let event_time = self.now + Span::from_millis(millis);
+        let incarnation = self.lives[process as usize];
+        self.events
+            .insert((event_time, self.count), (process, incarnation, event));
     }
 
-    fn perform(&mut self, process: u32, outputs: Vec<Output<u32>>) {
-        let mut writes = false;
+    fn handle_outputs(&mut self, process: u32, outputs: Vec<Output<u32>>) {
+        let mut awaits_sync = false;
         for output in outputs {
             match output {
                 Output::Persist(record) => {
                     self.written[process as usize] += 1;
                     let records = self.written[process as usize];
                     // The record is durable a millisecond later, unless the process crashes first.
-                    self.after(1, process, Event::Leave(Output::Persist(record)));
-                    self.after(1, process, Event::Synced(records));
-                    writes = true;
+                    self.schedule(1, process, Event::Leave(Output::Persist(record)));
+                    self.schedule(1, process, Event::Synced(records));
+                    awaits_sync = true;
                 }
-                Output::Send { .. } | Output::Reply { .. } if writes => {
-                    self.after(1, process, Event::Leave(output));
+                Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
+                    self.schedule(1, process, Event::Leave(output));
                 }
-                output => self.leave(process, output),
+                output => self.execute_output(process, output),
             }
         }
     }
 
-    fn leave(&mut self, process: u32, output: Output<u32>) {
+    fn execute_output(&mut self, process: u32, output: Output<u32>) {
         match output {
             Output::Send { to, message } => {
                 let from = process;
-                self.after(1, to, Event::Arrive { from, message });
+                self.schedule(1, to, Event::Arrive { from, message });
             }
             Output::Reply { request, answer } => {
                 self.replies.insert(request, answer);
             }
             Output::Persist(record) => self.disks[process as usize].push(record),
             Output::SetTimer { timer, min, .. } => {
-                let set = self.timers.entry((process, timer)).or_default();
-                *set += 1;
-                let event = Event::Timer(timer, *set);
-                self.after(min.0 / 1_000_000, process, event);
+                let generation = self.timers.entry((process, timer)).or_default();
+                *generation += 1;
+                let event = Event::Timer(timer, *generation);
+                self.schedule(min.0 / 1_000_000, process, event);
             }
             Output::CancelTimer(timer) => {
                 *self.timers.entry((process, timer)).or_default() += 1;
@@ -128,9 +129,9 @@ impl Group {
         while let Some(entry) = self.events.first_entry()
             && entry.key().0 <= end
         {
-            let ((at, _), (process, life, event)) = entry.remove_entry();
-            self.now = at;
-            if life == self.lives[process as usize] {
+            let ((event_time, _), (process, incarnation, event)) = entry.remove_entry();
+            self.now = event_time;
+            if incarnation == self.lives[process as usize] {
                 self.handle_event(process, event);
             }
         }
@@ -139,12 +140,12 @@ impl Group {
 
     fn handle_event(&mut self, process: u32, event: Event) {
         let input = match event {
-            Event::Leave(output) => return self.leave(process, output),
+            Event::Leave(output) => return self.execute_output(process, output),
             Event::Arrive { from, .. } if self.is_partitioned(from, process) => return,
             Event::Arrive { from, message } => Input::Received { from, message },
             Event::Synced(records) => Input::Synced { records },
-            Event::Timer(timer, set) => {
-                if self.timers[&(process, timer)] != set {
+            Event::Timer(timer, generation) => {
+                if self.timers[&(process, timer)] != generation {
                     return;
                 }
                 Input::Timer(timer)
@@ -162,7 +163,7 @@ impl Group {
         if let Some(machine) = &mut self.processes[process as usize] {
             machine.step(self.now, input, &mut out);
         }
-        self.perform(process, out);
+        self.handle_outputs(process, out);
     }
 
     /// Sends a request to a replica, and runs for ten milliseconds.
@@ -201,9 +202,9 @@ impl Group {
         self.ask(replica, Request::Read { key: 1, seen: 0 })
     }
 
-    fn replica(&self, number: u32) -> &Replica<u32> {
-        let Some(LeaderFollower::Replica(replica)) = &self.processes[number as usize] else {
-            panic!("{number} is no replica that runs");
+    fn replica(&self, index: u32) -> &Replica<u32> {
+        let Some(LeaderFollower::Replica(replica)) = &self.processes[index as usize] else {
+            panic!("{index} is no replica that runs");
         };
         replica
     }
@@ -215,8 +216,8 @@ impl Group {
             .collect()
     }
 
-    fn values(&self, number: u32) -> Vec<u32> {
-        let entries = self.replica(number).entries();
+    fn values(&self, index: u32) -> Vec<u32> {
+        let entries = self.replica(index).entries();
         entries.iter().map(|entry| entry.value).collect()
     }
 }
@@ -230,8 +231,8 @@ fn the_first_replica_leads_and_the_others_copy_it() {
     assert_eq!(group.write(0, 7), WRITTEN);
     assert_eq!(group.write(0, 8), WRITTEN);
     assert_eq!(group.read(0), Some(Reply::Value(Some(8))));
-    let hint = Some(Reply::NotLeader { hint: Some(0) });
-    assert_eq!((group.write(1, 9), group.read(2)), (hint, hint));
+    let redirect = Some(Reply::NotLeader { hint: Some(0) });
+    assert_eq!((group.write(1, 9), group.read(2)), (redirect, redirect));
     for replica in 0..3 {
         assert_eq!(group.values(replica), [7, 8]);
         assert_eq!(group.replica(replica).value(1), Some(8));
@@ -252,12 +253,12 @@ fn followers_serve_reads_if_enabled() {
     assert_eq!(group.read(2), Some(Reply::Value(None)), "behind");
 }
 
-/// A group with this follower read mode, and this timeout for reads that wait for a session's position.
-fn with_read_mode(reads: Reads, wait: u64) -> Group {
+/// Creates a group with the given follower read mode. A read waits up to `wait_ms` for its session's position.
+fn with_read_mode(reads: Reads, wait_ms: u64) -> Group {
     let mut group = Group::new(Acknowledge::Async, false);
     group.configure(LeaderFollowerSettings {
         reads,
-        wait: Span::from_millis(wait),
+        wait: Span::from_millis(wait_ms),
         ..group.settings
     });
     group
@@ -373,27 +374,27 @@ fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
         [7, 8, 9].map(|value| group.write(0, value)),
         [written, written, None]
     );
-    let third = group.asked;
+    let third_write = group.asked;
     assert_eq!(group.read(2), Some(Reply::Value(None)), "two behind");
     group.run(700);
-    assert_eq!(group.replies[&third].reply, Reply::Written);
+    assert_eq!(group.replies[&third_write].reply, Reply::Written);
     assert_eq!(group.read(2), REDIRECTED);
 }
 
 #[test]
 fn compare_and_set_sees_unapplied_writes() {
     let mut group = Group::new(Acknowledge::Sync, false);
-    let set = |expected, value| Request::CompareAndSet {
+    let cas = |expected, value| Request::CompareAndSet {
         key: 1,
         expected,
         value,
     };
-    assert_eq!(group.ask(0, set(None, 7)), WRITTEN);
-    assert_eq!(group.ask(0, set(Some(6), 8)), Some(Reply::Other));
-    assert_eq!(group.ask(0, set(Some(7), 8)), WRITTEN);
+    assert_eq!(group.ask(0, cas(None, 7)), WRITTEN);
+    assert_eq!(group.ask(0, cas(Some(6), 8)), Some(Reply::Other));
+    assert_eq!(group.ask(0, cas(Some(7), 8)), WRITTEN);
     group.cut.extend([(0, 1), (0, 2)]);
-    assert_eq!(group.ask(0, set(Some(8), 9)), None, "nobody else has it");
-    assert_eq!(group.ask(0, set(Some(8), 10)), None, "9 comes first");
+    assert_eq!(group.ask(0, cas(Some(8), 9)), None, "nobody else has it");
+    assert_eq!(group.ask(0, cas(Some(8), 10)), None, "9 comes first");
     group.cut.clear();
     group.run(300);
     assert_eq!(group.values(1), [7, 8, 9]);
@@ -480,7 +481,7 @@ fn a_restarted_leader_needs_a_new_promotion() {
 }
 
 /// Partitions the leader from the other replicas and the monitor, but not from its clients.
-fn split(fencing: bool) -> Group {
+fn isolate_leader(fencing: bool) -> Group {
     let mut group = Group::new(Acknowledge::Async, fencing);
     assert_eq!(group.write(0, 7), WRITTEN);
     group.cut.extend([(0, 1), (0, 2), (0, MONITOR)]);
@@ -490,7 +491,7 @@ fn split(fencing: bool) -> Group {
 
 #[test]
 fn a_failover_without_fencing_causes_split_brain() {
-    let mut group = split(false);
+    let mut group = isolate_leader(false);
     assert_eq!(group.leaders(), [0, 1]);
     assert_eq!((group.write(0, 8), group.write(1, 9)), (WRITTEN, WRITTEN));
     group.cut.clear();
@@ -539,7 +540,7 @@ fn a_lagging_follower_gets_the_log_in_batches() {
 
 #[test]
 fn logs_that_diverged_twice_converge() {
-    let mut group = split(false);
+    let mut group = isolate_leader(false);
     assert_eq!(group.write(0, 8), WRITTEN);
     assert_eq!(group.write(1, 9), WRITTEN);
     // The second leader also fails with an unreplicated entry.

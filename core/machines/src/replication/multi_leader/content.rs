@@ -107,7 +107,7 @@ impl Crdt {
         self.content = effect.apply(self.content);
     }
 
-    /// Changes the record of an item. Returns the effect on the set.
+    /// Applies `change` to an item's add and remove history. Returns `Add` if the item is then in the set, and `Remove` otherwise.
     fn update_item(&mut self, item: u8, change: impl FnOnce(&mut Item)) -> Update {
         let tags = self.items.entry(item).or_default();
         change(tags);

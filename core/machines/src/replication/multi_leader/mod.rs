@@ -55,7 +55,7 @@ pub use vector::{Dot, Vector};
 use versions::Versions;
 
 /// Maximum number of writes per message.
-const BATCH: usize = 64;
+const MAX_BATCH: usize = 64;
 
 /// The conflict resolution strategy for concurrent writes to a key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -248,7 +248,7 @@ pub struct MultiLeader<T> {
     shown: Vector,
     /// Writes received out of order, buffered until their predecessors arrive.
     out_of_order: SortedMap<Dot, Write>,
-    /// The write of each unsynced record.
+    /// The IDs of the writes whose records are not durable yet, oldest first.
     syncing: VecDeque<Dot>,
     /// Number of records that have become durable since the process started.
     synced: u64,
@@ -321,8 +321,8 @@ impl<T> MultiLeader<T> {
                 out.push(Output::Reply { request, answer });
             }
             Input::Received { from, message } => match message {
-                Message::Writes(writes) => self.take(&writes, out),
-                Message::Digest(theirs) => self.send_missing(from, &theirs, out),
+                Message::Writes(writes) => self.receive_writes(&writes, out),
+                Message::Digest(digest) => self.send_missing(from, &digest, out),
             },
             Input::Timer(Timer::Release(number)) => {
                 self.released = self.released.max(number);
@@ -362,13 +362,14 @@ impl<T> MultiLeader<T> {
 
     /// Rejects timed-out reads.
     fn reject_timed_out(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let (late, next) = self.waiting.take_late(now);
+        let (timed_out, next_timeout) = self.waiting.take_timed_out(now);
         let answer = Reply::Behind;
         out.extend(
-            late.into_iter()
+            timed_out
+                .into_iter()
                 .map(|request| Output::Reply { request, answer }),
         );
-        out.extend(next.map(|span| Output::timer(Timer::Refuse, span)));
+        out.extend(next_timeout.map(|span| Output::timer(Timer::Refuse, span)));
     }
 
     /// Accepts a client write, and returns its timestamp.
@@ -379,27 +380,27 @@ impl<T> MultiLeader<T> {
         value: u32,
         out: &mut Vec<Output<T>>,
     ) -> u64 {
-        let before = self.last(self.me);
-        let number = before.number + 1;
-        let latest = if self.settings.hybrid_clock || self.settings.sessions {
+        let last_dot = self.last(self.me);
+        let number = last_dot.number + 1;
+        let clock_floor = if self.settings.hybrid_clock || self.settings.sessions {
             self.latest.max(seen)
         } else {
             0
         };
         // A local write depends on the previous one, even if that is not durable yet.
         let mut after = self.shown;
-        after.add(before);
-        let found = self.pending_content(key);
-        let update = self.settings.data.update(found, value);
+        after.add(last_dot);
+        let old_content = self.pending_content(key);
+        let update = self.settings.data.update(old_content, value);
         let write = Write {
-            dot: Dot { number, ..before },
+            dot: Dot { number, ..last_dot },
             key,
             value,
             update,
-            content: update.map_or(0, |update| update.apply(found)),
-            timestamp: now.0.max(latest + 1),
+            content: update.map_or(0, |update| update.apply(old_content)),
+            timestamp: now.0.max(clock_floor + 1),
             after,
-            replaces: self.replaced_by(key, before),
+            replaces: self.replaced_by(key, last_dot),
         };
         self.keep(write);
         self.persist(write, out);
@@ -413,13 +414,13 @@ impl<T> MultiLeader<T> {
 
     /// The content of a key, including local updates that are not durable yet.
     fn pending_content(&self, key: u32) -> u32 {
-        let Some(shown) = self.content(key) else {
+        let Some(visible_content) = self.content(key) else {
             return 0;
         };
         let unsynced = &self.logs[self.me as usize][self.shown.of(self.me) as usize..];
         let unsynced = unsynced.iter().filter(|write| write.key == key);
         let updates = unsynced.filter_map(|write| write.update);
-        updates.fold(shown, |content, update| update.apply(content))
+        updates.fold(visible_content, |content, update| update.apply(content))
     }
 
     /// The versions that the next write of a key supersedes: all visible ones, and local writes up to `last`.
@@ -446,14 +447,14 @@ impl<T> MultiLeader<T> {
     }
 
     /// Stores replicated writes in sequence order for each origin, and buffers those after a gap.
-    fn take(&mut self, writes: &[Write], out: &mut Vec<Output<T>>) {
+    fn receive_writes(&mut self, writes: &[Write], out: &mut Vec<Output<T>>) {
         for write in writes {
             let last = self.last(write.dot.replica);
             if write.dot > last {
                 self.out_of_order.insert(write.dot, *write);
             }
-            let followers = last.number + 1..;
-            for number in followers {
+            let next_numbers = last.number + 1..;
+            for number in next_numbers {
                 let Some(next) = self.out_of_order.remove(&Dot { number, ..last }) else {
                     break;
                 };
@@ -470,18 +471,18 @@ impl<T> MultiLeader<T> {
     }
 
     /// Sends a peer the durable writes that it is missing, except local ones still delayed by `lag`.
-    fn send_missing(&self, to: u32, theirs: &Vector, out: &mut Vec<Output<T>>) {
+    fn send_missing(&self, to: u32, digest: &Vector, out: &mut Vec<Output<T>>) {
         let missing = (0..self.settings.replicas).flat_map(|replica| {
-            let until = if replica == self.me {
+            let end = if replica == self.me {
                 self.released.min(self.durable.of(replica))
             } else {
                 self.durable.of(replica)
             };
-            let from = theirs.of(replica).min(until);
-            &self.logs[replica as usize][from as usize..until as usize]
+            let start = digest.of(replica).min(end);
+            &self.logs[replica as usize][start as usize..end as usize]
         });
         let missing: Vec<_> = missing.copied().collect();
-        out.extend(missing.chunks(BATCH).map(|writes| {
+        out.extend(missing.chunks(MAX_BATCH).map(|writes| {
             let message = Message::Writes(writes.into());
             Output::Send { to, message }
         }));
@@ -489,16 +490,16 @@ impl<T> MultiLeader<T> {
 
     /// Broadcasts the version vector, and schedules the next anti-entropy round.
     fn exchange(&self, out: &mut Vec<Output<T>>) {
-        let mut has = Vector::default();
-        (0..self.settings.replicas).for_each(|replica| has.add(self.last(replica)));
-        self.send_all(&Message::Digest(has), out);
+        let mut digest = Vector::default();
+        (0..self.settings.replicas).for_each(|replica| digest.add(self.last(replica)));
+        self.send_all(&Message::Digest(digest), out);
         out.push(Output::timer(Timer::Exchange, self.settings.exchange));
     }
 
     fn note_synced(&mut self, records: u64, out: &mut Vec<Output<T>>) {
-        let arrived = records.saturating_sub(self.synced) as usize;
+        let newly_synced = records.saturating_sub(self.synced) as usize;
         self.synced = records;
-        for dot in self.syncing.drain(..arrived.min(self.syncing.len())) {
+        for dot in self.syncing.drain(..newly_synced.min(self.syncing.len())) {
             self.durable.add(dot);
         }
         self.make_visible(out);
@@ -507,12 +508,12 @@ impl<T> MultiLeader<T> {
 
     /// Sends the local writes that are durable and whose replication delay has elapsed.
     fn send(&mut self, out: &mut Vec<Output<T>>) {
-        let until = self.released.min(self.durable.of(self.me)).max(self.sent);
-        let writes = &self.logs[self.me as usize][self.sent as usize..until as usize];
-        for writes in writes.chunks(BATCH) {
+        let end = self.released.min(self.durable.of(self.me)).max(self.sent);
+        let writes = &self.logs[self.me as usize][self.sent as usize..end as usize];
+        for writes in writes.chunks(MAX_BATCH) {
             self.send_all(&Message::Writes(writes.into()), out);
         }
-        self.sent = until;
+        self.sent = end;
     }
 
     fn send_all(&self, message: &Message, out: &mut Vec<Output<T>>) {
@@ -529,28 +530,28 @@ impl<T> MultiLeader<T> {
             self.shown.add(write.dot);
             let versions = self.keys.entry(write.key).or_default();
             let replaced = versions.merge(write, self.settings.conflicts);
-            let counts = replaced.iter().all(|other| other.dot != write.dot);
+            let survives = replaced.iter().all(|other| other.dot != write.dot);
             let others = replaced.iter().filter(|other| other.dot != write.dot);
             self.changes.extend(others.copied().map(Change::Replaced));
-            self.changes.push(Change::Merged(write, counts));
+            self.changes.push(Change::Merged(write, survives));
             let key = write.key;
             if let Some((update, content)) = write.update.zip(self.content(key)) {
                 self.changes.push(Change::Updated(key, update, content));
             }
-            let reached = (key, 0)..=(key, self.timestamp(key));
-            while let Some(request) = self.waiting.take(reached.clone()) {
+            let servable_range = (key, 0)..=(key, self.timestamp(key));
+            while let Some(request) = self.waiting.take(servable_range.clone()) {
                 out.push(self.answer(request, key));
             }
         }
     }
 
     fn next_visible(&self) -> Option<Write> {
-        let mut next = (0..self.settings.replicas).filter_map(|replica| {
-            let shown = self.shown.of(replica);
-            let write = self.logs[replica as usize].get(shown as usize)?;
+        let mut candidates = (0..self.settings.replicas).filter_map(|replica| {
+            let visible_count = self.shown.of(replica);
+            let write = self.logs[replica as usize].get(visible_count as usize)?;
             self.durable.covers(write.dot).then_some(*write)
         });
-        next.find(|write| !self.settings.causal || self.shown.includes(&write.after))
+        candidates.find(|write| !self.settings.causal || self.shown.includes(&write.after))
     }
 
     /// Replaces the settings. The new values apply to subsequent inputs.

@@ -10,10 +10,10 @@ struct Group {
     disks: Vec<Vec<Write>>,
     /// Number of records written since the last restart.
     written: Vec<u64>,
-    /// Receiver, sender and message.
+    /// Messages in flight, as `(receiver, sender, message)`.
     in_flight: Vec<(u32, u32, Message)>,
     now: u64,
-    /// How far each clock is ahead.
+    /// How far each replica's clock is ahead of `now`.
     ahead: [u64; 3],
 }
 
@@ -97,8 +97,8 @@ impl Group {
 
     fn restart(&mut self, me: u32) {
         let disk = &self.disks[me as usize];
-        let fresh = MultiLeader::recover(self.settings, me, disk, &mut Vec::new());
-        self.replicas[me as usize] = fresh;
+        let recovered_replica = MultiLeader::recover(self.settings, me, disk, &mut Vec::new());
+        self.replicas[me as usize] = recovered_replica;
         self.written[me as usize] = 0;
     }
 
@@ -113,7 +113,7 @@ impl Group {
     }
 }
 
-const EVERY: [Conflicts; 3] = [
+const STRATEGIES: [Conflicts; 3] = [
     Conflicts::LastWriteWins,
     Conflicts::Siblings,
     Conflicts::Union,
@@ -121,7 +121,7 @@ const EVERY: [Conflicts; 3] = [
 
 #[test]
 fn a_write_is_confirmed_by_one_replica_and_reaches_the_others_later() {
-    for conflicts in EVERY {
+    for conflicts in STRATEGIES {
         let mut group = Group::of(conflicts);
         group.write(0, 7, 5);
         assert_eq!(group.values(7), [Some(5), None, None]);
@@ -132,31 +132,37 @@ fn a_write_is_confirmed_by_one_replica_and_reaches_the_others_later() {
 
 #[test]
 fn concurrent_writes_resolve_to_the_last_writer_or_to_siblings() {
-    for (conflicts, left) in EVERY.into_iter().zip([vec![6], vec![5, 6], vec![5, 6]]) {
+    for (conflicts, survivors) in STRATEGIES
+        .into_iter()
+        .zip([vec![6], vec![5, 6], vec![5, 6]])
+    {
         let mut group = Group::of(conflicts);
         group.write(0, 7, 5);
         group.write(1, 7, 6);
         group.deliver_all();
-        (0..3).for_each(|me| assert_eq!(group.all(me, 7), left, "{conflicts:?}"));
+        (0..3).for_each(|me| assert_eq!(group.all(me, 7), survivors, "{conflicts:?}"));
     }
 }
 
 #[test]
 fn a_write_supersedes_visible_versions_unless_the_key_is_a_set() {
-    for (conflicts, left) in EVERY.into_iter().zip([vec![8], vec![8], vec![5, 6, 8]]) {
+    for (conflicts, survivors) in STRATEGIES
+        .into_iter()
+        .zip([vec![8], vec![8], vec![5, 6, 8]])
+    {
         let mut group = Group::of(conflicts);
         group.write(0, 7, 5);
         group.write(1, 7, 6);
         group.deliver_all();
         group.write(2, 7, 8);
         group.deliver_all();
-        (0..3).for_each(|me| assert_eq!(group.all(me, 7), left, "{conflicts:?}"));
+        (0..3).for_each(|me| assert_eq!(group.all(me, 7), survivors, "{conflicts:?}"));
     }
 }
 
 #[test]
 fn clock_skew_loses_even_a_causally_later_write() {
-    for (hybrid_clock, left) in [(false, 5), (true, 6)] {
+    for (hybrid_clock, winner) in [(false, 5), (true, 6)] {
         let mut group = Group::new(MultiLeaderSettings {
             hybrid_clock,
             ..MultiLeaderSettings::default()
@@ -166,24 +172,24 @@ fn clock_skew_loses_even_a_causally_later_write() {
         group.deliver_all();
         group.write(1, 7, 6);
         group.deliver_all();
-        assert_eq!(group.values(7), [Some(left); 3]);
+        assert_eq!(group.values(7), [Some(winner); 3]);
     }
 }
 
 #[test]
 fn causal_order_hides_a_write_until_its_dependencies_arrive() {
-    for (causal, out_of_order) in [(false, Some(6)), (true, None)] {
+    for (causal, early_value) in [(false, Some(6)), (true, None)] {
         let mut group = Group::new(MultiLeaderSettings {
             causal,
             ..MultiLeaderSettings::default()
         });
         group.write(0, 1, 5);
-        // To replica 1, not yet to replica 2.
+        // Deliver the write to replica 1, but not yet to replica 2.
         group.deliver(0);
         group.write(1, 2, 6);
-        let answer = group.in_flight.iter().rposition(|(to, ..)| *to == 2);
-        group.deliver(answer.unwrap());
-        assert_eq!(group.replicas[2].value(2), out_of_order);
+        let dependent_write = group.in_flight.iter().rposition(|(to, ..)| *to == 2);
+        group.deliver(dependent_write.unwrap());
+        assert_eq!(group.replicas[2].value(2), early_value);
         group.deliver_all();
         assert_eq!(group.replicas[2].value(2), Some(6));
     }
@@ -271,13 +277,13 @@ fn a_restarted_replica_recovers_from_disk_and_catches_up() {
 
 #[test]
 fn replicas_converge_despite_clock_skew_loss_and_reordering() {
-    for (index, conflicts) in EVERY.into_iter().cycle().take(300).enumerate() {
-        let luck = Luck::new(Seed(index as u64));
+    for (index, conflicts) in STRATEGIES.into_iter().cycle().take(300).enumerate() {
+        let rng = Luck::new(Seed(index as u64));
         let mut draws = 0;
-        let mut below = |most: u32| {
+        let mut random_below = |bound: u32| {
             draws += 1;
-            let draw = luck.draw(Entity::named("test"), Purpose::Key, DrawKey::ordinal(draws));
-            draw.below(most)
+            let draw = rng.draw(Entity::named("test"), Purpose::Key, DrawKey::ordinal(draws));
+            draw.below(bound)
         };
         let mut group = Group::new(MultiLeaderSettings {
             conflicts,
@@ -287,25 +293,25 @@ fn replicas_converge_despite_clock_skew_loss_and_reordering() {
         });
         group.ahead = [0, 5, 20];
         for value in 1..=40 {
-            group.write(below(3), below(3), value);
-            for _ in 0..below(4) {
+            group.write(random_below(3), random_below(3), value);
+            for _ in 0..random_below(4) {
                 if !group.in_flight.is_empty() {
-                    let any = below(group.in_flight.len() as u32) as usize;
-                    group.deliver(any);
+                    let message_index = random_below(group.in_flight.len() as u32) as usize;
+                    group.deliver(message_index);
                 }
             }
-            if below(10) == 0 {
-                group.restart(below(3));
+            if random_below(10) == 0 {
+                group.restart(random_below(3));
                 group.in_flight.clear();
             }
         }
         group.exchange();
         group.exchange();
         for key in 0..3 {
-            let all = [0, 1, 2].map(|me| group.all(me, key));
+            let survivors = [0, 1, 2].map(|me| group.all(me, key));
             assert!(
-                all[0] == all[1] && all[1] == all[2],
-                "{conflicts:?} {all:?}"
+                survivors[0] == survivors[1] && survivors[1] == survivors[2],
+                "{conflicts:?} {survivors:?}"
             );
         }
     }
@@ -337,24 +343,24 @@ fn a_read_waits_for_the_session_version_until_a_timeout() {
         key: 7,
         seen,
     };
-    let nothing = Reply::Value {
+    let empty_reply = Reply::Value {
         value: None,
         timestamp: 0,
     };
     let value = Some(5);
-    let written = Reply::Value { value, timestamp };
-    assert_eq!(answers(&group.input(0, read(timestamp))), [written]);
-    assert_eq!(answers(&group.input(1, read(0))), [nothing]);
+    let value_reply = Reply::Value { value, timestamp };
+    assert_eq!(answers(&group.input(0, read(timestamp))), [value_reply]);
+    assert_eq!(answers(&group.input(1, read(0))), [empty_reply]);
     assert_eq!(answers(&group.input(1, read(timestamp))), []);
     assert_eq!(answers(&group.input(1, read(timestamp + 1))), []);
     let (_, from, message) = group.in_flight.remove(0);
-    let arrives = Input::Received { from, message };
-    assert_eq!(answers(&group.input(1, arrives)), [written]);
-    let late = |group: &mut Group| answers(&group.input(1, Input::Timer(Timer::Refuse)));
+    let delivery = Input::Received { from, message };
+    assert_eq!(answers(&group.input(1, delivery)), [value_reply]);
+    let fire_timeout = |group: &mut Group| answers(&group.input(1, Input::Timer(Timer::Refuse)));
     group.now += 49;
-    assert_eq!(late(&mut group), []);
+    assert_eq!(fire_timeout(&mut group), []);
     group.now += 1;
-    assert_eq!(late(&mut group), [Reply::Behind]);
+    assert_eq!(fire_timeout(&mut group), [Reply::Behind]);
 }
 
 #[test]
@@ -369,11 +375,11 @@ fn a_write_is_newer_than_the_session_version() {
         value: 5,
         seen: 1_000,
     };
-    let written = Reply::Written { timestamp: 1_001 };
-    assert_eq!(answers(&group.input(0, write)), [written]);
+    let expected = Reply::Written { timestamp: 1_001 };
+    assert_eq!(answers(&group.input(0, write)), [expected]);
 }
 
-fn holding(data: Data, conflicts: Conflicts) -> Group {
+fn group_with_data(data: Data, conflicts: Conflicts) -> Group {
     Group::new(MultiLeaderSettings {
         data,
         conflicts,
@@ -392,7 +398,7 @@ fn only_a_crdt_keeps_the_updates_of_both_sides() {
         (Data::Set, Conflicts::Siblings, 0b11),
         (Data::Set, Conflicts::Crdt, 0b10),
     ] {
-        let mut group = holding(data, conflicts);
+        let mut group = group_with_data(data, conflicts);
         group.write(0, 7, 0);
         group.deliver_all();
         group.write(0, 7, 1);
@@ -406,25 +412,26 @@ fn only_a_crdt_keeps_the_updates_of_both_sides() {
 
 /// The reference observed-remove set: the items with an addition that no removal has observed.
 fn observed_remove(writes: &[Write]) -> u32 {
-    let stands = |item: &u8| {
-        let all = |update| {
+    let is_in_set = |item: &u8| {
+        let writes_with = |update| {
             writes
                 .iter()
                 .filter(move |write| write.update == Some(update))
         };
-        let is_seen = |dot| all(Update::Remove(*item)).any(|removal| removal.after.covers(dot));
-        all(Update::Add(*item)).any(|addition| !is_seen(addition.dot))
+        let is_removed =
+            |dot| writes_with(Update::Remove(*item)).any(|removal| removal.after.covers(dot));
+        writes_with(Update::Add(*item)).any(|addition| !is_removed(addition.dot))
     };
-    (0..ITEMS).filter(stands).map(|item| 1 << item).sum()
+    (0..ITEMS).filter(is_in_set).map(|item| 1 << item).sum()
 }
 
 #[test]
 fn a_set_matches_the_reference_in_any_delivery_order() {
     for seed in 0..100 {
-        let luck = Luck::new(Seed(seed));
-        let mut group = holding(Data::Set, Conflicts::Crdt);
+        let rng = Luck::new(Seed(seed));
+        let mut group = group_with_data(Data::Set, Conflicts::Crdt);
         for turn in 0..150 {
-            let draw = |purpose| luck.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));
+            let draw = |purpose| rng.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));
             let (me, item) = draw(Purpose::Key).two_below(3, 2);
             match (
                 draw(Purpose::Operation).below(20),

@@ -14,7 +14,7 @@ pub(super) struct Versions {
 }
 
 impl Versions {
-    /// The write that a read shows.
+    /// The surviving write with the latest timestamp, which is the write that a read returns.
     pub(super) fn newest(&self) -> Option<&Write> {
         self.writes.last_key_value().map(|(_, write)| write)
     }
@@ -34,7 +34,7 @@ impl Versions {
         self.writes.values().map(|write| write.value).collect()
     }
 
-    /// A version vector that covers the surviving writes and all that they superseded.
+    /// A version vector that covers the surviving writes and every write that they superseded.
     pub(super) fn history(&self) -> Vector {
         let mut history = Vector::default();
         for write in self.writes.values() {
@@ -77,9 +77,9 @@ impl Versions {
         }
         let mut replaced = Vec::new();
         self.writes.retain(|_, sibling| {
-            let stays = !write.replaces.covers(sibling.dot);
-            replaced.extend((!stays).then_some(*sibling));
-            stays
+            let survives = !write.replaces.covers(sibling.dot);
+            replaced.extend((!survives).then_some(*sibling));
+            survives
         });
         self.add(write);
         replaced

@@ -7,7 +7,7 @@
 //!
 //! In a sloppy quorum, a spare's response counts in place of an unreachable replica's.
 //!
-//! All of its state is volatile: a crash forgets the operations, and their clients get no answer.
+//! The coordinator's state is volatile. A crash loses the operations in flight, and their clients get no reply.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
@@ -34,7 +34,7 @@ enum Phase {
     },
     /// A write waits for W acknowledgements.
     Writing(Versioned),
-    /// A completed write waits for the remaining replicas, so that hints can be stored for the silent ones.
+    /// A completed write waits for the remaining replicas, so that hints can be stored for replicas that never respond.
     Spreading(Versioned),
 }
 
@@ -50,7 +50,7 @@ impl Phase {
 
 /// An operation in progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Pending<T> {
+struct PendingOperation<T> {
     request: T,
     coordinator: u32,
     key: u32,
@@ -59,7 +59,7 @@ struct Pending<T> {
     phase: Phase,
     settings: QuorumSettings,
     ring: Ring,
-    /// The replicas that a routed read has not been sent to, the nearest first.
+    /// The replicas to which a routed read has not been sent yet, nearest first.
     reserve: Vec<u32>,
     /// The version that each replica has reported.
     copies: SortedMap<u32, Option<Versioned>>,
@@ -69,7 +69,7 @@ struct Pending<T> {
     spare_assignments: SpareAssignments,
 }
 
-impl<T> Pending<T> {
+impl<T> PendingOperation<T> {
     fn newest(&self) -> Option<Versioned> {
         self.copies.values().copied().max().flatten()
     }
@@ -80,21 +80,22 @@ impl<T> Pending<T> {
     }
 
     fn has_read_quorum(&self) -> bool {
-        self.counted(self.copies.keys()) >= self.settings.read
+        self.count_towards_quorum(self.copies.keys()) >= self.settings.read
     }
 
     fn has_write_quorum(&self) -> bool {
-        self.counted(self.holders.iter()) >= self.settings.write
+        self.count_towards_quorum(self.holders.iter()) >= self.settings.write
     }
 
     /// How many of `replicas` count towards the quorum, which may be local to a region.
-    fn counted<'a>(&self, replicas: impl Iterator<Item = &'a u32>) -> u32 {
+    fn count_towards_quorum<'a>(&self, replicas: impl Iterator<Item = &'a u32>) -> u32 {
         let regions = &self.settings.regions;
-        let near = replicas.filter(|replica| regions.share_region(**replica, self.coordinator));
-        near.count() as u32
+        let in_region =
+            replicas.filter(|replica| regions.share_region(**replica, self.coordinator));
+        in_region.count() as u32
     }
 
-    /// The write that must still reach all N replicas or become a hint, if the store has hints.
+    /// If the store uses hints, the version that must still reach all N replicas or be stored as a hint.
     fn to_spread(&self, keeps_hints: bool) -> Option<Versioned> {
         match self.phase {
             Phase::Writing(copy) => Some(copy).filter(|_| keeps_hints || self.settings.spares > 0),
@@ -108,20 +109,22 @@ impl<T> Pending<T> {
 
     /// The replicas that have not responded in this phase, either directly or through a spare.
     fn unanswered(&self) -> Vec<u32> {
-        let writes = self.phase.written().is_some();
-        let answered = |replica: &u32| {
-            if writes {
+        let is_writing = self.phase.written().is_some();
+        let has_responded = |replica: &u32| {
+            if is_writing {
                 self.holders.contains(replica)
             } else {
                 self.copies.contains_key(replica)
             }
         };
-        let all = self.ring.replicas_of(self.key);
-        all.filter(|replica| !answered(replica)).collect()
+        let key_replicas = self.ring.replicas_of(self.key);
+        key_replicas
+            .filter(|replica| !has_responded(replica))
+            .collect()
     }
 }
 
-impl<T: Clone> Pending<T> {
+impl<T: Clone> PendingOperation<T> {
     fn start_writing(&mut self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
         // Replicas acknowledge an older version without storing it, so such a write would be lost silently.
         debug_assert!(
@@ -141,8 +144,8 @@ impl<T: Clone> Pending<T> {
         if self.settings.write_back
             && let Some(copy) = newest
         {
-            let held = self.copies.iter().filter(|(_, held)| **held == newest);
-            self.holders = held.map(|(replica, _)| *replica).collect();
+            let up_to_date = self.copies.iter().filter(|(_, held)| **held == newest);
+            self.holders = up_to_date.map(|(replica, _)| *replica).collect();
             if !self.has_write_quorum() {
                 self.phase = Phase::WritingBack(copy);
                 self.write_all(round, copy, out);
@@ -154,14 +157,17 @@ impl<T: Clone> Pending<T> {
         self.settings.read_repair && self.repair(round, out)
     }
 
-    /// Sends the newest version to replicas that are behind. Returns true if others have yet to answer.
+    /// Sends the newest version to replicas that are behind. Returns true if a contacted replica has not responded yet.
     fn repair(&mut self, round: Round, out: &mut Vec<Output<T>>) -> bool {
         let newest = self.newest();
         let key = self.key;
         if let Some(copy) = newest {
-            let behind = self.copies.iter_mut().filter(|(_, had)| **had < newest);
-            for (to, had) in behind {
-                *had = newest;
+            let stale_replicas = self
+                .copies
+                .iter_mut()
+                .filter(|(_, version)| **version < newest);
+            for (to, version) in stale_replicas {
+                *version = newest;
                 let message = QuorumMessage::Write { round, key, copy };
                 out.push(Output::Send { to: *to, message });
             }
@@ -182,19 +188,19 @@ impl<T: Clone> Pending<T> {
             round,
             key: self.key,
         };
-        let next = self.reserve.drain(..count.min(self.reserve.len()));
-        out.extend(next.map(|to| Output::Send { to, message }));
+        let next_replicas = self.reserve.drain(..count.min(self.reserve.len()));
+        out.extend(next_replicas.map(|to| Output::Send { to, message }));
     }
 
     /// Sends a version to all replicas that are not known to have it.
     fn write_all(&self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
         let key = self.key;
         let message = QuorumMessage::Write { round, key, copy };
-        let others = self
+        let recipients = self
             .ring
             .replicas_of(key)
             .filter(|to| !self.holders.contains(to));
-        out.extend(others.map(|to| Output::Send { to, message }));
+        out.extend(recipients.map(|to| Output::Send { to, message }));
     }
 
     /// Sends the request to a spare for each unreachable replica.
@@ -239,22 +245,22 @@ pub(super) struct MissedWrite {
 pub(super) struct Coordinator<T> {
     settings: QuorumSettings,
     pub(super) variants: QuorumVariants,
-    versions: Versions,
+    versions: VersionGenerator,
     reachability: Reachability,
-    /// Round of the next operation.
+    /// The operation ID (round) that the next operation will get.
     round: Round,
-    operations: SortedMap<Round, Pending<T>>,
+    operations: SortedMap<Round, PendingOperation<T>>,
 }
 
-/// Generator of versions.
+/// Generates increasing versions for this coordinator's writes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Versions {
+struct VersionGenerator {
     me: u32,
     /// The latest timestamp, so that simultaneous writes get different versions.
     last: u64,
 }
 
-impl Versions {
+impl VersionGenerator {
     /// A version newer than both `latest` and every version generated before.
     fn next(&mut self, now: Instant, round: Round, latest: u64) -> Version {
         self.last = now.0.max(self.last + 1).max(latest + 1);
@@ -272,7 +278,7 @@ impl<T: Clone> Coordinator<T> {
         Self {
             settings,
             variants: QuorumVariants::default(),
-            versions: Versions { me, last: 0 },
+            versions: VersionGenerator { me, last: 0 },
             reachability: Reachability::default(),
             round: Round {
                 incarnation,
@@ -291,40 +297,40 @@ impl<T: Clone> Coordinator<T> {
     }
 
     /// Marks a process as reachable.
-    pub(super) fn mark_reachable(&mut self, now: Instant, of: u32) {
+    pub(super) fn mark_reachable(&mut self, now: Instant, process: u32) {
         if self.settings.spares > 0 || self.variants.read_routing.is_some() {
-            self.reachability.mark_reachable(now, of);
+            self.reachability.mark_reachable(now, process);
         }
     }
 
-    /// Starts a read. `asked` is the key and the session's last seen timestamp.
+    /// Starts a read. `key_and_seen` is the key and the session's last seen timestamp.
     pub(super) fn read(
         &mut self,
         now: Instant,
         request: T,
-        asked: (u32, u64),
+        key_and_seen: (u32, u64),
         out: &mut Vec<Output<T>>,
     ) {
-        let round = self.begin(out);
-        let mut operation = self.operation(request, asked, Phase::Reading);
-        self.ask(now, round, &mut operation, out);
+        let round = self.start_round(out);
+        let mut operation = self.new_operation(request, key_and_seen, Phase::Reading);
+        self.request_versions(now, round, &mut operation, out);
         self.operations.insert(round, operation);
         self.ask_spares(round, out);
     }
 
-    /// Starts a write. `asked` is the key and the session's last seen timestamp.
+    /// Starts a write. `key_and_seen` is the key and the session's last seen timestamp.
     pub(super) fn write(
         &mut self,
         now: Instant,
         request: T,
-        asked: (u32, u64),
+        key_and_seen: (u32, u64),
         value: u32,
         out: &mut Vec<Output<T>>,
     ) {
-        let round = self.begin(out);
-        let mut operation = self.operation(request, asked, Phase::Asking { value });
+        let round = self.start_round(out);
+        let mut operation = self.new_operation(request, key_and_seen, Phase::Asking { value });
         if self.settings.read_before_write {
-            self.ask(now, round, &mut operation, out);
+            self.request_versions(now, round, &mut operation, out);
         } else {
             let version = self.versions.next(now, round, operation.seen);
             operation.start_writing(round, Versioned { version, value }, out);
@@ -333,12 +339,12 @@ impl<T: Clone> Coordinator<T> {
         self.ask_spares(round, out);
     }
 
-    /// Requests the versions of all replicas, or with read routing those of the nearest R that are up.
-    fn ask(
+    /// Requests the key's version from all of its replicas, or from the R nearest live replicas if read routing is enabled.
+    fn request_versions(
         &mut self,
         now: Instant,
         round: Round,
-        operation: &mut Pending<T>,
+        operation: &mut PendingOperation<T>,
         out: &mut Vec<Output<T>>,
     ) {
         let (key, me) = (operation.key, operation.coordinator);
@@ -348,10 +354,11 @@ impl<T: Clone> Coordinator<T> {
                     .reachability
                     .is_overdue(now, *replica, routing.down_after)
             };
-            let mut up: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
-            routing.rank(&mut up, me, round, &self.settings.regions);
-            operation.reserve = up.split_off(up.len().min(self.settings.read as usize));
-            for replica in up {
+            let mut live_replicas: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
+            routing.rank(&mut live_replicas, me, round, &self.settings.regions);
+            operation.reserve =
+                live_replicas.split_off(live_replicas.len().min(self.settings.read as usize));
+            for replica in live_replicas {
                 self.reachability.await_response(now, replica);
             }
             if let Some(delay) = routing.speculate_after
@@ -385,15 +392,15 @@ impl<T: Clone> Coordinator<T> {
             return;
         };
         let phase = operation.phase;
-        let continues = match phase {
+        let stays_open = match phase {
             Phase::Reading => {
                 operation.copies.insert(from, copy);
                 // A session must not read an older version than before.
-                let is_enough = operation.has_read_quorum() && operation.found() >= operation.seen;
-                if !is_enough && operation.has_read_quorum() {
+                let can_answer = operation.has_read_quorum() && operation.found() >= operation.seen;
+                if !can_answer && operation.has_read_quorum() {
                     operation.ask_reserve(usize::MAX, round, out);
                 }
-                !is_enough || operation.answer_read(round, out)
+                !can_answer || operation.answer_read(round, out)
             }
             Phase::Repairing => {
                 // A replica that answers twice was repaired the first time.
@@ -411,10 +418,10 @@ impl<T: Clone> Coordinator<T> {
             }
             Phase::WritingBack(_) | Phase::Writing(_) | Phase::Spreading(_) => true,
         };
-        let is_next = operation.phase != phase;
-        if !continues {
-            self.end(round, out);
-        } else if is_next {
+        let phase_changed = operation.phase != phase;
+        if !stays_open {
+            self.finish_operation(round, out);
+        } else if phase_changed {
             operation.spare_assignments = SpareAssignments::default();
             self.ask_spares(round, out);
         }
@@ -442,17 +449,17 @@ impl<T: Clone> Coordinator<T> {
         if let Some(answer) = answer {
             operation.reply(answer, out);
             let Some(copy) = operation.to_spread(self.variants.coordinator_hints) else {
-                return self.end(round, out);
+                return self.finish_operation(round, out);
             };
             operation.phase = Phase::Spreading(copy);
         }
-        let is_everywhere = operation.holders.len() as u32 == operation.settings.replicas;
-        if matches!(operation.phase, Phase::Spreading(_)) && is_everywhere {
-            self.end(round, out);
+        let is_fully_replicated = operation.holders.len() as u32 == operation.settings.replicas;
+        if matches!(operation.phase, Phase::Spreading(_)) && is_fully_replicated {
+            self.finish_operation(round, out);
         }
     }
 
-    /// Ends an operation that has timed out. Returns its write if this coordinator must keep hints of it.
+    /// Ends an operation that has timed out. Returns the operation's write if this coordinator must store hints for it.
     pub(super) fn give_up(
         &mut self,
         round: Round,
@@ -499,17 +506,17 @@ impl<T: Clone> Coordinator<T> {
         out.push(Output::timer(timer, operation.settings.patience));
     }
 
-    /// Marks unresponsive processes as unreachable, and falls back to spares. A routed read speculates instead.
+    /// Marks unresponsive processes as unreachable, and falls back to spares. With read routing, sends a speculative read to one more replica instead.
     pub(super) fn handle_slow_replicas(
         &mut self,
         now: Instant,
-        (round, writes): (Round, bool),
+        (round, is_write_phase): (Round, bool),
         out: &mut Vec<Output<T>>,
     ) {
         let Some(operation) = self.operations.get_mut(&round) else {
             return;
         };
-        if operation.phase.written().is_some() != writes {
+        if operation.phase.written().is_some() != is_write_phase {
             return;
         }
         if self.variants.read_routing.is_some() {
@@ -519,26 +526,31 @@ impl<T: Clone> Coordinator<T> {
             return;
         }
         let unanswered = operation.unanswered();
-        let asked = unanswered
+        let silent_processes = unanswered
             .iter()
             .copied()
             .chain(operation.spare_assignments.of(&unanswered));
-        for process in asked {
+        for process in silent_processes {
             self.reachability
                 .miss(now, process, operation.settings.patience);
         }
         self.ask_spares(round, out);
     }
 
-    fn begin(&mut self, out: &mut Vec<Output<T>>) -> Round {
+    fn start_round(&mut self, out: &mut Vec<Output<T>>) -> Round {
         let round = self.round;
         self.round.number += 1;
         out.push(Output::timer(Timer::GiveUp(round), self.settings.timeout));
         round
     }
 
-    fn operation(&self, request: T, (key, seen): (u32, u64), phase: Phase) -> Pending<T> {
-        Pending {
+    fn new_operation(
+        &self,
+        request: T,
+        (key, seen): (u32, u64),
+        phase: Phase,
+    ) -> PendingOperation<T> {
+        PendingOperation {
             request,
             coordinator: self.versions.me,
             key,
@@ -553,7 +565,7 @@ impl<T: Clone> Coordinator<T> {
         }
     }
 
-    fn end(&mut self, round: Round, out: &mut Vec<Output<T>>) {
+    fn finish_operation(&mut self, round: Round, out: &mut Vec<Output<T>>) {
         self.operations.remove(&round);
         out.push(Output::CancelTimer(Timer::GiveUp(round)));
     }

@@ -9,11 +9,11 @@ use super::Versioned;
 /// The newest version for each key `K`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Copies<K> {
-    /// Durable: rebuilt from the log on recovery.
+    /// Durable: the newest version of each key, rebuilt from the log on recovery.
     newest: SortedMap<K, Versioned>,
     /// Volatile: the record number of each version that may not be durable yet.
     unsynced: SortedMap<K, u64>,
-    /// Volatile: records since the process started.
+    /// Volatile: the number of records issued since the process started.
     records: u64,
 }
 
@@ -39,10 +39,10 @@ impl<K: Ord + Copy> Copies<K> {
     /// The versions in a key range.
     pub(super) fn range(
         &self,
-        places: RangeInclusive<K>,
+        keys: RangeInclusive<K>,
     ) -> impl Iterator<Item = (K, Versioned)> + '_ {
-        let found = self.newest.range(places);
-        found.map(|(key, copy)| (*key, *copy))
+        let entries = self.newest.range(keys);
+        entries.map(|(key, copy)| (*key, *copy))
     }
 
     pub(super) fn len(&self) -> u64 {
@@ -51,11 +51,11 @@ impl<K: Ord + Copy> Copies<K> {
 
     /// Stores a version if it is newer than the current one.
     pub(super) fn keep(&mut self, key: K, copy: Versioned) -> bool {
-        let newer = self.get(key) < Some(copy);
-        if newer {
+        let is_newer = self.get(key) < Some(copy);
+        if is_newer {
             self.newest.insert(key, copy);
         }
-        newer
+        is_newer
     }
 
     /// Removes a key.

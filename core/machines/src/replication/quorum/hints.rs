@@ -11,20 +11,21 @@ use super::coordinator::MissedWrite;
 use super::copies::Copies;
 use super::{Output, QuorumMessage, Record, Round, Versioned};
 
-/// The replica and the key of a hint.
+/// Identifies a hint as `(destination replica, key)`.
 type HintKey = (u32, u32);
 
 /// Hints sent per acknowledgement, so the handoff rate doubles with every round trip.
 const HINTS_PER_ACK: usize = 2;
 
-/// Set in the incarnation of a coordinator's handoff rounds, so that their acknowledgements count for none of its operations.
+/// A bit set in the incarnation number of a coordinator's handoff rounds, so that handoff acknowledgements cannot be mistaken for those of its client
+/// operations.
 const HANDOFF_BIT: u32 = 1 << 31;
 
 /// Hints of a spare or a coordinator.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Hints {
     copies: Copies<HintKey>,
-    /// Volatile: round of the next handover.
+    /// Volatile: the operation ID (round) for the next hint that is sent.
     round: Round,
     /// Volatile: unacknowledged hints of the current handoff attempt.
     in_flight: SortedMap<Round, (HintKey, Versioned)>,
@@ -103,8 +104,8 @@ impl Hints {
         replicas: u32,
         out: &mut Vec<Output<T>>,
     ) {
-        let kept = (0..replicas).filter_map(|home| Some((self.copies.get((home, key))?, home)));
-        let newest = kept.max();
+        let hints = (0..replicas).filter_map(|home| Some((self.copies.get((home, key))?, home)));
+        let newest = hints.max();
         if let Some((_, home)) = newest {
             self.await_durability((home, key), out);
         }
@@ -113,7 +114,7 @@ impl Hints {
         out.push(Output::Send { to: from, message });
     }
 
-    /// Starts a handoff attempt with one hint per replica. Acknowledgements trigger the rest.
+    /// Starts a handoff attempt by sending one hint to each replica. Each acknowledgement triggers more hints.
     pub(super) fn hand_over<T>(&mut self, replicas: u32, out: &mut Vec<Output<T>>) {
         self.in_flight.clear();
         self.next.clear();
@@ -137,9 +138,9 @@ impl Hints {
     }
 
     fn send_next<T>(&mut self, home: u32, count: usize, out: &mut Vec<Output<T>>) {
-        let next = self.next.get(&home).copied().unwrap_or_default();
-        let places = (home, next)..=(home, u32::MAX);
-        let hints: Vec<_> = self.copies.range(places).take(count).collect();
+        let next_key = self.next.get(&home).copied().unwrap_or_default();
+        let key_range = (home, next_key)..=(home, u32::MAX);
+        let hints: Vec<_> = self.copies.range(key_range).take(count).collect();
         for ((home, key), copy) in hints {
             let round = self.round;
             self.round.number += 1;

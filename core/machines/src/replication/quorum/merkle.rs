@@ -1,4 +1,4 @@
-//! Merkle tree over the versions of a replica: two replicas find in a few short messages the keys in which they differ.
+//! A Merkle tree over a replica's versions. It lets two replicas find their differing keys with a few short messages.
 //!
 //! ```text
 //! level 0            0                     one node: all keys
@@ -15,24 +15,24 @@ use netsplit_base::luck::mixed;
 
 use super::Version;
 
-/// Children of a node.
-const CHILDREN: u32 = 8;
+/// Number of children of each inner node.
+const FAN_OUT: u32 = 8;
 
 /// The first node of the lowest level.
-const FIRST_LEAF: u32 = 1 + CHILDREN + CHILDREN * CHILDREN;
+const FIRST_LEAF: u32 = 1 + FAN_OUT + FAN_OUT * FAN_OUT;
 
 /// Number of leaves.
-const LEAVES: u32 = CHILDREN * CHILDREN * CHILDREN;
+const LEAF_COUNT: u32 = FAN_OUT * FAN_OUT * FAN_OUT;
 
 /// The hashes of a Merkle tree node's children.
-pub type Sums = [u64; CHILDREN as usize];
+pub type Sums = [u64; FAN_OUT as usize];
 
 /// The tree of a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct MerkleTree {
     /// Hashes by node number. A missing node has hash 0.
     sums: SortedMap<u32, u64>,
-    /// The keys of each leaf.
+    /// The keys of all leaves, as `(leaf, key)` pairs.
     keys: SortedSet<(u32, u32)>,
 }
 
@@ -45,30 +45,31 @@ impl MerkleTree {
     }
 
     /// Updates the hashes after a key's version changes.
-    pub(super) fn replace(&mut self, key: u32, before: Option<Version>, now: Version) {
-        let leaf = FIRST_LEAF + (mixed(u64::from(key)) % u64::from(LEAVES)) as u32;
+    pub(super) fn replace(&mut self, key: u32, old_version: Option<Version>, new_version: Version) {
+        let leaf = FIRST_LEAF + (mixed(u64::from(key)) % u64::from(LEAF_COUNT)) as u32;
         self.keys.insert((leaf, key));
-        let change = before.map_or(0, |version| hash(key, version)) ^ hash(key, now);
+        let hash_delta =
+            old_version.map_or(0, |version| hash(key, version)) ^ hash(key, new_version);
         let mut node = leaf;
         while node != Self::ROOT {
-            *self.sums.entry(node).or_default() ^= change;
-            node = (node - 1) / CHILDREN;
+            *self.sums.entry(node).or_default() ^= hash_delta;
+            node = (node - 1) / FAN_OUT;
         }
     }
 
     /// The hashes of an inner node's children.
     pub(super) fn sums_below(&self, node: u32) -> Sums {
-        let first = node * CHILDREN + 1;
+        let first_child = node * FAN_OUT + 1;
         std::array::from_fn(|child| {
-            let sum = self.sums.get(&(first + child as u32));
+            let sum = self.sums.get(&(first_child + child as u32));
             sum.copied().unwrap_or_default()
         })
     }
 
     /// The children of `node` whose hashes differ from `sums`.
     pub(super) fn differing(&self, node: u32, sums: Sums) -> impl Iterator<Item = u32> + use<> {
-        let (local_sums, first) = (self.sums_below(node), node * CHILDREN + 1);
-        let pairs = (first..).zip(local_sums.into_iter().zip(sums));
+        let (local_sums, first_child) = (self.sums_below(node), node * FAN_OUT + 1);
+        let pairs = (first_child..).zip(local_sums.into_iter().zip(sums));
         pairs.filter_map(|(child, (local, remote))| (local != remote).then_some(child))
     }
 
@@ -86,8 +87,8 @@ fn hash(key: u32, version: Version) -> u64 {
         round,
     } = version;
     let words = [key, coordinator, round.incarnation, round.number].map(u64::from);
-    let all = words.into_iter().chain([timestamp]);
-    all.fold(0, |hash, word| mixed(hash ^ word))
+    let all_words = words.into_iter().chain([timestamp]);
+    all_words.fold(0, |hash, word| mixed(hash ^ word))
 }
 
 #[cfg(test)]
@@ -130,14 +131,14 @@ mod tests {
 
     #[test]
     fn trees_differ_in_the_leaves_of_keys_that_differ() {
-        let all: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
-        let (local, mut remote) = (tree(&all), tree(&all));
+        let versions: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
+        let (local, mut remote) = (tree(&versions), tree(&versions));
         assert!(leaves(&local, &remote).is_empty());
         remote.replace(7, Some(version(5)), version(6));
-        let differing = leaves(&local, &remote);
-        assert_eq!(differing.len(), 1);
-        assert!(local.keys_of(differing[0]).any(|key| key == 7));
-        assert!(local.keys_of(differing[0]).count() < 20);
+        let differing_leaves = leaves(&local, &remote);
+        assert_eq!(differing_leaves.len(), 1);
+        assert!(local.keys_of(differing_leaves[0]).any(|key| key == 7));
+        assert!(local.keys_of(differing_leaves[0]).count() < 20);
     }
 
     #[test]
@@ -150,7 +151,7 @@ mod tests {
     #[test]
     fn every_key_has_a_leaf() {
         let tree = tree(&[(0, 1), (1, 1), (u32::MAX, 1)]);
-        let leaves = FIRST_LEAF..FIRST_LEAF + LEAVES;
+        let leaves = FIRST_LEAF..FIRST_LEAF + LEAF_COUNT;
         let keys: SortedSet<_> = leaves.flat_map(|leaf| tree.keys_of(leaf)).collect();
         assert_eq!(keys, SortedSet::from([0, 1, u32::MAX]));
     }

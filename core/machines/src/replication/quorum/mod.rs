@@ -264,7 +264,7 @@ impl<T: Clone> Quorum<T> {
     pub fn start(&self, out: &mut Vec<Output<T>>) {
         for timer in [Timer::Compare, Timer::HandOver] {
             if let Some(max) = self.interval(timer) {
-                // Stagger the processes.
+                // A random first delay keeps the processes from running the task at the same time.
                 let min = Span::ZERO;
                 out.push(Output::SetTimer { timer, min, max });
             }
@@ -290,7 +290,7 @@ impl<T: Clone> Quorum<T> {
 
     /// Handles one input at local time `now`, and appends the resulting outputs to `out`.
     pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
-        let earlier = out.len();
+        let first_new_output = out.len();
         match input {
             Input::Read { request, key, seen } => {
                 self.coordinator.read(now, request, (key, seen), out);
@@ -307,18 +307,18 @@ impl<T: Clone> Quorum<T> {
                 self.coordinator.mark_reachable(now, from);
                 self.receive(now, from, message, out);
             }
-            Input::Timer(timer) => self.expire(now, timer, out),
+            Input::Timer(timer) => self.handle_timer(now, timer, out),
             Input::Synced { records } => {
                 self.replica.note_synced(records);
                 self.hints.note_synced(records);
             }
         }
         if self.coordinator.variants.coordinator_hints {
-            self.replica.count_records(&out[earlier..]);
+            self.replica.count_records(&out[first_new_output..]);
         }
     }
 
-    fn expire(&mut self, now: Instant, timer: Timer, out: &mut Vec<Output<T>>) {
+    fn handle_timer(&mut self, now: Instant, timer: Timer, out: &mut Vec<Output<T>>) {
         match timer {
             Timer::GiveUp(round) => {
                 if let Some(write) = self.coordinator.give_up(round, out) {
@@ -365,7 +365,8 @@ impl<T: Clone> Quorum<T> {
             QuorumMessage::Value { round, copy } => {
                 self.coordinator.value(now, from, round, copy, out);
             }
-            // At most one of them knows the round: a spare does not coordinate, and a coordinator's handoffs have separate rounds.
+            // Either the coordinator or the hint store recognises the round, never both: a spare does not coordinate, and a coordinator's handoffs use
+            // separate rounds.
             QuorumMessage::Written { round } => {
                 self.coordinator.written(from, round, out);
                 self.hints.confirmed(round, out);

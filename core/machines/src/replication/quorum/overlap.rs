@@ -8,11 +8,11 @@
 ///
 /// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 3.1.
 pub fn miss_probability(replicas: u32, write: u32, read: u32) -> f64 {
-    let missed = |drawn: u32| {
-        let without = replicas.saturating_sub(write + drawn);
-        f64::from(without) / f64::from(replicas - drawn)
+    let miss_chance = |already_read: u32| {
+        let stale_remaining = replicas.saturating_sub(write + already_read);
+        f64::from(stale_remaining) / f64::from(replicas - already_read)
     };
-    (0..read.min(replicas)).map(missed).product()
+    (0..read.min(replicas)).map(miss_chance).product()
 }
 
 /// Probability that a read returns one of the last `versions` writes, if it misses each with probability `miss`: `1 - miss^versions`.
@@ -25,17 +25,17 @@ mod tests {
     use super::*;
 
     /// The fraction of quorum pairs that do not intersect, by enumeration.
-    fn enumerated(replicas: u32, write: u32, read: u32) -> f64 {
+    fn disjoint_fraction(replicas: u32, write: u32, read: u32) -> f64 {
         let quorums =
             |size: u32| (0..1_u32 << replicas).filter(move |set| set.count_ones() == size);
         let pairs = quorums(write)
             .flat_map(|write_set| quorums(read).map(move |read_set| write_set & read_set));
-        let (mut all, mut missed) = (0_u32, 0_u32);
-        for common in pairs {
-            all += 1;
-            missed += u32::from(common == 0);
+        let (mut total_pairs, mut disjoint_pairs) = (0_u32, 0_u32);
+        for intersection in pairs {
+            total_pairs += 1;
+            disjoint_pairs += u32::from(intersection == 0);
         }
-        f64::from(missed) / f64::from(all)
+        f64::from(disjoint_pairs) / f64::from(total_pairs)
     }
 
     #[test]
@@ -43,7 +43,7 @@ mod tests {
         for replicas in 1..=7 {
             for (write, read) in (1..=replicas).flat_map(|w| (1..=replicas).map(move |r| (w, r))) {
                 let miss = miss_probability(replicas, write, read);
-                assert!((miss - enumerated(replicas, write, read)).abs() < 1e-12);
+                assert!((miss - disjoint_fraction(replicas, write, read)).abs() < 1e-12);
                 assert_eq!(miss == 0.0, write + read > replicas);
             }
         }

@@ -9,7 +9,8 @@ use super::{Output, QuorumMessage, QuorumSettings, Record, Ring, Round, Versione
 pub(super) struct Replica {
     copies: Copies<u32>,
     ring: Ring,
-    /// Empty without anti-entropy. On a sharded ring, a tree for each node over the keys that it stores too; otherwise a single tree.
+    /// The Merkle trees for anti-entropy; empty if it is disabled. A sharded ring needs one tree per node, over the keys shared with that node.
+    /// Otherwise there is a single tree.
     trees: Vec<MerkleTree>,
     /// Volatile: number of anti-entropy rounds started.
     comparisons: u32,
@@ -42,7 +43,7 @@ impl Replica {
         }
     }
 
-    /// Counts the records of hints among `outputs`, which share this replica's log.
+    /// Counts the hint records in `outputs`, because hints share this replica's write-ahead log and so advance its record numbers.
     pub(super) fn count_records<T>(&mut self, outputs: &[Output<T>]) {
         for output in outputs {
             if matches!(
@@ -61,7 +62,7 @@ impl Replica {
 
     pub(super) fn read<T>(&mut self, from: u32, round: Round, key: u32, out: &mut Vec<Output<T>>) {
         self.await_durability(key, out);
-        // The coordinator counts this response as a stored replica of the version, so a crash must not undo it.
+        // The coordinator treats this response as proof that the version is stored here, so the version must survive a crash.
         let copy = self.copy(key);
         let message = QuorumMessage::Value { round, copy };
         out.push(Output::Send { to: from, message });
@@ -87,8 +88,8 @@ impl Replica {
 
     /// Starts anti-entropy with the next peer, in round-robin order.
     pub(super) fn compare_with_next<T>(&mut self, me: u32, out: &mut Vec<Output<T>>) {
-        let turn = self.comparisons as usize % self.ring.peers_of(me).count().max(1);
-        if let Some(to) = self.ring.peers_of(me).nth(turn)
+        let peer_index = self.comparisons as usize % self.ring.peers_of(me).count().max(1);
+        if let Some(to) = self.ring.peers_of(me).nth(peer_index)
             && let Some(tree) = self.tree_for(to)
         {
             let (node, sums) = (MerkleTree::ROOT, tree.sums_below(MerkleTree::ROOT));
@@ -137,14 +138,14 @@ impl Replica {
 
     /// Stores a version if it is newer than the current one.
     fn keep(&mut self, key: u32, copy: Versioned) -> bool {
-        let before = self.copy(key);
-        let newer = self.copies.keep(key, copy);
+        let old_copy = self.copy(key);
+        let is_newer = self.copies.keep(key, copy);
         for (node, tree) in (0..).zip(&mut self.trees) {
-            if newer && self.ring.stores(node, key) {
-                tree.replace(key, before.map(|copy| copy.version), copy.version);
+            if is_newer && self.ring.stores(node, key) {
+                tree.replace(key, old_copy.map(|copy| copy.version), copy.version);
             }
         }
-        newer
+        is_newer
     }
 
     fn persist<T>(&mut self, key: u32, copy: Versioned, out: &mut Vec<Output<T>>) {

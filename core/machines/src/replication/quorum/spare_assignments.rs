@@ -19,27 +19,27 @@ pub(super) struct Reachability {
 }
 
 impl Reachability {
-    pub(super) fn mark_reachable(&mut self, now: Instant, of: u32) {
-        self.heard.insert(of, now);
-        self.unreachable.remove(&of);
-        self.awaited.remove(&of);
+    pub(super) fn mark_reachable(&mut self, now: Instant, process: u32) {
+        self.heard.insert(process, now);
+        self.unreachable.remove(&process);
+        self.awaited.remove(&process);
     }
 
     pub(super) fn await_response(&mut self, now: Instant, from: u32) {
         self.awaited.entry(from).or_insert(now);
     }
 
-    /// True if a process has owed a response for `timeout`.
+    /// True if a read sent to `process` has gone unanswered for at least `timeout`.
     pub(super) fn is_overdue(&self, now: Instant, process: u32, timeout: Span) -> bool {
         self.awaited
             .get(&process)
-            .is_some_and(|since| *since + timeout <= now)
+            .is_some_and(|sent_at| *sent_at + timeout <= now)
     }
 
-    /// Marks an unresponsive process as unreachable, unless it sent any message within `patience`.
-    pub(super) fn miss(&mut self, now: Instant, process: u32, patience: Span) {
-        let heard = self.heard.get(&process);
-        if heard.is_none_or(|at| *at + patience <= now) {
+    /// Marks an unresponsive process as unreachable, unless it sent any message within `timeout`.
+    pub(super) fn miss(&mut self, now: Instant, process: u32, timeout: Span) {
+        let last_heard = self.heard.get(&process);
+        if last_heard.is_none_or(|heard_at| *heard_at + timeout <= now) {
             self.unreachable.insert(process);
         }
     }
@@ -59,8 +59,8 @@ impl SpareAssignments {
         if from < ring.nodes() {
             return Some(from);
         }
-        let mut all = self.0.iter();
-        all.find_map(|(home, spare)| (*spare == from).then_some(*home))
+        let mut assignments = self.0.iter();
+        assignments.find_map(|(home, spare)| (*spare == from).then_some(*home))
     }
 
     /// Assigns the next unused spare to an unreachable replica. Unreachable spares are a last resort, which lets their recovery be noticed.
@@ -70,18 +70,19 @@ impl SpareAssignments {
         reachability: &Reachability,
         settings: &QuorumSettings,
     ) -> Option<u32> {
-        let is_there = |spare: &u32| !reachability.is_unreachable(*spare);
-        if self.0.get(&home).is_some_and(is_there) {
+        let is_reachable = |spare: &u32| !reachability.is_unreachable(*spare);
+        if self.0.get(&home).is_some_and(is_reachable) {
             return None;
         }
         let spares = settings.replicas..settings.replicas + settings.spares;
-        let unused = spares.filter(|spare| self.0.values().all(|used| used != spare));
-        let next = unused.min_by_key(|spare| (reachability.is_unreachable(*spare), *spare))?;
-        self.0.insert(home, next);
-        Some(next)
+        let unused_spares = spares.filter(|spare| self.0.values().all(|used| used != spare));
+        let chosen_spare =
+            unused_spares.min_by_key(|spare| (reachability.is_unreachable(*spare), *spare))?;
+        self.0.insert(home, chosen_spare);
+        Some(chosen_spare)
     }
 
-    /// The spares that stand in for some replicas.
+    /// The spares assigned to the replicas in `homes`.
     pub(super) fn of(&self, homes: &[u32]) -> impl Iterator<Item = u32> {
         homes.iter().filter_map(|home| self.0.get(home).copied())
     }

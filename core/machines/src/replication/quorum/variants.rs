@@ -40,7 +40,7 @@ pub struct ReadRouting {
 }
 
 impl ReadRouting {
-    /// Routing with this failure detection time, and the other defaults.
+    /// Creates read routing that marks a replica as down after `down_after`. All other settings have their defaults.
     pub fn new(down_after: Span) -> Self {
         Self {
             down_after,
@@ -49,11 +49,18 @@ impl ReadRouting {
         }
     }
 
-    /// Sorts replicas, the nearest first. Ties fall differently in each round, which spreads the load.
-    pub(super) fn rank(&self, replicas: &mut [u32], me: u32, round: Round, local: &Regions) {
+    /// Sorts replicas nearest first. Ties are broken pseudo-randomly per operation, which spreads the load.
+    pub(super) fn rank(
+        &self,
+        replicas: &mut [u32],
+        me: u32,
+        round: Round,
+        quorum_regions: &Regions,
+    ) {
         let salt = mixed(u64::from(me) << 32 | u64::from(round.number));
         sort::by_key(replicas, |&replica| {
-            let is_near = self.regions.share_region(replica, me) && local.share_region(replica, me);
+            let is_near =
+                self.regions.share_region(replica, me) && quorum_regions.share_region(replica, me);
             (replica != me, !is_near, mixed(salt ^ u64::from(replica)))
         });
     }

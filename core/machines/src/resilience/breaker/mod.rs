@@ -10,11 +10,11 @@ use netsplit_base::time::{Instant, Span};
 
 use super::recent::Recent;
 
-/// Number of slices of a time window: old calls leave it one slice at a time. Each call costs constant time on average,
-/// however many calls the window holds.
-const SLICES: u64 = 20;
+/// Number of buckets in a time-based window. Old calls expire one bucket at a time, so each call costs amortised constant time, however many calls the
+/// window holds.
+const WINDOW_BUCKETS: u64 = 20;
 
-/// The number of calls at which the counters restart. It leaves room for the calls in flight.
+/// The call count at which the counters are reset. It is low enough that the calls in flight cannot overflow them.
 const MAX_COUNT: u32 = 1 << 31;
 
 /// State of a breaker.
@@ -140,12 +140,12 @@ pub struct CircuitBreaker {
     state: State,
     /// The start of the current state or interval.
     since: Instant,
-    /// Incremented with each state or interval. Results from earlier generations are ignored.
+    /// A counter incremented on each state change or new interval. Results from earlier generations are ignored.
     generation: u64,
     counts: Counts,
     /// Calls in the window; while open, the calls that opened the breaker.
     window: Recent<Tally>,
-    /// Number of completed calls, which is the latest slot of a count-based window.
+    /// Number of calls completed while closed. A count-based window uses it as the current bucket number.
     ended: u64,
     rejected: u64,
     /// Number of failed half-open trials since the breaker last closed.
@@ -249,14 +249,14 @@ impl CircuitBreaker {
     /// Replaces the settings, keeping the current state and call counts. A closed breaker empties its window if the kind of window or the
     /// length of a time-based window changes.
     pub fn configure(&mut self, settings: BreakerSettings) {
-        // Slot numbers from a different window are not comparable with the new ones, and might never expire.
-        let keeps_slots = match (self.settings.trip.window(), settings.trip.window()) {
+        // Bucket numbers from a different window are not comparable with the new ones, so the old buckets might never expire.
+        let keeps_buckets = match (self.settings.trip.window(), settings.trip.window()) {
             (Window::Calls(_), Window::Calls(_)) | (Window::Interval(_), Window::Interval(_)) => {
                 true
             }
             (old, new) => old == new,
         };
-        if self.state == State::Closed && !keeps_slots {
+        if self.state == State::Closed && !keeps_buckets {
             self.window = Recent::default();
         }
         self.settings = settings;
@@ -299,12 +299,12 @@ impl CircuitBreaker {
         std::mem::take(&mut self.transitions)
     }
 
-    fn ratio(&self, part: u32) -> Option<f64> {
+    fn ratio(&self, count: u32) -> Option<f64> {
         let calls = self.window().calls;
-        (calls >= self.settings.trip.minimum_calls()).then(|| f64::from(part) / f64::from(calls))
+        (calls >= self.settings.trip.minimum_calls()).then(|| f64::from(count) / f64::from(calls))
     }
 
-    /// Applies the changes that time alone causes.
+    /// Applies the time-based transitions that are due at `now`.
     #[inline]
     fn advance(&mut self, now: Instant) {
         match self.state {
@@ -328,7 +328,7 @@ impl CircuitBreaker {
     /// Keeps the counters of a breaker that stays closed from overflowing, which takes 12 hours at 100,000 calls per second.
     #[cold]
     fn restart_counts(&mut self) {
-        // Dropped permits stay in flight for ever.
+        // Cap the in-flight count, because a dropped permit counts as in flight forever.
         self.counts.requests = self.counts.under_way().min(MAX_COUNT / 2);
         (self.counts.successes, self.counts.failures) = (0, 0);
         if self.window().calls >= MAX_COUNT / 2 {
@@ -353,11 +353,12 @@ impl CircuitBreaker {
         match self.state {
             State::Closed => true,
             State::Open => false,
-            // Admit no probe whose result could not change the outcome.
+            // Do not admit a probe whose result could not change the outcome.
             State::HalfOpen => {
                 let trial = self.settings.trial;
                 let in_flight = self.counts.under_way();
-                // After a threshold is lowered, the trial may be over its length and still need a result to end it.
+                // If a threshold was lowered, the probe limit may already be exceeded. Admit one more probe then, because only a result ends the
+                // half-open state.
                 in_flight < trial.probes
                     && (self.counts.requests < trial.longest() || in_flight == 0)
             }
@@ -366,20 +367,20 @@ impl CircuitBreaker {
 
     fn record_result(&mut self, now: Instant, permit: Permit, failed: bool) {
         self.advance(now);
-        // A call admitted before the breaker opened is no probe: its late success must not close the breaker, nor its failure reopen it.
+        // A call admitted before the breaker opened is not a probe, so its late result must neither close nor reopen the breaker.
         if permit.generation != self.generation {
             return;
         }
-        let slow = self
+        let exceeded_threshold = self
             .settings
             .slow
             .filter(|slow| now - permit.began > slow.longer_than);
         match self.state {
             State::Closed => {
-                let failed = failed || slow.is_some_and(|slow| slow.fails);
-                self.record_closed_call(now, failed, slow.is_some());
+                let failed = failed || exceeded_threshold.is_some_and(|slow| slow.fails);
+                self.record_closed_call(now, failed, exceeded_threshold.is_some());
             }
-            State::HalfOpen => self.record_probe(now, failed || slow.is_some()),
+            State::HalfOpen => self.record_probe(now, failed || exceeded_threshold.is_some()),
             // Unreachable: an open breaker issues no permits.
             State::Open => {}
         }
@@ -388,15 +389,15 @@ impl CircuitBreaker {
     fn record_closed_call(&mut self, now: Instant, failed: bool, slow: bool) {
         self.counts.add(failed);
         self.ended += 1;
-        let (slot, window_slots) = self.slot(now);
+        let (bucket, bucket_count) = self.current_bucket(now);
         let tally = Tally {
             calls: 1,
             failures: u32::from(failed),
             slow: u32::from(slow),
         };
-        self.window.add(slot, tally);
+        self.window.add(bucket, tally);
         self.window
-            .forget_before((slot + 1).saturating_sub(window_slots));
+            .forget_before((bucket + 1).saturating_sub(bucket_count));
         if self.settings.trip.is_met(self.window()) {
             self.enter(State::Open, now);
         }
@@ -412,11 +413,11 @@ impl CircuitBreaker {
         }
     }
 
-    /// The slot of a call that ends now, and the number of slots in the window.
-    fn slot(&self, now: Instant) -> (u64, u64) {
+    /// The bucket number of a call that ends now, and the number of buckets in the window.
+    fn current_bucket(&self, now: Instant) -> (u64, u64) {
         match self.settings.trip.window() {
             Window::Calls(calls) => (self.ended, u64::from(calls)),
-            Window::Time(length) => (now.0 / (length.0 / SLICES).max(1), SLICES),
+            Window::Time(length) => (now.0 / (length.0 / WINDOW_BUCKETS).max(1), WINDOW_BUCKETS),
             Window::Interval(_) => (self.generation, 1),
         }
     }
@@ -472,21 +473,21 @@ pub enum Illegal {
 /// Finds the first invalid transition of a breaker that starts closed. [`CircuitBreaker::force_half_open`] can cause [`Illegal::TooEarly`].
 pub fn first_illegal(transitions: &[Transition], open_for: Span) -> Option<Illegal> {
     let mut state = State::Closed;
-    let mut since = Instant::ZERO;
+    let mut entered_at = Instant::ZERO;
     for transition in transitions {
         let Transition { at, from, to } = *transition;
-        if from != state || at < since {
+        if from != state || at < entered_at {
             return Some(Illegal::Broken(*transition));
         }
         match (from, to) {
             (State::Closed | State::HalfOpen, State::Open) | (State::HalfOpen, State::Closed) => {}
-            (State::Open, State::HalfOpen) if at >= since + open_for => {}
+            (State::Open, State::HalfOpen) if at >= entered_at + open_for => {}
             (State::Open, State::HalfOpen) => return Some(Illegal::TooEarly(*transition)),
             (State::Closed, State::Closed | State::HalfOpen)
             | (State::Open, State::Closed | State::Open)
             | (State::HalfOpen, State::HalfOpen) => return Some(Illegal::NoSuchRule(*transition)),
         }
-        (state, since) = (to, at);
+        (state, entered_at) = (to, at);
     }
     None
 }

@@ -104,15 +104,15 @@ impl Trip {
     }
 
     pub(super) fn is_met(self, tally: Tally) -> bool {
-        let reaches = |part: u32, share: u32| {
-            u64::from(part) * 1000 >= u64::from(share) * u64::from(tally.calls)
+        let reaches_threshold = |count: u32, thousandths: u32| {
+            u64::from(count) * 1000 >= u64::from(thousandths) * u64::from(tally.calls)
         };
         match self {
             Self::Failures { count, .. } => tally.failures >= count,
             Self::Rate { failures, slow, .. } => {
                 tally.calls >= self.minimum_calls()
-                    && (reaches(tally.failures, failures)
-                        || slow.is_some_and(|slow| reaches(tally.slow, slow)))
+                    && (reaches_threshold(tally.failures, failures)
+                        || slow.is_some_and(|slow| reaches_threshold(tally.slow, slow)))
             }
         }
     }
@@ -122,16 +122,16 @@ impl BreakerSettings {
     /// How long the breaker stays open after going from half-open back to open `failed_trials` times in a row.
     pub fn open_after(&self, failed_trials: u32) -> Span {
         // Growth stops after 64 trials, which bounds the cost.
-        let grown = (0..failed_trials.min(64)).fold(self.open_for, |time, _| {
-            let grown = u128::from(time.0) * u128::from(self.growth.max(1000)) / 1000;
-            Span(u64::try_from(grown).unwrap_or(u64::MAX))
+        let open_duration = (0..failed_trials.min(64)).fold(self.open_for, |time, _| {
+            let nanos = u128::from(time.0) * u128::from(self.growth.max(1000)) / 1000;
+            Span(u64::try_from(nanos).unwrap_or(u64::MAX))
         });
-        grown.min(self.longest.max(self.open_for))
+        open_duration.min(self.longest.max(self.open_for))
     }
 }
 
 impl Trial {
-    /// The number of probes that decides a trial, whatever their results.
+    /// The maximum number of probes needed to close or reopen a half-open breaker.
     pub(super) fn longest(self) -> u32 {
         self.successes
             .saturating_add(self.failures)

@@ -41,13 +41,13 @@ impl Default for AdaptiveSettings {
 }
 
 /// The multiplicative decrease, in thousandths.
-const DECREASE: u64 = 900;
-/// Latency above which the limit falls, in thousandths of the usual one.
-const TOLERANCE: u64 = 1500;
+const DECREASE_FACTOR: u64 = 900;
+/// The ratio of current to baseline latency above which the limit falls, in thousandths.
+const LATENCY_TOLERANCE: u64 = 1500;
 /// Smoothing: the weight of the old limit, in fifths.
 const SMOOTHING: u64 = 4;
 /// Window of the long-term latency average, in calls.
-const LONG_WINDOW: u64 = 600;
+const BASELINE_WINDOW: u64 = 600;
 
 /// An adaptive concurrency limit, which estimates a callee's capacity from latencies and failures.
 ///
@@ -88,28 +88,28 @@ impl AdaptiveLimit {
             self.limit = u64::from(settings.initial) * 1000;
         }
         self.settings = settings;
-        self.set(self.limit);
+        self.set_clamped(self.limit);
     }
 
     /// Returns true if a call is admitted. An admitted call must end with [`leave`](Self::leave).
     pub fn enter(&mut self) -> bool {
-        let passes = self.under_way < self.limit();
-        self.under_way += u32::from(passes);
-        passes
+        let is_admitted = self.under_way < self.limit();
+        self.under_way += u32::from(is_admitted);
+        is_admitted
     }
 
     /// Records the end of a call, and adjusts the limit. `answered` is false for a failure.
     pub fn leave(&mut self, latency: Span, answered: bool) {
-        let under_way = self.under_way;
-        debug_assert!(under_way > 0, "a call left that had not entered");
-        self.under_way = under_way.saturating_sub(1);
-        let good = answered && latency <= self.settings.slow;
+        let in_flight = self.under_way;
+        debug_assert!(in_flight > 0, "a call left that had not entered");
+        self.under_way = in_flight.saturating_sub(1);
+        let is_fast_success = answered && latency <= self.settings.slow;
         // Successes say nothing about the limit while less than half of it is in use.
-        let used = u64::from(under_way) * 2000 >= self.limit;
+        let is_half_used = u64::from(in_flight) * 2000 >= self.limit;
         match self.settings.search {
-            _ if !good => self.set(self.limit * DECREASE / 1000),
-            Search::Aimd if used => self.set(self.limit + 1000),
-            Search::Gradient if used => self.apply_gradient(latency),
+            _ if !is_fast_success => self.set_clamped(self.limit * DECREASE_FACTOR / 1000),
+            Search::Aimd if is_half_used => self.set_clamped(self.limit + 1000),
+            Search::Gradient if is_half_used => self.apply_gradient(latency),
             Search::Aimd | Search::Gradient => {}
         }
     }
@@ -132,20 +132,20 @@ impl AdaptiveLimit {
         self.baseline_latency = Span(if baseline_latency == 0 {
             latency
         } else {
-            (baseline_latency * (LONG_WINDOW - 1) + latency) / LONG_WINDOW
+            (baseline_latency * (BASELINE_WINDOW - 1) + latency) / BASELINE_WINDOW
         });
-        let gradient = (u128::from(self.baseline_latency.0) * u128::from(TOLERANCE)
+        let gradient = (u128::from(self.baseline_latency.0) * u128::from(LATENCY_TOLERANCE)
             / u128::from(latency))
         .clamp(500, 1000) as u64;
-        let queue = (self.limit * 1000).isqrt();
-        let found = self.limit * gradient / 1000 + queue;
-        self.set((self.limit * SMOOTHING + found) / (SMOOTHING + 1));
+        let headroom = (self.limit * 1000).isqrt();
+        let target_limit = self.limit * gradient / 1000 + headroom;
+        self.set_clamped((self.limit * SMOOTHING + target_limit) / (SMOOTHING + 1));
     }
 
-    fn set(&mut self, limit: u64) {
+    fn set_clamped(&mut self, limit: u64) {
         let AdaptiveSettings { min, max, .. } = self.settings;
-        let least = u64::from(min.max(1)) * 1000;
-        self.limit = limit.clamp(least, least.max(u64::from(max) * 1000));
+        let min_limit = u64::from(min.max(1)) * 1000;
+        self.limit = limit.clamp(min_limit, min_limit.max(u64::from(max) * 1000));
     }
 }
 
@@ -163,13 +163,13 @@ mod tests {
     /// Repeatedly sends as many calls as the limit allows to a callee that runs `capacity` calls at once and queues the rest.
     fn settle(limiter: &mut AdaptiveLimit, capacity: u32, rounds: u32) -> u32 {
         for _ in 0..rounds {
-            let mut entered = 0;
+            let mut admitted = 0;
             while limiter.enter() {
-                entered += 1;
+                admitted += 1;
             }
-            for call in 0..entered {
-                let turns = u64::from(call / capacity + 1);
-                limiter.leave(Span::from_millis(10) * turns, true);
+            for call in 0..admitted {
+                let service_rounds = u64::from(call / capacity + 1);
+                limiter.leave(Span::from_millis(10) * service_rounds, true);
             }
         }
         limiter.limit()
@@ -213,10 +213,13 @@ mod tests {
     #[test]
     fn the_gradient_converges_to_the_callee_capacity() {
         let mut limiter = limit(Search::Gradient);
-        let wide = settle(&mut limiter, 100, 200);
-        assert!((90..=200).contains(&wide), "{wide} for 100 at once");
-        let narrow = settle(&mut limiter, 10, 50);
-        assert!(narrow < wide / 2, "{narrow} for 10 at once");
+        let high_limit = settle(&mut limiter, 100, 200);
+        assert!(
+            (90..=200).contains(&high_limit),
+            "{high_limit} for 100 at once"
+        );
+        let low_limit = settle(&mut limiter, 10, 50);
+        assert!(low_limit < high_limit / 2, "{low_limit} for 10 at once");
     }
 
     #[test]

@@ -6,7 +6,7 @@ use netsplit_base::time::{Instant, Span};
 use crate::resilience::recent::RecentTime;
 
 /// Number of buckets in the window.
-const SLICES: u64 = 100;
+const WINDOW_BUCKETS: u64 = 100;
 
 /// Settings of adaptive throttling.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -51,8 +51,8 @@ impl AdaptiveThrottle {
     pub fn new(settings: ThrottleSettings) -> Self {
         Self {
             settings,
-            requests: RecentTime::new(settings.window, SLICES),
-            accepts: RecentTime::new(settings.window, SLICES),
+            requests: RecentTime::new(settings.window, WINDOW_BUCKETS),
+            accepts: RecentTime::new(settings.window, WINDOW_BUCKETS),
         }
     }
 
@@ -66,9 +66,9 @@ impl AdaptiveThrottle {
 
     /// Counts a request, and returns true if it may be sent.
     pub fn ask(&mut self, now: Instant, draw: Draw) -> bool {
-        let refused = draw.chance(self.chance_to_refuse(now));
+        let is_rejected = draw.chance(self.chance_to_refuse(now));
         self.requests.add(now, 1);
-        !refused
+        !is_rejected
     }
 
     /// Records that the callee accepted a request, regardless of its result.
@@ -95,34 +95,34 @@ mod tests {
         Instant(millis * 1_000_000)
     }
 
-    /// The rate sent in the last of several windows, with 1000 requests per second offered to a callee of this `capacity`.
-    fn sent(multiplier: u32, capacity: u64) -> f64 {
-        let luck = Luck::new(Seed(1));
+    /// The steady-state rate of sent requests, when 1000 requests per second are offered and the callee accepts `capacity` per second.
+    fn send_rate(multiplier: u32, capacity: u64) -> f64 {
+        let rng = Luck::new(Seed(1));
         let mut throttle = AdaptiveThrottle::new(ThrottleSettings {
             multiplier,
             window: Span::from_millis(10_000),
         });
-        let (mut sent, mut accepted) = (0, 0);
+        let (mut sent_count, mut accepted_count) = (0, 0);
         for millis in 0..100_000 {
             let key = DrawKey::ordinal(millis);
-            let draw = luck.draw(Entity::named("caller"), Purpose::Error, key);
+            let draw = rng.draw(Entity::named("caller"), Purpose::Error, key);
             if !throttle.ask(at(millis), draw) {
                 continue;
             }
-            sent += u32::from(millis >= 50_000);
-            if accepted * 1000 <= millis * capacity {
-                accepted += 1;
+            sent_count += u32::from(millis >= 50_000);
+            if accepted_count * 1000 <= millis * capacity {
+                accepted_count += 1;
                 throttle.accepted(at(millis));
             }
         }
-        f64::from(sent) / 50.0
+        f64::from(sent_count) / 50.0
     }
 
     #[test]
     fn a_callee_receives_k_times_the_requests_that_it_accepts() {
         // At equilibrium, sent = requests * (1 - rejection probability) = K * accepts.
         for (multiplier, expected) in [(2000, 200.0), (1100, 110.0), (4000, 400.0)] {
-            let rate = sent(multiplier, 100);
+            let rate = send_rate(multiplier, 100);
             assert!(
                 (rate / expected - 1.0).abs() < 0.05,
                 "{multiplier}: {rate} a second"
@@ -132,15 +132,15 @@ mod tests {
 
     #[test]
     fn nothing_is_refused_while_half_is_accepted() {
-        assert_eq!(sent(2000, 500), 1000.0);
+        assert_eq!(send_rate(2000, 500), 1000.0);
     }
 
     #[test]
     fn the_rejection_probability_matches_the_published_formula() {
         let mut throttle = AdaptiveThrottle::new(ThrottleSettings::default());
-        let luck = Luck::new(Seed(1));
+        let rng = Luck::new(Seed(1));
         for key in 0..100 {
-            let draw = luck.draw(
+            let draw = rng.draw(
                 Entity::named("caller"),
                 Purpose::Error,
                 DrawKey::ordinal(key),

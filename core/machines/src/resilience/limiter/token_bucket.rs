@@ -59,17 +59,17 @@ impl TokenBucket {
             wait,
         } = self.settings;
         let full_at = self.full_at.max(now);
-        // A token is available while at most `burst - 1` are missing.
-        let missing = interval * u64::from(burst.saturating_sub(1));
-        let due = (full_at - now) - missing;
-        if due > wait.min(patience) {
-            return Grant::Denied(due);
+        // A token is available while the bucket is at most `burst - 1` tokens short of full.
+        let burst_tolerance = interval * u64::from(burst.saturating_sub(1));
+        let token_delay = (full_at - now) - burst_tolerance;
+        if token_delay > wait.min(patience) {
+            return Grant::Denied(token_delay);
         }
         self.full_at = full_at + interval;
-        if due == Span::ZERO {
+        if token_delay == Span::ZERO {
             Grant::Now
         } else {
-            Grant::After(due)
+            Grant::After(token_delay)
         }
     }
 }
@@ -81,82 +81,84 @@ mod tests {
     use super::super::{RateLimiter, RateSettings};
     use super::*;
 
-    const FOR_EVER: Span = Span(u64::MAX);
+    const UNLIMITED_WAIT: Span = Span(u64::MAX);
 
     fn at(millis: u64) -> Instant {
         Instant(millis * 1_000_000)
     }
 
-    fn bucket(per_second: u64, burst: u32, wait: u64) -> TokenBucket {
+    fn bucket(per_second: u64, burst: u32, max_wait_ms: u64) -> TokenBucket {
         TokenBucket::new(TokenBucketSettings {
             interval: Span(1_000_000_000 / per_second),
             burst,
-            wait: Span::from_millis(wait),
+            wait: Span::from_millis(max_wait_ms),
         })
     }
 
     #[test]
     fn a_new_rate_applies_from_the_next_token() {
         let mut limiter = RateLimiter::Bucket(bucket(10, 1, 0));
-        let passes =
-            |limiter: &mut RateLimiter, millis| limiter.take(at(millis), FOR_EVER) == Grant::Now;
-        assert!(passes(&mut limiter, 0) && !passes(&mut limiter, 10));
+        let admits = |limiter: &mut RateLimiter, millis| {
+            limiter.take(at(millis), UNLIMITED_WAIT) == Grant::Now
+        };
+        assert!(admits(&mut limiter, 0) && !admits(&mut limiter, 10));
         limiter.configure(RateSettings::Bucket(bucket(100, 1, 0).settings));
-        assert!(passes(&mut limiter, 100) && passes(&mut limiter, 110));
+        assert!(admits(&mut limiter, 100) && admits(&mut limiter, 110));
     }
 
     #[test]
     fn a_burst_is_admitted_and_then_the_refill_rate_applies() {
         let mut limiter = bucket(10, 3, 0);
-        let mut passed = |millis| limiter.take(at(millis), FOR_EVER) == Grant::Now;
-        let passes = [0, 0, 0, 0, 99, 100, 100, 199, 200].map(&mut passed);
+        let mut admits = |millis| limiter.take(at(millis), UNLIMITED_WAIT) == Grant::Now;
+        let decisions = [0, 0, 0, 0, 99, 100, 100, 199, 200].map(&mut admits);
         assert_eq!(
-            passes,
+            decisions,
             [true, true, true, false, false, true, false, false, true]
         );
         // An idle bucket refills to its capacity and no further.
-        let burst = [5000; 5].map(passed);
+        let burst = [5000; 5].map(admits);
         assert_eq!(burst, [true, true, true, false, false]);
     }
 
     #[test]
     fn waiting_requests_are_admitted_at_even_intervals() {
         let mut limiter = bucket(10, 1, 250);
-        let grants = [0; 5].map(|millis| limiter.take(at(millis), FOR_EVER));
+        let grants = [0; 5].map(|millis| limiter.take(at(millis), UNLIMITED_WAIT));
         let after = |millis| Grant::After(Span::from_millis(millis));
         let denied = Grant::Denied(Span::from_millis(300));
         assert_eq!(grants, [Grant::Now, after(100), after(200), denied, denied]);
         // A denied request reserves no token.
         assert_eq!(limiter.take(at(0), Span::from_millis(50)), denied);
-        assert_eq!(limiter.take(at(100), FOR_EVER), after(200));
+        assert_eq!(limiter.take(at(100), UNLIMITED_WAIT), after(200));
     }
 
     /// The expected admission ratios come from an independent simulation of Poisson arrivals, with a steady refill rate of 1.
     #[test]
     fn the_admission_ratio_matches_an_independent_simulation() {
-        for (arrivals, burst, expected) in [
+        for (arrival_rate, burst, expected) in [
             (1.0, 1, 0.5),
             (1.0, 5, 0.8970),
             (1.0, 10, 0.9492),
             (0.9, 10, 0.9830),
             (2.0, 10, 0.5),
         ] {
-            let luck = Luck::new(Seed(u64::from(burst)));
+            let rng = Luck::new(Seed(u64::from(burst)));
             let mut limiter = bucket(1, burst, 0);
-            let (mut now, mut passed) = (0.0, 0);
+            let (mut now, mut admitted) = (0.0, 0);
             for key in 0..200_000 {
-                let draw = luck.draw(
+                let draw = rng.draw(
                     Entity::named("calls"),
                     Purpose::Arrival,
                     DrawKey::ordinal(key),
                 );
-                now -= luck::ln(draw.uniform()) / arrivals;
-                passed += u32::from(limiter.take(Instant::from_secs(now), FOR_EVER) == Grant::Now);
+                now -= luck::ln(draw.uniform()) / arrival_rate;
+                admitted +=
+                    u32::from(limiter.take(Instant::from_secs(now), UNLIMITED_WAIT) == Grant::Now);
             }
-            let share = f64::from(passed) / 200_000.0;
+            let admitted_ratio = f64::from(admitted) / 200_000.0;
             assert!(
-                (share - expected).abs() < 0.006,
-                "{arrivals}, {burst}: {share}"
+                (admitted_ratio - expected).abs() < 0.006,
+                "{arrival_rate}, {burst}: {admitted_ratio}"
             );
         }
     }

@@ -49,7 +49,7 @@ pub struct WindowSettings {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct WindowLimiter {
     settings: WindowSettings,
-    /// Number of the current window.
+    /// The index of the current window, counted from time zero.
     number: u64,
     /// Admitted calls in the current and the previous window.
     passed: (u32, u32),
@@ -94,18 +94,19 @@ impl WindowLimiter {
             self.log.push_back(now);
             return Grant::Now;
         }
-        let oldest = self.log.front().map_or(now, |at| *at + window);
-        Grant::Denied(oldest - now)
+        let oldest_expiry = self.log.front().map_or(now, |at| *at + window);
+        Grant::Denied(oldest_expiry - now)
     }
 
     fn take_by_count(&mut self, now: Instant) -> Grant {
         let WindowSettings { limit, window, .. } = self.settings;
         self.advance_to(now.0 / window.0.max(1));
-        let left = Span(window.0 - now.0 % window.0.max(1));
-        let whole = u128::from(window.0);
-        let counted = u128::from(self.passed.0) * whole + self.previous_window_weight(left);
-        if counted + whole > u128::from(limit) * whole {
-            return Grant::Denied(left);
+        let time_left = Span(window.0 - now.0 % window.0.max(1));
+        let call_weight = u128::from(window.0);
+        let used_weight =
+            u128::from(self.passed.0) * call_weight + self.previous_window_weight(time_left);
+        if used_weight + call_weight > u128::from(limit) * call_weight {
+            return Grant::Denied(time_left);
         }
         self.passed.0 += 1;
         Grant::Now
@@ -119,18 +120,18 @@ impl WindowLimiter {
         }
     }
 
-    /// Advances to this window. If the clock was set back, the current window continues.
-    fn advance_to(&mut self, number: u64) {
-        if number <= self.number {
+    /// Advances to the window with the given index. If the clock was set back, the current window continues.
+    fn advance_to(&mut self, window_index: u64) {
+        if window_index <= self.number {
             return;
         }
-        let last = if number == self.number + 1 {
+        let previous_count = if window_index == self.number + 1 {
             self.passed.0
         } else {
             0
         };
-        self.passed = (0, last);
-        self.number = number;
+        self.passed = (0, previous_count);
+        self.number = window_index;
     }
 }
 
@@ -150,18 +151,18 @@ mod tests {
         })
     }
 
-    /// The number admitted out of `calls` calls at each of these times.
-    fn passed(limiter: &mut WindowLimiter, calls: u32, moments: &[u64]) -> Vec<u32> {
-        let at_once = |millis: &u64| {
-            let passes = (0..calls).map(|_| u32::from(limiter.take(at(*millis)) == Grant::Now));
-            passes.sum()
+    /// Makes `calls` calls at each of the given times, and returns how many were admitted each time.
+    fn passed(limiter: &mut WindowLimiter, calls: u32, times_ms: &[u64]) -> Vec<u32> {
+        let admit_burst = |millis: &u64| {
+            let admissions = (0..calls).map(|_| u32::from(limiter.take(at(*millis)) == Grant::Now));
+            admissions.sum()
         };
-        moments.iter().map(at_once).collect()
+        times_ms.iter().map(admit_burst).collect()
     }
 
     #[test]
     fn only_fixed_windows_admit_twice_the_limit_at_a_boundary() {
-        let moments = [990, 1010, 1500, 1995];
+        let times_ms = [990, 1010, 1500, 1995];
         for (counting, expected) in [
             (Counting::Fixed, [10, 10, 0, 0]),
             (Counting::Log, [10, 0, 0, 10]),
@@ -169,7 +170,11 @@ mod tests {
             (Counting::Sliding, [10, 0, 5, 4]),
         ] {
             let mut limiter = limiter(counting);
-            assert_eq!(passed(&mut limiter, 20, &moments), expected, "{counting:?}");
+            assert_eq!(
+                passed(&mut limiter, 20, &times_ms),
+                expected,
+                "{counting:?}"
+            );
         }
     }
 
@@ -182,8 +187,8 @@ mod tests {
         ] {
             let mut limiter = limiter(counting);
             assert_eq!(passed(&mut limiter, 10, &[200]), [10]);
-            let wait = Grant::Denied(Span::from_millis(wait));
-            assert_eq!(limiter.take(at(300)), wait, "{counting:?}");
+            let denial = Grant::Denied(Span::from_millis(wait));
+            assert_eq!(limiter.take(at(300)), denial, "{counting:?}");
         }
     }
 

@@ -7,11 +7,11 @@ use std::collections::VecDeque;
 
 use netsplit_base::time::{Instant, Span};
 
-/// A pod's samples are distrusted for this long after its start, unless it has been ready for a whole metric window.
-const INITIALISATION: Span = Span::from_millis(300_000);
+/// For this long after a pod starts, its samples are ignored unless it has been ready for a whole metric window.
+const INITIALISATION_PERIOD: Span = Span::from_millis(300_000);
 
-/// An unready pod whose readiness last changed this soon after its start has never been ready.
-const INITIAL_READINESS: Span = Span::from_millis(30_000);
+/// An unready pod counts as never having been ready if its readiness last changed within this time of its start.
+const INITIAL_READINESS_DELAY: Span = Span::from_millis(30_000);
 
 /// The default stabilisation window for scaling down.
 const DOWNSCALE_WINDOW: Span = Span::from_millis(300_000);
@@ -134,8 +134,10 @@ impl Pod {
     fn is_initialising(&self, window: Span) -> bool {
         match self.age {
             None => true,
-            Some(age) if age < INITIALISATION => !self.is_ready || self.unchanged_for < window,
-            Some(age) => !self.is_ready && age - self.unchanged_for < INITIAL_READINESS,
+            Some(age) if age < INITIALISATION_PERIOD => {
+                !self.is_ready || self.unchanged_for < window
+            }
+            Some(age) => !self.is_ready && age - self.unchanged_for < INITIAL_READINESS_DELAY,
         }
     }
 }
@@ -165,7 +167,7 @@ pub struct Autoscaler {
     settings: AutoscalerSettings,
     /// Recommendations before stabilisation, oldest first.
     recommendations: VecDeque<(Instant, u32)>,
-    /// Changes of the count, oldest first.
+    /// Past changes of the replica count, oldest first.
     changes: VecDeque<(Instant, i64)>,
 }
 
@@ -188,9 +190,13 @@ impl Autoscaler {
     ///
     /// `demand` is the metric's value divided by its target per pod (`AverageValue` in Kubernetes).
     pub fn step_external(&mut self, now: Instant, current: u32, demand: f64) -> ScalingDecision {
-        let holds = self.is_tolerated(demand / f64::from(current));
-        let wanted = if holds { current } else { round_up(demand) };
-        self.decide(now, current, Some((wanted, percent(demand, current))))
+        let is_within_tolerance = self.is_tolerated(demand / f64::from(current));
+        let desired = if is_within_tolerance {
+            current
+        } else {
+            round_up(demand)
+        };
+        self.decide(now, current, Some((desired, percent(demand, current))))
     }
 
     fn decide(
@@ -208,7 +214,7 @@ impl Autoscaler {
             if (min..=max).contains(&current)
                 && let Some((recommended, percent)) = recommendation
             {
-                self.remember(now, recommended);
+                self.record_recommendation(now, recommended);
                 (replicas, utilisation) = (self.limit(now, current), Some(percent));
             }
             replicas = replicas.min(max).max(min);
@@ -223,40 +229,44 @@ impl Autoscaler {
         }
     }
 
-    /// The count that meets the target, and the utilisation in percent; `None` without a ready pod.
+    /// Returns the replica count that meets the target, and the utilisation in percent; `None` if no ready pod has a sample.
     fn recommend(&self, current: u32, pods: &[Pod]) -> Option<(u32, u32)> {
         let AutoscalerSettings { target, period, .. } = self.settings;
-        let (mut usage, mut ready, mut unready, mut missing) = (0.0, 0, 0, 0);
+        let (mut usage, mut ready_pods, mut unready_pods, mut unsampled_pods) = (0.0, 0, 0, 0);
         for pod in pods {
             match pod.usage {
-                None if pod.age.is_some() => missing += 1,
+                None if pod.age.is_some() => unsampled_pods += 1,
                 Some(pod_usage) if !pod.is_initialising(period) => {
-                    (usage, ready) = (usage + pod_usage, ready + 1);
+                    (usage, ready_pods) = (usage + pod_usage, ready_pods + 1);
                 }
-                None | Some(_) => unready += 1,
+                None | Some(_) => unready_pods += 1,
             }
         }
-        if ready == 0 {
+        if ready_pods == 0 {
             return None;
         }
         let ratio_of = |usage, count| f64::from(percent(usage, count)) / 100.0 / target;
-        let (ratio, measured) = (ratio_of(usage, ready), percent(usage, ready));
-        let is_up = ratio > 1.0 + EPSILON;
-        let (adjusted, counted) = if is_up {
-            let counted = ready + missing + unready;
-            (ratio_of(usage, counted), counted)
+        let (ratio, utilisation) = (ratio_of(usage, ready_pods), percent(usage, ready_pods));
+        let is_scale_up = ratio > 1.0 + EPSILON;
+        let (adjusted_ratio, counted_pods) = if is_scale_up {
+            let all_pods = ready_pods + unsampled_pods + unready_pods;
+            (ratio_of(usage, all_pods), all_pods)
         } else {
-            let assumed = f64::from(missing) * target.max(1.0);
-            (ratio_of(usage + assumed, ready + missing), ready + missing)
+            let assumed_usage = f64::from(unsampled_pods) * target.max(1.0);
+            (
+                ratio_of(usage + assumed_usage, ready_pods + unsampled_pods),
+                ready_pods + unsampled_pods,
+            )
         };
-        let wanted = round_up(adjusted * f64::from(counted));
-        let is_reversed = if is_up {
-            adjusted < 1.0 || wanted < current
+        let desired = round_up(adjusted_ratio * f64::from(counted_pods));
+        let is_reversed = if is_scale_up {
+            adjusted_ratio < 1.0 || desired < current
         } else {
-            adjusted > 1.0 || wanted > current
+            adjusted_ratio > 1.0 || desired > current
         };
-        let holds = self.is_tolerated(adjusted) || counted > ready && is_reversed;
-        Some((if holds { current } else { wanted }, measured))
+        let keeps_count =
+            self.is_tolerated(adjusted_ratio) || counted_pods > ready_pods && is_reversed;
+        Some((if keeps_count { current } else { desired }, utilisation))
     }
 
     fn is_tolerated(&self, ratio: f64) -> bool {
@@ -264,8 +274,8 @@ impl Autoscaler {
         (1.0 - down - EPSILON..=1.0 + up + EPSILON).contains(&ratio)
     }
 
-    /// Adds a recommendation, and drops the history that no window or period reaches.
-    fn remember(&mut self, now: Instant, recommended: u32) {
+    /// Records a recommendation, and drops history that is older than every stabilisation window or policy period.
+    fn record_recommendation(&mut self, now: Instant, recommended: u32) {
         let (window, period) = match self.settings.behavior {
             Some((up, down)) => (up.window.max(down.window), up.period.max(down.period)),
             None => (DOWNSCALE_WINDOW, Span::ZERO),
@@ -276,34 +286,48 @@ impl Autoscaler {
     }
 
     /// The latest recommendation, and the earlier ones within a window.
-    fn recent(&self, now: Instant, window: Span) -> impl Iterator<Item = u32> {
-        let all = self.recommendations.iter().rev().enumerate();
-        all.take_while(move |(index, (at, _))| *index == 0 || now - *at < window)
+    fn recent_recommendations(&self, now: Instant, window: Span) -> impl Iterator<Item = u32> {
+        let newest_first = self.recommendations.iter().rev().enumerate();
+        newest_first
+            .take_while(move |(index, (at, _))| *index == 0 || now - *at < window)
             .map(|(_, (_, count))| *count)
     }
 
     /// Applies stabilisation and rate limits to the recommendations.
     fn limit(&self, now: Instant, current: u32) -> u32 {
         let Some((up, down)) = self.settings.behavior else {
-            let highest = self.recent(now, DOWNSCALE_WINDOW).max().unwrap_or(current);
+            let highest = self
+                .recent_recommendations(now, DOWNSCALE_WINDOW)
+                .max()
+                .unwrap_or(current);
             return highest.min(current.saturating_mul(2).max(4));
         };
-        let lowest = self.recent(now, up.window).min().unwrap_or(current);
-        let highest = self.recent(now, down.window).max().unwrap_or(current);
-        let wanted = current.max(lowest).min(highest);
-        let rules = if wanted > current { up } else { down };
-        let start = self.count_before(now, rules.period, current);
-        match rules.allowance(start) {
+        let lowest = self
+            .recent_recommendations(now, up.window)
+            .min()
+            .unwrap_or(current);
+        let highest = self
+            .recent_recommendations(now, down.window)
+            .max()
+            .unwrap_or(current);
+        let stabilised = current.max(lowest).min(highest);
+        let rules = if stabilised > current { up } else { down };
+        let start_count = self.count_before(now, rules.period, current);
+        match rules.allowance(start_count) {
             None => current,
-            Some(more) if wanted > current => wanted.min(start.saturating_add(more).max(current)),
-            Some(fewer) => wanted.max(start.saturating_sub(fewer).min(current)),
+            Some(max_increase) if stabilised > current => {
+                stabilised.min(start_count.saturating_add(max_increase).max(current))
+            }
+            Some(max_decrease) => {
+                stabilised.max(start_count.saturating_sub(max_decrease).min(current))
+            }
         }
     }
 
-    /// The count at the start of the period that ends now.
+    /// The replica count at the start of the period that ends now.
     fn count_before(&self, now: Instant, period: Span, current: u32) -> u32 {
-        let recent = self.changes.iter().filter(|(at, _)| now - *at < period);
-        let change: i64 = recent.map(|(_, change)| change).sum();
+        let recent_changes = self.changes.iter().filter(|(at, _)| now - *at < period);
+        let change: i64 = recent_changes.map(|(_, change)| change).sum();
         (i64::from(current) - change).max(0) as u32
     }
 }
@@ -312,8 +336,8 @@ impl Autoscaler {
 const EPSILON: f64 = 1e-9;
 
 fn round_up(value: f64) -> u32 {
-    let whole = value as u32;
-    whole.saturating_add(u32::from(value - f64::from(whole) > EPSILON))
+    let integer_part = value as u32;
+    integer_part.saturating_add(u32::from(value - f64::from(integer_part) > EPSILON))
 }
 
 /// Mean usage in whole percent, rounded down.

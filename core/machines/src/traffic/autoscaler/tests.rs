@@ -4,7 +4,7 @@ fn seconds(count: u64) -> Span {
     Span::from_millis(count * 1000)
 }
 
-/// Between 1 and 100 replicas, with a target of 50 %.
+/// Settings for 1 to 100 replicas, with a target utilisation of 50%.
 fn settings(behavior: Option<(ScalingRules, ScalingRules)>) -> AutoscalerSettings {
     AutoscalerSettings {
         behavior,
@@ -12,8 +12,8 @@ fn settings(behavior: Option<(ScalingRules, ScalingRules)>) -> AutoscalerSetting
     }
 }
 
-/// The counts after each step of 15 s, if every pod has the usage of that step.
-fn counts(settings: AutoscalerSettings, mut current: u32, usages: &[f64]) -> Vec<u32> {
+/// Returns the replica count after each 15 s step. `usages` gives every pod's utilisation in each step.
+fn replica_counts(settings: AutoscalerSettings, mut current: u32, usages: &[f64]) -> Vec<u32> {
     let mut autoscaler = Autoscaler::new(settings);
     let step = |(step, usage): (u64, &f64)| {
         let pods = vec![Pod::ready(Some(*usage)); current as usize];
@@ -24,20 +24,20 @@ fn counts(settings: AutoscalerSettings, mut current: u32, usages: &[f64]) -> Vec
     (1..).zip(usages).map(step).collect()
 }
 
-fn down_at_once() -> ScalingRules {
+fn immediate_scale_down() -> ScalingRules {
     ScalingRules {
         window: Span::ZERO,
         ..ScalingRules::DOWN
     }
 }
 
-/// One decision that neither a window nor a policy limits.
-fn unlimited(pods: &[Pod]) -> u32 {
+/// The replica count from one decision, without a stabilisation window or rate limit.
+fn raw_decision(pods: &[Pod]) -> u32 {
     let up = ScalingRules {
         pods: Some(100),
         ..ScalingRules::UP
     };
-    let mut autoscaler = Autoscaler::new(settings(Some((up, down_at_once()))));
+    let mut autoscaler = Autoscaler::new(settings(Some((up, immediate_scale_down()))));
     let current = pods.len() as u32;
     autoscaler.step(Instant::ZERO, current, pods).replicas
 }
@@ -56,66 +56,72 @@ fn pending() -> Pod {
 
 #[test]
 fn the_scale_up_limit_depends_on_the_presence_of_behavior() {
-    assert_eq!(counts(settings(None), 1, &[50.0; 3]), [4, 8, 16]);
+    assert_eq!(replica_counts(settings(None), 1, &[50.0; 3]), [4, 8, 16]);
     let defaults = Some((ScalingRules::UP, ScalingRules::DOWN));
-    assert_eq!(counts(settings(defaults), 1, &[50.0; 3]), [5, 10, 20]);
+    assert_eq!(
+        replica_counts(settings(defaults), 1, &[50.0; 3]),
+        [5, 10, 20]
+    );
 }
 
 #[test]
 fn the_tolerance_includes_its_bounds_and_percentages_round_down() {
     for (usage, expected) in [(0.55, 20), (0.559, 20), (0.56, 23), (0.45, 20), (0.44, 18)] {
-        assert_eq!(unlimited(&[ready(usage); 20]), expected, "{usage}");
+        assert_eq!(raw_decision(&[ready(usage); 20]), expected, "{usage}");
     }
 }
 
 #[test]
 fn unready_pods_dampen_scaling_up_and_are_ignored_for_scaling_down() {
     assert_eq!(
-        unlimited(&[ready(1.0), ready(1.0), pending(), pending()]),
+        raw_decision(&[ready(1.0), ready(1.0), pending(), pending()]),
         4
     );
-    assert_eq!(unlimited(&[ready(0.6), pending(), pending()]), 3);
+    assert_eq!(raw_decision(&[ready(0.6), pending(), pending()]), 3);
     assert_eq!(
-        unlimited(&[ready(1.5), ready(1.5), pending(), pending()]),
+        raw_decision(&[ready(1.5), ready(1.5), pending(), pending()]),
         6
     );
     assert_eq!(
-        unlimited(&[ready(0.2), ready(0.2), pending(), pending()]),
+        raw_decision(&[ready(0.2), ready(0.2), pending(), pending()]),
         1
     );
-    assert_eq!(unlimited(&[pending(), pending()]), 2);
+    assert_eq!(raw_decision(&[pending(), pending()]), 2);
 }
 
 #[test]
 fn missing_pods_count_against_the_change() {
-    let missing = Pod::ready(None);
+    let unsampled = Pod::ready(None);
     // (0.3 + 1) / 4 = 32 %, and 4 x 32 / 50 rounds up to 3.
-    assert_eq!(unlimited(&[ready(0.1), ready(0.1), ready(0.1), missing]), 3);
-    assert_eq!(unlimited(&[ready(0.4), missing]), 2);
-    assert_eq!(unlimited(&[ready(2.0), missing]), 4);
+    assert_eq!(
+        raw_decision(&[ready(0.1), ready(0.1), ready(0.1), unsampled]),
+        3
+    );
+    assert_eq!(raw_decision(&[ready(0.4), unsampled]), 2);
+    assert_eq!(raw_decision(&[ready(2.0), unsampled]), 4);
 }
 
 #[test]
 fn the_sample_of_a_new_pod_counts_after_one_window() {
-    let pod = |age, is_ready, unchanged| Pod {
+    let pod = |age, is_ready, unchanged_secs| Pod {
         age: Some(seconds(age)),
         is_ready,
-        unchanged_for: seconds(unchanged),
+        unchanged_for: seconds(unchanged_secs),
         usage: Some(2.0),
     };
-    assert_eq!(unlimited(&[ready(0.5), pod(20, true, 14)]), 2);
-    assert_eq!(unlimited(&[ready(0.5), pod(20, true, 15)]), 5);
-    assert_eq!(unlimited(&[ready(0.5), pod(200, false, 100)]), 2);
-    assert_eq!(unlimited(&[ready(0.5), pod(400, false, 100)]), 5);
-    assert_eq!(unlimited(&[ready(0.5), pod(400, false, 390)]), 2);
+    assert_eq!(raw_decision(&[ready(0.5), pod(20, true, 14)]), 2);
+    assert_eq!(raw_decision(&[ready(0.5), pod(20, true, 15)]), 5);
+    assert_eq!(raw_decision(&[ready(0.5), pod(200, false, 100)]), 2);
+    assert_eq!(raw_decision(&[ready(0.5), pod(400, false, 100)]), 5);
+    assert_eq!(raw_decision(&[ready(0.5), pod(400, false, 390)]), 2);
 }
 
 #[test]
 fn scaling_down_waits_for_the_stabilisation_window() {
     for behavior in [None, Some((ScalingRules::UP, ScalingRules::DOWN))] {
         // The initial count is remembered at 15 s, and expires at 315 s.
-        let all = counts(settings(behavior), 10, &[0.1; 21]);
-        assert_eq!((all[19], all[20]), (10, 2));
+        let history = replica_counts(settings(behavior), 10, &[0.1; 21]);
+        assert_eq!((history[19], history[20]), (10, 2));
     }
 }
 
@@ -126,7 +132,10 @@ fn a_window_for_scaling_up_ignores_a_short_spike() {
         ..ScalingRules::UP
     };
     let settings = settings(Some((up, ScalingRules::DOWN)));
-    assert_eq!(counts(settings, 2, &[1.0, 0.5, 1.0, 1.0]), [2, 2, 2, 4]);
+    assert_eq!(
+        replica_counts(settings, 2, &[1.0, 0.5, 1.0, 1.0]),
+        [2, 2, 2, 4]
+    );
 }
 
 #[test]
@@ -136,10 +145,10 @@ fn policies_count_from_the_start_of_their_period() {
         ratio: Some(0.1),
         period: seconds(30),
         select,
-        ..down_at_once()
+        ..immediate_scale_down()
     };
     let run = |select| {
-        counts(
+        replica_counts(
             settings(Some((ScalingRules::UP, down(select)))),
             80,
             &[0.0; 3],
@@ -153,7 +162,7 @@ fn policies_count_from_the_start_of_their_period() {
 #[test]
 fn a_count_outside_the_bounds_goes_to_the_bound_and_zero_stays() {
     let settings = AutoscalerSettings::new(3, 5, 0.5);
-    assert_eq!(counts(settings, 1, &[9.0, 9.0]), [3, 5]);
-    assert_eq!(counts(settings, 9, &[0.0]), [5]);
-    assert_eq!(counts(settings, 0, &[9.0]), [0]);
+    assert_eq!(replica_counts(settings, 1, &[9.0, 9.0]), [3, 5]);
+    assert_eq!(replica_counts(settings, 9, &[0.0]), [5]);
+    assert_eq!(replica_counts(settings, 0, &[9.0]), [0]);
 }

@@ -4,7 +4,7 @@ use netsplit_base::luck::mixed;
 
 use super::LoadBalancer;
 
-/// Hashes tried per process. Even if only one process is allowed, all of them miss it with a probability below e^-32.
+/// The number of rehash attempts per process. Even if only one process is allowed, the probability that every attempt misses it is below e^-32.
 const HASHES_PER_PROCESS: u64 = 32;
 
 impl LoadBalancer {
@@ -17,7 +17,7 @@ impl LoadBalancer {
     /// With bounded loads, a key is also hashed again while its process has too many outstanding requests, so a hot key always overflows
     /// to the same processes. Source: Mirrokni, Thorup and Zadimoghaddam 2018, "Consistent hashing with bounded loads", section 1.
     pub fn spread_by_key(&mut self, key: u32, avoid: &[u32]) -> u32 {
-        self.hash_below(key, u64::MAX, self.avoidable(avoid))
+        self.pick_by_hash(key, u64::MAX, self.avoidable(avoid))
     }
 
     /// Picks the backend for `key` like [`Self::spread_by_key`], but skips overloaded backends (consistent hashing with bounded loads).
@@ -26,19 +26,20 @@ impl LoadBalancer {
     /// request, and values below 100 count as 100.
     pub fn spread_by_key_bounded(&mut self, key: u32, percent: u32, avoid: &[u32]) -> u32 {
         let avoid = self.avoidable(avoid);
-        let allowed = (self.outstanding.len() - avoid.len()) as u64;
+        let allowed_count = (self.outstanding.len() - avoid.len()) as u64;
         let total: u64 = self.outstanding.iter().copied().map(u64::from).sum();
-        let bound = ((total + 1) * u64::from(percent.max(100))).div_ceil(100 * allowed);
-        self.hash_below(key, bound, avoid)
+        let bound = ((total + 1) * u64::from(percent.max(100))).div_ceil(100 * allowed_count);
+        self.pick_by_hash(key, bound, avoid)
     }
 
-    /// Counts a request to the first process in the key's sequence that is allowed and has fewer than `bound` outstanding requests.
-    fn hash_below(&mut self, key: u32, bound: u64, avoid: &[u32]) -> u32 {
-        // Avoided processes at the end count as removed, so names that are reserved for scaling move no key.
-        let all = self.outstanding.len() as u32;
-        let trailing = avoid.iter().rev().zip((0..all).rev());
+    /// Picks the first process in the key's hash sequence that is allowed and has fewer than `bound` outstanding requests, and records a request to
+    /// it.
+    fn pick_by_hash(&mut self, key: u32, bound: u64, avoid: &[u32]) -> u32 {
+        // Avoided processes at the end of the ID range count as removed, so IDs reserved for scaling up do not change where keys go.
+        let total_count = self.outstanding.len() as u32;
+        let trailing = avoid.iter().rev().zip((0..total_count).rev());
         let trailing = trailing.take_while(|(avoided, last)| **avoided == self.first + last);
-        let count = all - trailing.count() as u32;
+        let count = total_count - trailing.count() as u32;
         let chosen = (0..HASHES_PER_PROCESS * u64::from(count))
             .map(|round| jump_hash(mixed(round << 32 | u64::from(key)), count))
             .filter(|process| u64::from(self.outstanding[*process as usize]) < bound)
@@ -49,7 +50,7 @@ impl LoadBalancer {
     }
 }
 
-/// The bucket of a key, below `buckets`.
+/// Maps a key to a bucket in `0..buckets` by jump consistent hashing.
 fn jump_hash(mut key: u64, buckets: u32) -> u32 {
     let (mut bucket, mut next) = (0, 0);
     while next < buckets {
@@ -86,26 +87,26 @@ mod tests {
         assert!((900..1_100).contains(&moves.len()), "{}", moves.len());
     }
 
-    /// Each of three processes takes a third of a quarter of the keys: 500, with a standard deviation of 21.
+    /// A quarter of the keys move, and each remaining process receives a third of them: 500, with a standard deviation of 21.
     #[test]
     fn only_the_keys_of_an_avoided_process_move_and_they_spread_evenly() {
         let moves = moves(owners(4, &[]), owners(4, &[11]));
         assert!(moves.iter().all(|(from, _)| *from == 11));
         for process in [10, 12, 13] {
-            let taken = moves.iter().filter(|(_, to)| *to == process).count();
-            assert!((425..575).contains(&taken), "{taken}");
+            let received_keys = moves.iter().filter(|(_, to)| *to == process).count();
+            assert!((425..575).contains(&received_keys), "{received_keys}");
         }
         assert_eq!(owners(2, &[10, 11]), owners(2, &[]));
         assert_eq!(owners(6, &[11, 14, 15]), owners(4, &[11]));
     }
 
-    /// 125 % of 48 requests is 15 for each of four processes, and 20 for each of three.
+    /// With 48 requests, 125% of the mean load is 15 for four processes, and 20 for three.
     #[test]
     fn a_hot_key_overflows_at_the_bound() {
         for (avoid, expected) in [(&[][..], [3, 15, 15, 15]), (&[11], [0, 8, 20, 20])] {
             let mut balancer = LoadBalancer::new(10..14);
-            let first = balancer.spread_by_key_bounded(7, 125, avoid);
-            assert_eq!(first, owners(4, avoid)[7]);
+            let first_pick = balancer.spread_by_key_bounded(7, 125, avoid);
+            assert_eq!(first_pick, owners(4, avoid)[7]);
             for _ in 1..48 {
                 balancer.spread_by_key_bounded(7, 125, avoid);
             }

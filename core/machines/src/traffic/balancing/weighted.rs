@@ -17,20 +17,20 @@ impl LoadBalancer {
         }
         let (count, avoid) = (self.outstanding.len() as u32, self.avoidable(avoid));
         self.current_weights.resize(count as usize, 0);
-        let (mut total, mut largest, mut chosen) = (0, i64::MIN, 0);
+        let (mut total_weight, mut max_weight, mut chosen) = (0, i64::MIN, 0);
         for process in (self.next..count).chain(0..self.next) {
             if avoid.contains(&(self.first + process)) {
                 continue;
             }
             let weight = i64::from(weights.get(process as usize).copied().unwrap_or(1));
-            let current = &mut self.current_weights[process as usize];
-            *current += weight;
-            total += weight;
-            if *current > largest {
-                (largest, chosen) = (*current, process);
+            let current_weight = &mut self.current_weights[process as usize];
+            *current_weight += weight;
+            total_weight += weight;
+            if *current_weight > max_weight {
+                (max_weight, chosen) = (*current_weight, process);
             }
         }
-        self.current_weights[chosen as usize] -= total;
+        self.current_weights[chosen as usize] -= total_weight;
         self.count(chosen, 1);
         self.first + chosen
     }
@@ -41,10 +41,10 @@ mod tests {
     use super::super::tests::draw;
     use super::*;
 
-    /// The first picks, as letters.
+    /// Returns the first `picks` choices as a string, with one letter per backend.
     fn sequence(weights: &[u32], avoid: &[u32], picks: usize) -> String {
-        let first = u32::from('a');
-        let mut balancer = LoadBalancer::new(first..first + weights.len() as u32);
+        let first_id = u32::from('a');
+        let mut balancer = LoadBalancer::new(first_id..first_id + weights.len() as u32);
         let picks = (0..picks).map(|_| balancer.spread_by_weight(weights, draw(0), avoid));
         picks.filter_map(char::from_u32).collect()
     }

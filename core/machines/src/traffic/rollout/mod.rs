@@ -87,12 +87,12 @@ impl RolloutSettings {
         let unavailable = self
             .max_unavailable
             .unwrap_or(rounded_down(self.unavailable_ratio, desired));
-        // Without surge, at least one replica must make room.
+        // Without surge, at least one replica must be allowed to stop, or the rollout could not progress.
         let unavailable = unavailable.max(u32::from(self.surge(desired) == 0));
-        let floor = self
+        let min_running = self
             .min_available
             .unwrap_or(desired.saturating_sub(unavailable));
-        available.saturating_sub(floor)
+        available.saturating_sub(min_running)
     }
 }
 
@@ -177,9 +177,9 @@ pub struct Check {
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Progress {
     settings: RolloutSettings,
-    /// Checks that have yet to pass.
+    /// Number of error rate checks that must still pass.
     checks: u32,
-    /// True once the new version has enough ready replicas to be judged. A blue-green deployment has switched then.
+    /// True once the new version has enough ready replicas for the analysis to start. A blue-green deployment switches traffic at that point.
     is_exposed: bool,
     requests: u32,
     failures: u32,
@@ -264,10 +264,10 @@ impl Deployment {
 
     /// The settings of the running error rate analysis; `None` if none is running.
     pub fn analysis(&self) -> Option<Analysis> {
-        let running = self
+        let active_rollout = self
             .progress
             .filter(|progress| progress.is_exposed && progress.checks > 0);
-        running?.settings.analysis
+        active_rollout?.settings.analysis
     }
 
     /// Records a request's result for the error rate analysis. Only requests served by the target version count.
@@ -314,7 +314,7 @@ impl Deployment {
                 ..Adjustment::default()
             };
         };
-        let goal = match progress.settings.strategy {
+        let target_new = match progress.settings.strategy {
             Strategy::Canary(replicas) if progress.checks > 0 => replicas
                 .max(rounded_up(progress.settings.canary_ratio, desired))
                 .min(desired),
@@ -322,13 +322,13 @@ impl Deployment {
                 desired
             }
         };
-        let needed = match progress.settings.strategy {
+        let min_ready = match progress.settings.strategy {
             Strategy::Rolling | Strategy::Recreate => 1,
-            Strategy::Canary(_) | Strategy::BlueGreen => goal,
+            Strategy::Canary(_) | Strategy::BlueGreen => target_new,
         };
-        let is_exposed_now = !progress.is_exposed && census.new_ready >= needed;
+        let is_exposed_now = !progress.is_exposed && census.new_ready >= min_ready;
         progress.is_exposed |= is_exposed_now;
-        let (new, old) = progress.changes(census, desired, goal);
+        let (new, old) = progress.changes(census, desired, target_new);
         let starts_analysis = is_exposed_now && progress.checks > 0;
         let is_complete = progress.checks == 0 && census.old == 0 && census.new_ready >= desired;
         if is_complete {
@@ -344,27 +344,32 @@ impl Deployment {
 }
 
 impl Progress {
-    /// The changes in the numbers of new and old replicas, if `goal` of the `desired` replicas should be new.
-    fn changes(&self, census: Census, desired: u32, goal: u32) -> (i64, i64) {
+    /// The changes in the numbers of new and old replicas, if `target_new` of the `desired` replicas should be new.
+    fn changes(&self, census: Census, desired: u32, target_new: u32) -> (i64, i64) {
         let (new, old) = (i64::from(census.new), i64::from(census.old));
         let existing = new + old + i64::from(census.terminating);
-        let counted = if self.settings.waits_for_exit {
+        let counted_replicas = if self.settings.waits_for_exit {
             existing
         } else {
             new + old
         };
-        let room = (i64::from(desired + self.settings.surge(desired)) - counted).max(0);
-        let missing = i64::from(goal) - new;
+        let surge_room =
+            (i64::from(desired + self.settings.surge(desired)) - counted_replicas).max(0);
+        let new_shortfall = i64::from(target_new) - new;
         match self.settings.strategy {
-            Strategy::Recreate if existing > new => (missing.min(0), -old),
-            Strategy::Recreate => (missing, 0),
-            Strategy::BlueGreen if self.is_exposed && self.checks == 0 => (missing, -old),
-            Strategy::BlueGreen => (missing, i64::from(desired) - old),
+            Strategy::Recreate if existing > new => (new_shortfall.min(0), -old),
+            Strategy::Recreate => (new_shortfall, 0),
+            Strategy::BlueGreen if self.is_exposed && self.checks == 0 => (new_shortfall, -old),
+            Strategy::BlueGreen => (new_shortfall, i64::from(desired) - old),
             Strategy::Rolling | Strategy::Canary(_) => {
-                let added = missing.min(room);
-                let spare = i64::from(self.settings.spare(desired, census.old + census.new_ready));
-                let wanted = i64::from(desired - goal) - old;
-                (added, wanted.clamp(-spare, room - added.max(0)))
+                let new_change = new_shortfall.min(surge_room);
+                let max_removals =
+                    i64::from(self.settings.spare(desired, census.old + census.new_ready));
+                let old_change = i64::from(desired - target_new) - old;
+                (
+                    new_change,
+                    old_change.clamp(-max_removals, surge_room - new_change.max(0)),
+                )
             }
         }
     }

@@ -9,13 +9,13 @@ fn census(new: u32, new_ready: u32, old: u32) -> Census {
     }
 }
 
-fn released(desired: u32, settings: RolloutSettings) -> Deployment {
+fn start_rollout(desired: u32, settings: RolloutSettings) -> Deployment {
     let mut deployment = Deployment::new(desired);
     deployment.release(1, settings);
     deployment
 }
 
-fn analysed(strategy: Strategy) -> RolloutSettings {
+fn with_analysis(strategy: Strategy) -> RolloutSettings {
     RolloutSettings {
         analysis: Some(Analysis::new(Span(1), 1, 0.1)),
         ..RolloutSettings::new(strategy)
@@ -29,26 +29,29 @@ fn changes(deployment: &mut Deployment, census: Census) -> (i64, i64) {
 
 #[test]
 fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
-    // 25 % of 10 is a surge of 3 and 2 unavailable replicas.
-    let mut deployment = released(10, RolloutSettings::new(Strategy::Rolling));
-    let (mut now, mut most, mut fewest) = (census(0, 0, 10), 0, 10);
+    // 25% of 10 replicas rounds up to a surge of 3, and down to 2 unavailable replicas.
+    let mut deployment = start_rollout(10, RolloutSettings::new(Strategy::Rolling));
+    let (mut counts, mut max_total, mut min_available) = (census(0, 0, 10), 0, 10);
     for _ in 0..100 {
-        let (new, old) = changes(&mut deployment, now);
-        now.new += new as u32;
-        now.old -= (-old) as u32;
-        most = most.max(now.new + now.old);
-        fewest = fewest.min(now.new_ready + now.old);
+        let (new, old) = changes(&mut deployment, counts);
+        counts.new += new as u32;
+        counts.old -= (-old) as u32;
+        max_total = max_total.max(counts.new + counts.old);
+        min_available = min_available.min(counts.new_ready + counts.old);
         if (new, old) == (0, 0) {
-            now.new_ready = now.new.min(now.new_ready + 1);
+            counts.new_ready = counts.new.min(counts.new_ready + 1);
         }
     }
-    assert_eq!((most, fewest, now), (13, 8, census(10, 10, 0)));
+    assert_eq!(
+        (max_total, min_available, counts),
+        (13, 8, census(10, 10, 0))
+    );
     assert_eq!((deployment.is_rolling(), deployment.stable()), (false, 1));
 }
 
 #[test]
 fn recreate_waits_until_the_old_replicas_have_exited() {
-    let mut deployment = released(3, RolloutSettings::new(Strategy::Recreate));
+    let mut deployment = start_rollout(3, RolloutSettings::new(Strategy::Recreate));
     assert_eq!(changes(&mut deployment, census(0, 0, 3)), (0, -3));
     let draining = Census {
         terminating: 1,
@@ -60,7 +63,7 @@ fn recreate_waits_until_the_old_replicas_have_exited() {
 
 #[test]
 fn a_canary_is_promoted_only_after_conclusive_checks() {
-    let mut deployment = released(3, analysed(Strategy::Canary(1)));
+    let mut deployment = start_rollout(3, with_analysis(Strategy::Canary(1)));
     assert_eq!(changes(&mut deployment, census(0, 0, 3)), (1, 0));
     assert!(deployment.reconcile(census(1, 1, 3)).starts_analysis);
     deployment.record(0, true);
@@ -73,7 +76,7 @@ fn a_canary_is_promoted_only_after_conclusive_checks() {
 
 #[test]
 fn blue_green_switches_back_to_the_old_set_at_once() {
-    let mut deployment = released(2, analysed(Strategy::BlueGreen));
+    let mut deployment = start_rollout(2, with_analysis(Strategy::BlueGreen));
     let active = |deployment: &Deployment| [0, 1].map(|version| deployment.is_active(version));
     assert_eq!(changes(&mut deployment, census(2, 1, 2)), (0, 0));
     assert_eq!(active(&deployment), [true, false]);

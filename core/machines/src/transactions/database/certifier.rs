@@ -12,7 +12,7 @@
 
 use netsplit_base::internal::SortedMap;
 
-/// A sentinel for `until`: every transaction counts as concurrent until [`Certifier::release`].
+/// A sentinel for `Access::until` that makes the access concurrent with every transaction, until [`Certifier::release`] is called.
 pub(super) const PENDING: u32 = u32::MAX;
 
 /// Accesses of committed transactions that may be concurrent with open ones, by item.
@@ -22,12 +22,13 @@ pub(super) struct Certifier(SortedMap<u32, Vec<Access>>);
 /// A committed or prepared transaction's access to an item.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Access {
-    /// The last transaction that began before this one committed. Open transactions up to that number are concurrent with it.
+    /// The ID of the last transaction that began before the accessing transaction committed. Open transactions up to this ID are concurrent with the
+    /// access.
     until: u32,
     wrote: bool,
     /// True if the transaction has an outgoing rw dependency: a concurrent transaction overwrote an item that it read.
     missed: bool,
-    /// The transaction, while it is prepared or its commit is not yet durable.
+    /// The accessing transaction's ID while it is prepared or its commit is not durable yet; otherwise `None`.
     prepared: Option<u32>,
 }
 
@@ -35,70 +36,73 @@ struct Access {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Candidate<'a> {
     pub(super) transaction: u32,
-    /// Items that it read, in its snapshot.
+    /// The items that the transaction read from its snapshot.
     pub(super) reads: &'a [u32],
     pub(super) writes: &'a [u32],
 }
 
 impl Certifier {
-    /// Records the transaction's accesses and returns true, unless it may close a cycle. `begun` is the newest transaction, and `oldest`
-    /// the oldest open one.
-    pub(super) fn passes(&mut self, candidate: Candidate<'_>, begun: u32, oldest: u32) -> bool {
+    /// Records the transaction's accesses and returns true, unless its commit could close a dependency cycle. `newest` is the ID of the latest
+    /// transaction to begin, and `oldest` that of the oldest open transaction.
+    pub(super) fn passes(&mut self, candidate: Candidate<'_>, newest: u32, oldest: u32) -> bool {
         let Candidate {
             transaction,
             reads,
             writes,
         } = candidate;
-        let at_once = |items: &[u32], wrote: bool| {
-            let traces = items.iter().filter_map(|item| self.0.get(item)).flatten();
-            let traces = traces.filter(|trace| trace.until >= transaction && trace.wrote == wrote);
-            traces.copied().collect::<Vec<_>>()
+        let concurrent_accesses = |items: &[u32], wrote: bool| {
+            let accesses = items.iter().filter_map(|item| self.0.get(item)).flatten();
+            let accesses =
+                accesses.filter(|access| access.until >= transaction && access.wrote == wrote);
+            accesses.copied().collect::<Vec<_>>()
         };
-        let overwritten = at_once(reads, true);
-        let missed = !overwritten.is_empty();
-        let was_missed = !at_once(writes, false).is_empty();
-        if missed && (was_missed || overwritten.iter().any(|trace| trace.missed)) {
+        let concurrent_writes = concurrent_accesses(reads, true);
+        let has_outgoing_rw = !concurrent_writes.is_empty();
+        let has_incoming_rw = !concurrent_accesses(writes, false).is_empty();
+        if has_outgoing_rw
+            && (has_incoming_rw || concurrent_writes.iter().any(|write| write.missed))
+        {
             return false;
         }
-        let trace = Access {
-            until: begun,
+        let new_access = Access {
+            until: newest,
             wrote: false,
-            missed,
-            prepared: (begun == PENDING).then_some(transaction),
+            missed: has_outgoing_rw,
+            prepared: (newest == PENDING).then_some(transaction),
         };
-        self.add(candidate, trace, oldest);
+        self.add(candidate, new_access, oldest);
         true
     }
 
     /// Records a prepared transaction. It is concurrent with every transaction until it is decided, and can no longer be aborted, so
     /// it counts as a pivot: other transactions abort in its place.
     pub(super) fn hold(&mut self, candidate: Candidate<'_>, oldest: u32) {
-        let trace = Access {
+        let access = Access {
             until: PENDING,
             wrote: false,
             missed: !candidate.reads.is_empty(),
             prepared: Some(candidate.transaction),
         };
-        self.add(candidate, trace, oldest);
+        self.add(candidate, access, oldest);
     }
 
-    /// A prepared transaction is decided. `begun` is the last transaction that has begun.
-    pub(super) fn release(&mut self, candidate: Candidate<'_>, begun: u32) {
+    /// Records that a prepared transaction has been decided. `newest` is the ID of the latest transaction to begin.
+    pub(super) fn release(&mut self, candidate: Candidate<'_>, newest: u32) {
         for item in candidate.reads.iter().chain(candidate.writes) {
-            for trace in self.0.get_mut(item).into_iter().flatten() {
-                if trace.prepared == Some(candidate.transaction) {
-                    (trace.until, trace.prepared) = (begun, None);
+            for access in self.0.get_mut(item).into_iter().flatten() {
+                if access.prepared == Some(candidate.transaction) {
+                    (access.until, access.prepared) = (newest, None);
                 }
             }
         }
     }
 
-    fn add(&mut self, candidate: Candidate<'_>, trace: Access, oldest: u32) {
+    fn add(&mut self, candidate: Candidate<'_>, access: Access, oldest: u32) {
         for (items, wrote) in [(candidate.reads, false), (candidate.writes, true)] {
             for item in items {
-                let traces = self.0.entry(*item).or_default();
-                traces.retain(|trace| trace.until >= oldest);
-                traces.push(Access { wrote, ..trace });
+                let accesses = self.0.entry(*item).or_default();
+                accesses.retain(|earlier| earlier.until >= oldest);
+                accesses.push(Access { wrote, ..access });
             }
         }
     }
@@ -109,9 +113,9 @@ mod tests {
     use super::*;
 
     /// Transactions 1 to 3 run concurrently with these read and write sets, and commit in this order. Returns whether each may commit.
-    fn commits(all: [(u32, &[u32], &[u32]); 3]) -> [bool; 3] {
+    fn commits(transactions: [(u32, &[u32], &[u32]); 3]) -> [bool; 3] {
         let mut certifier = Certifier::default();
-        all.map(|(transaction, reads, writes)| {
+        transactions.map(|(transaction, reads, writes)| {
             let candidate = Candidate {
                 transaction,
                 reads,
@@ -123,15 +127,15 @@ mod tests {
 
     #[test]
     fn write_skew_aborts_one_of_the_two_transactions() {
-        let found = commits([(1, &[7, 8], &[7]), (2, &[7, 8], &[8]), (3, &[7], &[])]);
-        assert_eq!(found, [true, false, true]);
+        let outcomes = commits([(1, &[7, 8], &[7]), (2, &[7, 8], &[8]), (3, &[7], &[])]);
+        assert_eq!(outcomes, [true, false, true]);
     }
 
     #[test]
     fn a_reader_that_makes_an_anomaly_visible_is_aborted() {
-        // 2 missed the write of 1 and so precedes it. 3 saw neither, and would precede 2.
-        let found = commits([(1, &[], &[7]), (2, &[7], &[8]), (3, &[8, 9], &[])]);
-        assert_eq!(found, [true, true, false]);
+        // T2 missed the write of T1, so T2 precedes T1. T3 saw neither write, so it would precede T2.
+        let outcomes = commits([(1, &[], &[7]), (2, &[7], &[8]), (3, &[8, 9], &[])]);
+        assert_eq!(outcomes, [true, true, false]);
     }
 
     #[test]

@@ -29,7 +29,7 @@ pub enum Statement {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Formula {
     expression: Expression,
-    /// The column of each of its names.
+    /// The column index of each name in the expression.
     columns: Vec<u32>,
 }
 
@@ -70,7 +70,7 @@ impl Formula {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Execution {
     transaction: u32,
-    /// First item of the row.
+    /// The item index of the row's first column.
     first: u32,
     /// The last value read or written for each column.
     known: Vec<Option<i64>>,
@@ -107,7 +107,7 @@ impl Execution {
                     return Err(Stop::Aborted(Abort::Declined));
                 }
             }
-            Statement::Write(sets) => self.write(sets, database)?,
+            Statement::Write(assignments) => self.write(assignments, database)?,
             Statement::Work => {}
         }
         Ok(())
@@ -119,15 +119,19 @@ impl Execution {
         Ok(())
     }
 
-    fn write(&mut self, sets: &[(u32, Formula)], database: &mut Database) -> Result<(), Stop> {
-        for (column, _) in sets {
+    fn write(
+        &mut self,
+        assignments: &[(u32, Formula)],
+        database: &mut Database,
+    ) -> Result<(), Stop> {
+        for (column, _) in assignments {
             database.prepare(self.transaction, self.first + column)?;
         }
-        let values = sets
+        let values = assignments
             .iter()
             .map(|(_, formula)| self.value(formula, database));
         let values = values.collect::<Result<Vec<_>, _>>()?;
-        for ((column, _), value) in sets.iter().zip(values) {
+        for ((column, _), value) in assignments.iter().zip(values) {
             database.write(self.transaction, self.first + column, value);
             self.known[*column as usize] = Some(value);
         }
@@ -140,8 +144,8 @@ impl Execution {
                 self.read(*column, database)?;
             }
         }
-        let known = |column: u32| self.known[column as usize].unwrap_or_default();
-        let value = formula.evaluate(known);
+        let column_value = |column: u32| self.known[column as usize].unwrap_or_default();
+        let value = formula.evaluate(column_value);
         value.ok_or(Stop::Aborted(Abort::Overflow))
     }
 }

@@ -20,7 +20,7 @@ pub struct Expression {
     code: Vec<Op>,
 }
 
-/// One step of the evaluation.
+/// One instruction of the postfix code.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Op {
     Number(i64),
@@ -43,7 +43,7 @@ enum Relation {
     Unequal,
 }
 
-/// How relations are written; longer ones first.
+/// The comparison operators. Longer tokens come first, so that `>=` is not parsed as `>`.
 const RELATIONS: [(&str, Relation); 6] = [
     (">=", Relation::AtLeast),
     ("<=", Relation::AtMost),
@@ -101,10 +101,10 @@ impl Expression {
                 Op::Number(number) => *number,
                 Op::Name(index) => value_of(*index),
                 Op::Negate => stack.pop()?.checked_neg()?,
-                Op::Add => pair(&mut stack, i64::checked_add)?,
-                Op::Subtract => pair(&mut stack, i64::checked_sub)?,
-                Op::Multiply => pair(&mut stack, i64::checked_mul)?,
-                Op::Compare(relation) => pair(&mut stack, |left, right| {
+                Op::Add => apply_binary(&mut stack, i64::checked_add)?,
+                Op::Subtract => apply_binary(&mut stack, i64::checked_sub)?,
+                Op::Multiply => apply_binary(&mut stack, i64::checked_mul)?,
+                Op::Compare(relation) => apply_binary(&mut stack, |left, right| {
                     Some(i64::from(relation.holds(left, right)))
                 })?,
             };
@@ -114,10 +114,10 @@ impl Expression {
     }
 }
 
-/// Takes two values off the stack, the right one first.
-fn pair(stack: &mut Vec<i64>, of: impl Fn(i64, i64) -> Option<i64>) -> Option<i64> {
+/// Pops the right operand and then the left operand, and applies `operator` to them.
+fn apply_binary(stack: &mut Vec<i64>, operator: impl Fn(i64, i64) -> Option<i64>) -> Option<i64> {
     let (right, left) = (stack.pop()?, stack.pop()?);
-    of(left, right)
+    operator(left, right)
 }
 
 /// A recursive descent parser.
@@ -135,9 +135,9 @@ impl<'a> Parser<'a> {
         rule: impl FnOnce(&mut Self) -> Result<(), String>,
     ) -> Result<Expression, String> {
         if text.len() > MAX_LENGTH {
-            let found = text.len();
+            let length = text.len();
             return Err(format!(
-                "expected an expression of at most {MAX_LENGTH} bytes, found {found}"
+                "expected an expression of at most {MAX_LENGTH} bytes, found {length}"
             ));
         }
         let mut parser = Self {
@@ -160,7 +160,7 @@ impl<'a> Parser<'a> {
     fn condition(&mut self) -> Result<(), String> {
         self.sum()?;
         let mut relations = RELATIONS.iter();
-        let Some((_, relation)) = relations.find(|(sign, _)| self.consume(sign)) else {
+        let Some((_, relation)) = relations.find(|(token, _)| self.consume(token)) else {
             return Err(self.expected("+, -, * or one of >=, <=, >, <, ==, !="));
         };
         self.sum()?;
@@ -216,18 +216,18 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    /// The rest of the text, without the space before it.
+    /// Skips whitespace, and returns the text that has not been parsed yet.
     fn rest(&mut self) -> &'a str {
         let rest = self.text[self.at..].trim_start();
         self.at = self.text.len() - rest.len();
         rest
     }
 
-    /// Consumes `sign` if it is the next token.
-    fn consume(&mut self, sign: &str) -> bool {
-        let is_next = self.rest().starts_with(sign);
+    /// Consumes `token` if it comes next, and returns true if it did.
+    fn consume(&mut self, token: &str) -> bool {
+        let is_next = self.rest().starts_with(token);
         if is_next {
-            self.at += sign.len();
+            self.at += token.len();
         }
         is_next
     }
@@ -243,22 +243,22 @@ impl<'a> Parser<'a> {
         word.parse().map_err(|_| {
             format!(
                 "expected a whole number up to {1}, found {word} at character {0}",
-                self.character(),
+                self.char_position(),
                 i64::MAX
             )
         })
     }
 
     fn name(&mut self, word: &str) -> usize {
-        let known = self.names.iter().position(|name| name == word);
-        known.unwrap_or_else(|| {
+        let existing_index = self.names.iter().position(|name| name == word);
+        existing_index.unwrap_or_else(|| {
             self.names.push(word.to_owned());
             self.names.len() - 1
         })
     }
 
-    /// Number of the next character, from 1.
-    fn character(&self) -> usize {
+    /// The one-based position of the next character.
+    fn char_position(&self) -> usize {
         self.text[..self.at].chars().count() + 1
     }
 
@@ -268,10 +268,10 @@ impl<'a> Parser<'a> {
                 format!(
                     "U+{:04X} at character {}",
                     u32::from(next),
-                    self.character()
+                    self.char_position()
                 )
             }
-            Some(next) => format!("\"{next}\" at character {}", self.character()),
+            Some(next) => format!("\"{next}\" at character {}", self.char_position()),
             None => "the end".to_owned(),
         };
         format!("expected {allowed}, found {found}")
@@ -282,11 +282,17 @@ impl<'a> Parser<'a> {
 mod tests {
     use super::*;
 
-    /// The value of an expression where `a` is 7 and every other name 100.
+    /// Evaluates an expression with `a` set to 7 and every other variable set to 100.
     fn value(text: &str) -> Option<i64> {
-        let read = Expression::sum(text).or_else(|_| Expression::condition(text));
-        let read = read.unwrap_or_else(|problem| panic!("{text}: {problem}"));
-        read.evaluate(|index| if read.names()[index] == "a" { 7 } else { 100 })
+        let parse_result = Expression::sum(text).or_else(|_| Expression::condition(text));
+        let expression = parse_result.unwrap_or_else(|error| panic!("{text}: {error}"));
+        expression.evaluate(|index| {
+            if expression.names()[index] == "a" {
+                7
+            } else {
+                100
+            }
+        })
     }
 
     #[test]
@@ -304,7 +310,7 @@ mod tests {
 
     #[test]
     fn a_condition_is_one_or_zero() {
-        for (text, holds) in [
+        for (text, is_true) in [
             ("a + b >= 107", true),
             ("a >= 8", false),
             ("a <= 7", true),
@@ -313,7 +319,7 @@ mod tests {
             ("a == 3 + 4", true),
             ("a != b", true),
         ] {
-            assert_eq!(value(text), Some(i64::from(holds)), "{text}");
+            assert_eq!(value(text), Some(i64::from(is_true)), "{text}");
         }
     }
 
@@ -331,7 +337,7 @@ mod tests {
 
     #[test]
     fn a_syntax_error_reports_its_position() {
-        for (text, says) in [
+        for (text, message) in [
             ("", "expected a number, a name, - or (, found the end"),
             ("a + ", "expected a number, a name, - or (, found the end"),
             (
@@ -360,17 +366,17 @@ mod tests {
                 "expected a whole number up to 9223372036854775807, found 9223372036854775808 at character 5",
             ),
         ] {
-            assert_eq!(Expression::sum(text).unwrap_err(), says, "{text}");
+            assert_eq!(Expression::sum(text).unwrap_err(), message, "{text}");
         }
-        let long = "(".repeat(201);
-        let says = "expected an expression of at most 200 bytes, found 201";
-        assert_eq!(Expression::sum(&long).unwrap_err(), says);
+        let too_long = "(".repeat(201);
+        let message = "expected an expression of at most 200 bytes, found 201";
+        assert_eq!(Expression::sum(&too_long).unwrap_err(), message);
         assert_eq!(
             Expression::condition("a + b").unwrap_err(),
             "expected +, -, * or one of >=, <=, >, <, ==, !=, found the end"
         );
-        let twice = Expression::condition("a < b < 3").unwrap_err();
-        let says = "expected +, -, * or the end, found \"<\" at character 7";
-        assert_eq!(twice, says);
+        let chained_error = Expression::condition("a < b < 3").unwrap_err();
+        let chained_message = "expected +, -, * or the end, found \"<\" at character 7";
+        assert_eq!(chained_error, chained_message);
     }
 }

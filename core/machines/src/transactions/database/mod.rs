@@ -31,7 +31,7 @@ pub use versions::Version;
 
 use netsplit_base::internal::SortedMap;
 
-use super::locks::{Locks, Mode, Taken};
+use super::locks::{LockResult, Locks, Mode};
 use certifier::{Candidate, Certifier, PENDING};
 use versions::Versions;
 
@@ -86,17 +86,17 @@ pub struct Commit {
 
 /// An open transaction.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-struct Open {
-    /// The last commit before it began.
+struct OpenTransaction {
+    /// The number of the last commit that was visible when the transaction began.
     snapshot: u32,
     reads: Vec<(u32, u32)>,
     writes: SortedMap<u32, i64>,
-    /// True once it has voted in a two-phase commit.
+    /// True once the transaction has been prepared for two-phase commit.
     is_prepared: bool,
 }
 
-impl Open {
-    /// The items that it read, and those that it wrote.
+impl OpenTransaction {
+    /// The transaction's read set and write set, as item IDs.
     fn items(&self) -> (Vec<u32>, Vec<u32>) {
         let reads = self.reads.iter().map(|(item, _)| *item);
         (reads.collect(), self.writes.keys().copied().collect())
@@ -114,11 +114,11 @@ pub struct Database {
     /// The last commit that other transactions can see.
     visible: u32,
     /// Transactions whose commit is not durable yet, oldest first.
-    committing: VecDeque<(u32, Open)>,
+    committing: VecDeque<(u32, OpenTransaction)>,
     locks: Locks,
     certifier: Certifier,
-    open: SortedMap<u32, Open>,
-    /// The last transaction that has begun.
+    open: SortedMap<u32, OpenTransaction>,
+    /// The ID of the latest transaction to begin.
     begun: u32,
     /// Blocked transactions that have been granted their lock.
     woken: VecDeque<u32>,
@@ -155,9 +155,9 @@ impl Database {
         self.begun = transaction;
         self.open.insert(
             transaction,
-            Open {
+            OpenTransaction {
                 snapshot,
-                ..Open::default()
+                ..OpenTransaction::default()
             },
         );
     }
@@ -170,21 +170,21 @@ impl Database {
         if self.isolation == Isolation::Serializable {
             self.lock(transaction, item, Mode::Shared)?;
         }
-        let open = self.open.entry(transaction).or_default();
-        if let Some(buffered) = open.writes.get(&item) {
+        let state = self.open.entry(transaction).or_default();
+        if let Some(buffered) = state.writes.get(&item) {
             return Ok(*buffered);
         }
         let version = match self.isolation {
             Isolation::Snapshot | Isolation::SerializableSnapshot => {
-                self.versions.at(item, open.snapshot)
+                self.versions.at(item, state.snapshot)
             }
             Isolation::ReadCommitted | Isolation::Serializable => {
                 self.versions.at(item, self.visible)
             }
         };
-        let read = (item, version.commit);
-        if !open.reads.contains(&read) {
-            open.reads.push(read);
+        let read_entry = (item, version.commit);
+        if !state.reads.contains(&read_entry) {
+            state.reads.push(read_entry);
         }
         Ok(version.value)
     }
@@ -195,14 +195,17 @@ impl Database {
     /// # Errors
     /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn prepare(&mut self, transaction: u32, item: u32) -> Result<(), Stop> {
-        let snapshot = self.open.get(&transaction).map_or(0, |open| open.snapshot);
-        let is_late = match self.isolation {
+        let snapshot = self
+            .open
+            .get(&transaction)
+            .map_or(0, |state| state.snapshot);
+        let has_newer_version = match self.isolation {
             Isolation::ReadCommitted | Isolation::Serializable => false,
             Isolation::Snapshot | Isolation::SerializableSnapshot => {
                 self.versions.last(item).commit > snapshot
             }
         };
-        if is_late {
+        if has_newer_version {
             return Err(Stop::Aborted(Abort::Conflict));
         }
         self.lock(transaction, item, Mode::Exclusive)
@@ -227,15 +230,15 @@ impl Database {
 
     /// Buffers a write to an item (one column of one row) until commit. The transaction must first lock the item with [`Self::prepare`].
     pub fn write(&mut self, transaction: u32, item: u32, value: i64) {
-        let open = self.open.entry(transaction).or_default();
-        open.writes.insert(item, value);
+        let state = self.open.entry(transaction).or_default();
+        state.writes.insert(item, value);
     }
 
     fn lock(&mut self, transaction: u32, item: u32, mode: Mode) -> Result<(), Stop> {
         match self.locks.take(transaction, item, mode) {
-            Taken::Granted => Ok(()),
-            Taken::Waits => Err(Stop::Waits),
-            Taken::Deadlock => Err(Stop::Aborted(Abort::Deadlock)),
+            LockResult::Granted => Ok(()),
+            LockResult::Waits => Err(Stop::Waits),
+            LockResult::Deadlock => Err(Stop::Aborted(Abort::Deadlock)),
         }
     }
 
@@ -257,41 +260,41 @@ impl Database {
     /// # Errors
     /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn begin_commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
-        let open = self.open.remove(&transaction).unwrap_or_default();
-        let until = if open.writes.is_empty() {
+        let state = self.open.remove(&transaction).unwrap_or_default();
+        let last_concurrent = if state.writes.is_empty() {
             self.begun
         } else {
             PENDING
         };
-        if !open.is_prepared && !self.may_commit(transaction, &open, until) {
+        if !state.is_prepared && !self.may_commit(transaction, &state, last_concurrent) {
             self.abort(transaction);
             return Err(Abort::Conflict);
         }
         let mut commit = Commit {
             number: 0,
-            reads: open.reads.clone(),
-            writes: open
+            reads: state.reads.clone(),
+            writes: state
                 .writes
                 .iter()
                 .map(|(item, value)| (*item, *value))
                 .collect(),
         };
         if commit.writes.is_empty() {
-            self.release(transaction, &open);
+            self.release(transaction, &state);
         } else {
             commit.number = self.install(&commit.writes);
-            self.committing.push_back((transaction, open));
+            self.committing.push_back((transaction, state));
         }
         Ok(commit)
     }
 
     /// Completes the oldest pending commit: makes its writes visible and releases its locks. Call it once that commit is durable.
     pub fn finish_commit(&mut self) {
-        if let Some((transaction, open)) = self.committing.pop_front() {
+        if let Some((transaction, state)) = self.committing.pop_front() {
             self.visible = self
                 .visible
                 .max(self.commits - self.committing.len() as u32);
-            self.release(transaction, &open);
+            self.release(transaction, &state);
         }
     }
 
@@ -307,31 +310,38 @@ impl Database {
         self.visible = self.commits;
     }
 
-    fn release(&mut self, transaction: u32, open: &Open) {
+    fn release(&mut self, transaction: u32, state: &OpenTransaction) {
         if self.isolation == Isolation::SerializableSnapshot {
-            self.decide(transaction, open);
+            self.decide(transaction, state);
         }
         self.woken.extend(self.locks.release(transaction));
     }
 
-    /// True if no concurrent transaction conflicts with this one. Transactions up to `until` count as concurrent.
-    fn may_commit(&mut self, transaction: u32, open: &Open, until: u32) -> bool {
-        let is_late = |item: &u32| self.versions.last(*item).commit > open.snapshot;
+    /// True if no concurrent transaction conflicts with this one. Transactions with IDs up to `last_concurrent` count as concurrent.
+    fn may_commit(
+        &mut self,
+        transaction: u32,
+        state: &OpenTransaction,
+        last_concurrent: u32,
+    ) -> bool {
+        let has_newer_version = |item: &u32| self.versions.last(*item).commit > state.snapshot;
         match self.isolation {
             Isolation::ReadCommitted | Isolation::Serializable => true,
-            Isolation::Snapshot => !open.writes.keys().any(is_late),
+            Isolation::Snapshot => !state.writes.keys().any(has_newer_version),
             Isolation::SerializableSnapshot => {
-                let (reads, writes) = open.items();
-                let oldest = self.open.keys().next().copied();
+                let (reads, writes) = state.items();
+                let oldest_open = self.open.keys().next().copied();
                 let candidate = Candidate {
                     transaction,
                     reads: &reads,
                     writes: &writes,
                 };
-                !writes.iter().any(is_late)
-                    && self
-                        .certifier
-                        .passes(candidate, until, oldest.unwrap_or(self.begun))
+                !writes.iter().any(has_newer_version)
+                    && self.certifier.passes(
+                        candidate,
+                        last_concurrent,
+                        oldest_open.unwrap_or(self.begun),
+                    )
             }
         }
     }
@@ -358,15 +368,15 @@ impl Database {
     fn install(&mut self, writes: &[(u32, i64)]) -> u32 {
         self.commits += 1;
         let commit = self.commits;
-        let oldest = self
+        let oldest_snapshot = self
             .open
             .values()
             .next()
-            .map_or(self.visible, |open| open.snapshot);
+            .map_or(self.visible, |state| state.snapshot);
         for (item, value) in writes {
             let value = *value;
             self.versions
-                .write(*item, Version { commit, value }, oldest);
+                .write(*item, Version { commit, value }, oldest_snapshot);
         }
         commit
     }

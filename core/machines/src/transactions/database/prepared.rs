@@ -1,7 +1,7 @@
 //! Prepared transactions: the database's side of two-phase commit.
 
 use super::certifier::Candidate;
-use super::{Abort, Commit, Database, Isolation, Mode, Open};
+use super::{Abort, Commit, Database, Isolation, Mode, OpenTransaction};
 
 impl Database {
     /// Prepares a transaction for two-phase commit, like PostgreSQL's `PREPARE TRANSACTION`. Returns its read and write sets for the log.
@@ -12,17 +12,17 @@ impl Database {
     /// # Errors
     /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn vote(&mut self, transaction: u32) -> Result<Commit, Abort> {
-        let open = self.open.remove(&transaction).unwrap_or_default();
-        if !self.may_commit(transaction, &open, self.begun) {
+        let state = self.open.remove(&transaction).unwrap_or_default();
+        if !self.may_commit(transaction, &state, self.begun) {
             self.abort(transaction);
             return Err(Abort::Conflict);
         }
         let vote = Commit {
             number: 0,
-            reads: open.reads.clone(),
-            writes: open.writes.clone().into_iter().collect(),
+            reads: state.reads.clone(),
+            writes: state.writes.clone().into_iter().collect(),
         };
-        self.hold(transaction, open);
+        self.hold(transaction, state);
         Ok(vote)
     }
 
@@ -38,33 +38,33 @@ impl Database {
         for (item, _) in &vote.writes {
             self.locks.take(transaction, *item, Mode::Exclusive);
         }
-        let open = Open {
+        let state = OpenTransaction {
             snapshot: self.commits,
             reads: vote.reads.clone(),
             writes: vote.writes.iter().copied().collect(),
             is_prepared: true,
         };
-        self.hold(transaction, open);
+        self.hold(transaction, state);
     }
 
-    fn hold(&mut self, transaction: u32, mut open: Open) {
-        open.is_prepared = true;
-        let (reads, writes) = open.items();
-        self.open.insert(transaction, open);
+    fn hold(&mut self, transaction: u32, mut state: OpenTransaction) {
+        state.is_prepared = true;
+        let (reads, writes) = state.items();
+        self.open.insert(transaction, state);
         if self.isolation == Isolation::SerializableSnapshot {
-            let oldest = self.open.keys().next().copied().unwrap_or(transaction);
+            let oldest_open = self.open.keys().next().copied().unwrap_or(transaction);
             let candidate = Candidate {
                 transaction,
                 reads: &reads,
                 writes: &writes,
             };
-            self.certifier.hold(candidate, oldest);
+            self.certifier.hold(candidate, oldest_open);
         }
     }
 
-    /// A prepared or committing transaction ends: transactions that begin from now on are not concurrent with it.
-    pub(super) fn decide(&mut self, transaction: u32, open: &Open) {
-        let (reads, writes) = open.items();
+    /// Records the end of a prepared or committing transaction, so that transactions that begin later do not count as concurrent with it.
+    pub(super) fn decide(&mut self, transaction: u32, state: &OpenTransaction) {
+        let (reads, writes) = state.items();
         let candidate = Candidate {
             transaction,
             reads: &reads,

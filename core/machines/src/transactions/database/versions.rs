@@ -36,12 +36,12 @@ impl Versions {
         }
     }
 
-    /// The version of an item after that commit.
+    /// The version of `item` that a snapshot taken after `commit` sees.
     pub(super) fn at(&self, item: u32, commit: u32) -> Version {
-        let written = self.items.get(&item).map_or(&[][..], Vec::as_slice);
-        let seen = written.partition_point(|version| version.commit <= commit);
-        let last = seen.checked_sub(1).map(|index| written[index]);
-        last.unwrap_or_else(|| Version {
+        let history = self.items.get(&item).map_or(&[][..], Vec::as_slice);
+        let visible_count = history.partition_point(|version| version.commit <= commit);
+        let newest_visible = visible_count.checked_sub(1).map(|index| history[index]);
+        newest_visible.unwrap_or_else(|| Version {
             commit: 0,
             value: self.start[item as usize % self.start.len()],
         })
@@ -58,12 +58,12 @@ impl Versions {
         self.at(item, u32::MAX)
     }
 
-    /// Adds a version, and discards those that no snapshot from commit `oldest` on can see.
-    pub(super) fn write(&mut self, item: u32, version: Version, oldest: u32) {
+    /// Adds a version, and discards the versions that no snapshot at or after commit `oldest_snapshot` can see.
+    pub(super) fn write(&mut self, item: u32, version: Version, oldest_snapshot: u32) {
         let versions = self.items.entry(item).or_default();
         versions.push(version);
-        let seen = versions.partition_point(|version| version.commit <= oldest);
-        versions.drain(..seen.saturating_sub(1));
+        let visible_count = versions.partition_point(|version| version.commit <= oldest_snapshot);
+        versions.drain(..visible_count.saturating_sub(1));
     }
 }
 
@@ -78,8 +78,8 @@ mod tests {
             let value = i64::from(commit) * 10;
             versions.write(4, Version { commit, value }, 0);
         }
-        let seen = [0, 1, 2, 3].map(|commit| versions.at(4, commit).value);
-        assert_eq!(seen, [7, 10, 10, 30]);
+        let values = [0, 1, 2, 3].map(|commit| versions.at(4, commit).value);
+        assert_eq!(values, [7, 10, 10, 30]);
         assert_eq!(
             versions.last(5),
             Version {
@@ -95,7 +95,7 @@ mod tests {
         for commit in 1..=5 {
             versions.write(0, Version { commit, value: 1 }, 3);
         }
-        let kept = versions.items[&0].iter().map(|version| version.commit);
-        assert_eq!(kept.collect::<Vec<_>>(), [3, 4, 5]);
+        let remaining_commits = versions.items[&0].iter().map(|version| version.commit);
+        assert_eq!(remaining_commits.collect::<Vec<_>>(), [3, 4, 5]);
     }
 }

@@ -263,8 +263,8 @@ impl<C: Clone, T> Orchestrator<C, T> {
 
     fn replay(&mut self, record: &Record<C>) {
         if let Record::Begun { saga, steps } = record {
-            let begin = || Saga::new(Arc::clone(steps));
-            self.sagas.entry(*saga).or_insert_with(begin);
+            let new_saga = || Saga::new(Arc::clone(steps));
+            self.sagas.entry(*saga).or_insert_with(new_saga);
         }
         if let Some(saga) = self.sagas.get_mut(&record.saga()) {
             saga.apply(record);
@@ -295,13 +295,13 @@ impl<C: Clone, T> Orchestrator<C, T> {
             saga.answered.len() <= steps.len(),
             "only the steps in progress are counted"
         );
-        let is_last = saga.answered.len() == steps.len();
+        let is_last_reply = saga.answered.len() == steps.len();
         let record = match report {
-            Report::Acted(_) if is_last => Record::Done {
+            Report::Acted(_) if is_last_reply => Record::Done {
                 saga: id,
                 step: steps.end - 1,
             },
-            Report::Compensated(_) if is_last => Record::Compensated {
+            Report::Compensated(_) if is_last_reply => Record::Compensated {
                 saga: id,
                 step: steps.start,
             },
@@ -373,10 +373,10 @@ impl<C: Clone, T> Saga<C, T> {
                 .get(step as usize)
                 .is_some_and(|step| step.joined)
         };
-        let first = (1..=step).rev().find(|step| !is_joined(*step));
-        let all = self.steps.len() as u32;
-        let next = (step + 1..=all).find(|step| !is_joined(*step));
-        first.unwrap_or(0)..next.unwrap_or(step + 1)
+        let group_start = (1..=step).rev().find(|step| !is_joined(*step));
+        let step_count = self.steps.len() as u32;
+        let group_end = (step + 1..=step_count).find(|step| !is_joined(*step));
+        group_start.unwrap_or(0)..group_end.unwrap_or(step + 1)
     }
 
     /// The steps in progress.
@@ -390,7 +390,7 @@ impl<C: Clone, T> Saga<C, T> {
 
     /// True if `report` replies to an outstanding command.
     fn awaits(&self, report: Report) -> bool {
-        let is_answer = match (self.phase, report) {
+        let matches_phase = match (self.phase, report) {
             (Phase::Acting { .. }, Report::Acted(_) | Report::Refused(_))
             | (Phase::Compensating { .. }, Report::Compensated(_)) => true,
             (Phase::Acting { .. }, Report::Compensated(_))
@@ -398,10 +398,10 @@ impl<C: Clone, T> Saga<C, T> {
             | (Phase::Ended(_), _) => false,
         };
         let step = report.key().step;
-        is_answer && self.in_progress().contains(&step) && !self.answered.contains(&step)
+        matches_phase && self.in_progress().contains(&step) && !self.answered.contains(&step)
     }
 
-    /// Persists a record, and continues from there.
+    /// Applies and persists a record, then sends the commands or replies of the resulting phase.
     fn log_and_proceed(
         &mut self,
         record: Record<C>,
@@ -506,15 +506,15 @@ impl<C: Clone, T> Saga<C, T> {
         }
     }
 
-    /// A record that yields the current phase of the saga.
+    /// Builds a log record whose replay restores the saga's current phase.
     fn last_record(&self, saga: u64) -> Record<C> {
-        let done = match self.phase {
+        let completed_steps = match self.phase {
             Phase::Acting { step } => step,
             Phase::Ended(SagaOutcome::Completed) => self.steps.len() as u32,
             Phase::Compensating { left } => return Record::Aborted { saga, left },
             Phase::Ended(SagaOutcome::Compensated) => return Record::Aborted { saga, left: 0 },
         };
-        match done.checked_sub(1) {
+        match completed_steps.checked_sub(1) {
             Some(step) => Record::Done { saga, step },
             None => Record::Begun {
                 saga,

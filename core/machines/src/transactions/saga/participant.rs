@@ -174,7 +174,7 @@ impl Participant {
         self.effects.get(&key).copied()
     }
 
-    fn act(&self, key: Key, command: Command, willing: bool) -> Entry {
+    fn act(&self, key: Key, command: Command, accepts_action: bool) -> Entry {
         let (account, change) = command.change();
         let entry = |effect, change| Entry {
             key,
@@ -185,7 +185,9 @@ impl Participant {
         match self.effect(key) {
             // The orchestrator may already have acted on the first outcome, so a retry must not be evaluated again.
             Some(effect) => entry(effect, 0),
-            None if willing && self.can_apply(account, change) => entry(Effect::Acted, change),
+            None if accepts_action && self.can_apply(account, change) => {
+                entry(Effect::Acted, change)
+            }
             None => entry(Effect::Refused, 0),
         }
     }
@@ -196,7 +198,8 @@ impl Participant {
             Some(Effect::Acted) => change,
             Some(Effect::Refused | Effect::Compensated) | None => 0,
         };
-        // Record this even if the action never arrived. It may still be in flight, and nothing would undo it later.
+        // Record the compensation even if the action never arrived. The action may still be in flight, and must then be rejected, because nothing
+        // would undo it later.
         let effect = Effect::Compensated;
         Entry {
             key,

@@ -81,7 +81,7 @@ pub type CoordinatorOutput<C, T> =
 pub struct Coordinator<C, T> {
     patience: Patience,
     life: u32,
-    /// Committed and 3PC transactions are durable; all others are volatile.
+    /// The known transactions by ID. Committed and 3PC transactions are durable; all others are volatile.
     transactions: SortedMap<u64, Transaction<C, T>>,
 }
 
@@ -103,8 +103,8 @@ impl<C: Clone, T> Coordinator<C, T> {
                     parts,
                 } => {
                     let parts = Arc::clone(parts);
-                    let begun = Transaction::new(*life, parts, Phases::Three, Phase::Asking);
-                    transactions.insert(*transaction, begun);
+                    let state = Transaction::new(*life, parts, Phases::Three, Phase::Asking);
+                    transactions.insert(*transaction, state);
                 }
                 CoordinatorRecord::Committed {
                     transaction,
@@ -113,8 +113,8 @@ impl<C: Clone, T> Coordinator<C, T> {
                 } => {
                     let parts = Arc::clone(parts);
                     // After the decision, all protocols behave alike.
-                    let decided = Transaction::new(*life, parts, Phases::Two, Phase::Committing);
-                    transactions.insert(*transaction, decided);
+                    let state = Transaction::new(*life, parts, Phases::Two, Phase::Committing);
+                    transactions.insert(*transaction, state);
                 }
                 CoordinatorRecord::Ended { transaction } => {
                     if let Some(state) = transactions.get_mut(transaction) {
@@ -161,8 +161,8 @@ impl<C: Clone, T> Coordinator<C, T> {
 
     /// The ID, coordinator incarnation and phase of every known transaction.
     pub fn phases(&self) -> impl Iterator<Item = (u64, u32, Phase)> + '_ {
-        let all = self.transactions.iter();
-        all.map(|(id, state)| (*id, state.life, state.phase))
+        let entries = self.transactions.iter();
+        entries.map(|(id, state)| (*id, state.life, state.phase))
     }
 
     /// Sets the timeouts; running timers are unaffected.
@@ -199,8 +199,8 @@ impl<C: Clone, T> Coordinator<C, T> {
             return;
         }
         // A vote counts only in its own incarnation: an attempt from before a crash may already have been presumed aborted.
-        let known = self.transactions.get_mut(&key.transaction);
-        let Some(transaction) = known.filter(|transaction| transaction.life == key.life) else {
+        let entry = self.transactions.get_mut(&key.transaction);
+        let Some(transaction) = entry.filter(|transaction| transaction.life == key.life) else {
             // Presumed abort: a transaction that is not in the log was aborted.
             return presume_abort(from, answer, out);
         };

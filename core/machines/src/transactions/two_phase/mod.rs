@@ -88,9 +88,10 @@ impl Patience {
     }
 
     /// A timeout range that exceeds a live coordinator's longest silence: all its vote timeouts, plus half a timeout for network delay.
-    fn outlast(self) -> (Span, Span) {
-        let votes = (1..=self.attempts).fold(Span::ZERO, |sum, attempt| sum + self.wait(attempt).1);
-        let min = votes + self.timeout.scaled(0.5);
+    fn takeover_timeout(self) -> (Span, Span) {
+        let voting_time =
+            (1..=self.attempts).fold(Span::ZERO, |sum, attempt| sum + self.wait(attempt).1);
+        let min = voting_time + self.timeout.scaled(0.5);
         (min, min + self.timeout)
     }
 }

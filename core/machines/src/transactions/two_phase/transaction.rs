@@ -66,7 +66,7 @@ impl<C: Clone, T> Transaction<C, T> {
     pub(super) fn send_phase_requests(
         &mut self,
         id: u64,
-        patience: Patience,
+        timeouts: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         self.attempt += 1;
@@ -89,7 +89,7 @@ impl<C: Clone, T> Transaction<C, T> {
             };
             out.push(machine::Output::Send { to, message });
         }
-        let (min, max) = patience.wait(self.attempt);
+        let (min, max) = timeouts.wait(self.attempt);
         out.push(machine::Output::SetTimer {
             timer: id,
             min,
@@ -98,17 +98,17 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     /// Starts a phase in which every branch must respond.
-    fn enter(
+    fn enter_phase(
         &mut self,
         phase: Phase,
         id: u64,
-        patience: Patience,
+        timeouts: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         self.phase = phase;
         self.missing = (0..self.parts.len() as u32).collect();
         self.attempt = 0;
-        self.send_phase_requests(id, patience, out);
+        self.send_phase_requests(id, timeouts, out);
     }
 
     /// Counts a branch's response. Returns true if it is the last in this phase.
@@ -121,30 +121,30 @@ impl<C: Clone, T> Transaction<C, T> {
     pub(super) fn count_vote(
         &mut self,
         key: Key,
-        patience: Patience,
+        timeouts: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         if !self.record_response(key) {
             return;
         }
         match self.phases {
-            Phases::Two | Phases::Cooperative => self.commit(key.transaction, patience, out),
-            Phases::Three => self.enter(Phase::PreCommitting, key.transaction, patience, out),
+            Phases::Two | Phases::Cooperative => self.commit(key.transaction, timeouts, out),
+            Phases::Three => self.enter_phase(Phase::PreCommitting, key.transaction, timeouts, out),
         }
     }
 
     pub(super) fn count_ready(
         &mut self,
         key: Key,
-        patience: Patience,
+        timeouts: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         if self.record_response(key) {
-            self.commit(key.transaction, patience, out);
+            self.commit(key.transaction, timeouts, out);
         }
     }
 
-    /// Counts a participant that restarted and is in doubt. If all are, none has committed, so the transaction aborts.
+    /// Counts a participant that restarted and is in doubt. If every participant is in doubt, none has committed, so the transaction aborts.
     pub(super) fn count_in_doubt(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.record_response(key) {
             self.abort(key.transaction, out);
@@ -154,14 +154,15 @@ impl<C: Clone, T> Transaction<C, T> {
     pub(super) fn commit(
         &mut self,
         id: u64,
-        patience: Patience,
+        timeouts: Patience,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         debug_assert!(!self.is_decided(), "a decision is final");
-        // The commit point. The reply and the commits wait for this record, because 2PC recovery presumes abort without it.
+        // Persisting this record is the commit point. The reply and the `Commit` messages wait for it, because 2PC recovery presumes abort if the
+        // record is missing.
         out.push(machine::Output::Persist(self.commit_record(id)));
         self.answer(Decision::Committed, out);
-        self.enter(Phase::Committing, id, patience, out);
+        self.enter_phase(Phase::Committing, id, timeouts, out);
     }
 
     /// Aborts all branches. Presumed abort needs no log record, but 3PC writes one to avoid querying the participants after a restart.

@@ -1,16 +1,16 @@
-//! Runs of a small group, breadth first and then at random: any order, loss and repetition of messages, disks that lag, crashes.
+//! Explores runs of a small group, breadth first and at random, with message reordering, loss and duplication, slow disks and crashes.
 //!
 //! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, even after a restart.
 
 use netsplit_base::machine::Output;
 
-use super::{Host, Out, TestInput, execute, parameters};
+use super::{Host, Outputs, TestInput, execute, parameters};
 use crate::consensus::multi_paxos::{Input, MultiPaxosMessage, Parameters, Role, Timer};
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// Maximum number of states to visit.
-const LIMIT: usize = 10_000;
+const MAX_STATES: usize = 10_000;
 
 /// Limits on the events of a run.
 #[derive(Clone, Copy, Debug)]
@@ -27,7 +27,7 @@ struct Bounds {
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct World {
     hosts: Vec<Host>,
-    /// Messages with their hashes, by which they are ordered.
+    /// Sent messages as `(hash, sender, receiver, message)`, sorted by hash.
     sent: Vec<(u64, u32, u32, MultiPaxosMessage<u32>)>,
     /// The first command applied at each index.
     applied_commands: Vec<u32>,
@@ -70,22 +70,25 @@ impl World {
     fn actions(&self, bounds: Bounds) -> Vec<Action> {
         let mut actions: Vec<_> = (0..self.sent.len()).map(Action::Deliver).collect();
         for (me, host) in (0..).zip(&self.hosts) {
-            let leads = host.replica.role() == Role::Leader;
-            let may = [
+            let is_leader = host.replica.role() == Role::Leader;
+            let candidates = [
                 (
-                    !leads && self.elections < bounds.elections,
+                    !is_leader && self.elections < bounds.elections,
                     Action::Stand(me),
                 ),
                 (
-                    leads && self.heartbeats < bounds.heartbeats,
+                    is_leader && self.heartbeats < bounds.heartbeats,
                     Action::Heartbeat(me),
                 ),
-                (leads && self.requests < bounds.requests, Action::Ask(me)),
+                (
+                    is_leader && self.requests < bounds.requests,
+                    Action::Ask(me),
+                ),
                 (!host.writes.is_empty(), Action::Sync(me)),
                 (self.crashes < bounds.crashes, Action::Crash(me)),
             ];
-            let possible = may.into_iter().filter(|(may, _)| *may);
-            actions.extend(possible.map(|(_, action)| action));
+            let enabled_actions = candidates.into_iter().filter(|(is_enabled, _)| *is_enabled);
+            actions.extend(enabled_actions.map(|(_, action)| action));
         }
         actions
     }
@@ -130,12 +133,12 @@ impl World {
         self.send(me, out);
     }
 
-    fn send(&mut self, me: u32, out: Out) {
+    fn send(&mut self, me: u32, out: Outputs) {
         for effect in out {
             if let Output::Send { to, message } = effect {
-                let sent = (hash(&(me, to, &message)), me, to, message);
-                if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
-                    self.sent.insert(at, sent);
+                let envelope = (hash(&(me, to, &message)), me, to, message);
+                if let Err(index) = self.sent.binary_search_by_key(&envelope.0, |sent| sent.0) {
+                    self.sent.insert(index, envelope);
                 }
             }
         }
@@ -145,12 +148,14 @@ impl World {
     fn check(&mut self) -> Result<(), String> {
         for host in &self.hosts {
             let journal = &host.replica.state().0;
-            let known = self.applied_commands.len().min(journal.len());
-            if journal[..known] != self.applied_commands[..known] {
-                let first = &self.applied_commands;
-                return Err(format!("{journal:?} was carried out, and {first:?} before"));
+            let common_len = self.applied_commands.len().min(journal.len());
+            if journal[..common_len] != self.applied_commands[..common_len] {
+                let earlier_commands = &self.applied_commands;
+                return Err(format!(
+                    "{journal:?} was carried out, and {earlier_commands:?} before"
+                ));
             }
-            self.applied_commands.extend(&journal[known..]);
+            self.applied_commands.extend(&journal[common_len..]);
         }
         Ok(())
     }
@@ -158,29 +163,29 @@ impl World {
 
 /// Breadth-first search of the states within the bounds, up to the limit.
 fn search(bounds: Bounds) -> usize {
-    let first = World::new(bounds);
-    let mut seen = BTreeSet::from([hash(&first)]);
-    let mut next = VecDeque::from([first]);
-    let mut most = 0;
-    while let Some(world) = next.pop_front() {
-        most = most.max(world.applied_commands.len());
+    let initial_world = World::new(bounds);
+    let mut seen = BTreeSet::from([hash(&initial_world)]);
+    let mut frontier = VecDeque::from([initial_world]);
+    let mut max_applied = 0;
+    while let Some(world) = frontier.pop_front() {
+        max_applied = max_applied.max(world.applied_commands.len());
         for action in world.actions(bounds) {
-            let mut after = world.clone();
-            let kept = after.act(action, bounds);
-            kept.unwrap_or_else(|broken| panic!("{broken}, after {action:?}"));
-            if seen.len() < LIMIT && seen.insert(hash(&after)) {
-                next.push_back(after);
+            let mut successor = world.clone();
+            let result = successor.act(action, bounds);
+            result.unwrap_or_else(|violation| panic!("{violation}, after {action:?}"));
+            if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
+                frontier.push_back(successor);
             }
         }
     }
-    println!("{bounds:?}: {} worlds, {most} commands", seen.len());
-    most
+    println!("{bounds:?}: {} worlds, {max_applied} commands", seen.len());
+    max_applied
 }
 
 /// A long random run, driven by `SplitMix64`. Returns the number of commands applied.
 fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
     let mut state = seed;
-    let mut below = |bound: usize| {
+    let mut random_below = |bound: usize| {
         state = state.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mixed = (state ^ (state >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
         let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
@@ -189,18 +194,18 @@ fn long_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
     let mut world = World::new(bounds);
     for _ in 0..1_500 {
         let actions = world.actions(bounds);
-        let delivered = world.sent.len();
+        let message_count = world.sent.len();
         // Half of the steps deliver a message, which may be an old one.
-        let index = if delivered > 0 && below(2) == 0 {
-            below(delivered)
+        let index = if message_count > 0 && random_below(2) == 0 {
+            random_below(message_count)
         } else {
-            delivered + below(actions.len() - delivered + 1)
+            message_count + random_below(actions.len() - message_count + 1)
         };
         if let Some(action) = actions.get(index) {
             world.act(*action, bounds)?;
         }
         while world.sent.len() > 12 {
-            world.sent.remove(below(world.sent.len()));
+            world.sent.remove(random_below(world.sent.len()));
         }
     }
     Ok(world.applied_commands.len())
@@ -228,9 +233,9 @@ fn replicas_apply_the_same_commands_in_the_shortest_runs() {
 
 #[test]
 fn replicas_apply_the_same_commands_in_long_random_runs() {
-    for (replicas, election, commit) in [(3, 2, 2), (3, 3, 1), (5, 4, 2)] {
+    for (replicas, election_quorum, commit_quorum) in [(3, 2, 2), (3, 3, 1), (5, 4, 2)] {
         let bounds = Bounds {
-            parameters: parameters(replicas, election, commit),
+            parameters: parameters(replicas, election_quorum, commit_quorum),
             elections: 30,
             heartbeats: 200,
             requests: 200,
@@ -239,7 +244,9 @@ fn replicas_apply_the_same_commands_in_long_random_runs() {
         };
         let runs = (0..100).map(|seed| long_run(bounds, seed));
         let commands: usize = runs.map(|run| run.unwrap()).sum();
-        println!("{replicas} replicas, quorums of {election} and {commit}: {commands} commands");
+        println!(
+            "{replicas} replicas, quorums of {election_quorum} and {commit_quorum}: {commands} commands"
+        );
         assert!(commands > 100, "{commands} commands");
     }
 }

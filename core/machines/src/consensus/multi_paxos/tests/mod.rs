@@ -34,7 +34,7 @@ impl StateMachine<u32> for Journal {
 
 type Replica = MultiPaxos<u32, Journal, u32>;
 type TestInput = Input<u32, (), u32>;
-type Out = Effects<u32, u64, u32>;
+type Outputs = Effects<u32, u64, u32>;
 
 /// Parameters for a group of this size with these quorums.
 fn parameters(replicas: u32, election_quorum: u32, commit_quorum: u32) -> Parameters {
@@ -66,7 +66,7 @@ struct Host {
     replica: Replica,
     records: Vec<Record<u32>>,
     /// Unsynced records, each with the outputs that wait for it.
-    writes: VecDeque<(Record<u32>, Out)>,
+    writes: VecDeque<(Record<u32>, Outputs)>,
 }
 
 impl Host {
@@ -79,37 +79,37 @@ impl Host {
     }
 
     /// Handles an input. Returns the outputs that need no sync.
-    fn feed_input(&mut self, input: TestInput) -> Out {
+    fn feed_input(&mut self, input: TestInput) -> Outputs {
         let mut out = Vec::new();
         self.replica.step(input, &mut out);
         self.take(out)
     }
 
-    fn take(&mut self, out: Out) -> Out {
-        let (mut now, mut waits) = (Vec::new(), false);
+    fn take(&mut self, out: Outputs) -> Outputs {
+        let (mut ready_outputs, mut awaits_sync) = (Vec::new(), false);
         for effect in out {
             match effect {
                 Output::Persist(record) => {
                     self.writes.push_back((record, Vec::new()));
-                    waits = true;
+                    awaits_sync = true;
                 }
                 Output::SetTimer { .. } | Output::CancelTimer(_) => {}
-                Output::Send { .. } | Output::Reply { .. } if waits => {
+                Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
                     self.writes.back_mut().unwrap().1.push(effect);
                 }
-                Output::Send { .. } | Output::Reply { .. } => now.push(effect),
+                Output::Send { .. } | Output::Reply { .. } => ready_outputs.push(effect),
             }
         }
-        now
+        ready_outputs
     }
 
     /// Syncs the oldest record. Returns the outputs that waited for it.
-    fn sync(&mut self) -> Out {
-        let Some((record, waiting)) = self.writes.pop_front() else {
+    fn sync(&mut self) -> Outputs {
+        let Some((record, deferred_outputs)) = self.writes.pop_front() else {
             return Vec::new();
         };
         self.records.push(record);
-        let mut out = self.take(waiting);
+        let mut out = self.take(deferred_outputs);
         out.extend(self.feed_input(Input::Persisted { records: 1 }));
         out
     }
@@ -123,7 +123,7 @@ impl Host {
 
 #[test]
 fn a_replica_is_clone_eq_hash_send_and_sync() {
-    fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
-    plain::<Replica>();
-    plain::<super::MultiPaxosMessage<u32>>();
+    fn assert_traits<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
+    assert_traits::<Replica>();
+    assert_traits::<super::MultiPaxosMessage<u32>>();
 }

@@ -6,7 +6,7 @@ use super::{Host, execute, parameters};
 use crate::consensus::multi_paxos::{Input, MultiPaxosMessage, Parameters, Role, Timer};
 use crate::consensus::{ClientCommand, ClientReply};
 
-/// Replicas with instant message delivery, except to those that are unreachable.
+/// A group of replicas with instant message delivery. Messages to or from an unreachable replica are dropped.
 struct Cluster {
     hosts: Vec<Host>,
     unreachable: Vec<u32>,
@@ -16,8 +16,8 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn new(replicas: u32, election: u32, commit: u32) -> Self {
-        let host = |me| Host::new(me, parameters(replicas, election, commit));
+    fn new(replicas: u32, election_quorum: u32, commit_quorum: u32) -> Self {
+        let host = |me| Host::new(me, parameters(replicas, election_quorum, commit_quorum));
         Self {
             hosts: (0..replicas).map(host).collect(),
             unreachable: Vec::new(),
@@ -96,8 +96,8 @@ fn phase_one_adopts_possibly_chosen_entries() {
     assert_eq!(cluster.journal(2), [7, 8]);
     cluster.unreachable.clear();
     cluster.feed_input(0, execute(9));
-    let lost = cluster.replies.iter().find(|(request, _)| *request == 9);
-    assert_eq!(lost, Some(&(9, ClientReply::Deposed)));
+    let old_leader_reply = cluster.replies.iter().find(|(request, _)| *request == 9);
+    assert_eq!(old_leader_reply, Some(&(9, ClientReply::Deposed)));
     cluster.feed_input(2, Input::Timer(Timer::Heartbeat));
     assert_eq!(cluster.journal(0), [7, 8], "its own entry gave way");
 }
@@ -117,8 +117,8 @@ fn a_read_waits_until_a_quorum_confirms_the_leader() {
     cluster.unreachable.clear();
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     let answer = cluster.replies.iter().find(|(request, _)| *request == 51);
-    let redirected = matches!(answer, Some((_, ClientReply::NotLeader { .. })));
-    assert!(redirected, "{answer:?}");
+    let is_redirected = matches!(answer, Some((_, ClientReply::NotLeader { .. })));
+    assert!(is_redirected, "{answer:?}");
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn small_commit_quorums_need_large_elections() {
     assert_eq!(cluster.journal(2), [7, 8]);
 }
 
-/// Shows why the sizes of quorums are checked.
+/// Shows why election and commit quorums must be large enough to intersect.
 #[test]
 fn disjoint_quorums_apply_conflicting_commands() {
     let mut cluster = Cluster::new(3, 2, 1);
@@ -183,8 +183,8 @@ fn a_follower_serves_reads_once_it_has_the_session_position() {
     // The next message tells the followers what was chosen.
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     cluster.replies.clear();
-    let last = cluster.hosts[0].replica.chosen();
-    for (request, seen) in [(1, last), (2, last + 1)] {
+    let chosen_index = cluster.hosts[0].replica.chosen();
+    for (request, seen) in [(1, chosen_index), (2, chosen_index + 1)] {
         let query = ();
         cluster.feed_input(
             1,

@@ -56,7 +56,7 @@ pub struct Decree<V> {
     promises: SortedMap<u32, Option<Accepted<V>>>,
     /// The value proposed in this replica's ballot, once a quorum has promised.
     proposal: Option<V>,
-    /// Acceptors that have accepted that proposal.
+    /// Acceptors that have accepted `proposal`.
     accepts: SortedSet<u32>,
 }
 
@@ -129,10 +129,10 @@ impl<V: Clone> Decree<V> {
         if ballot != self.ballot {
             return None;
         }
-        let before = self.promises.len();
+        let previous_count = self.promises.len();
         self.promises.insert(from, accepted);
         // Propose exactly once. A later promise could report another value, and a ballot must never carry two values.
-        if self.promises.len() == before || self.promises.len() as u32 != quorum {
+        if self.promises.len() == previous_count || self.promises.len() as u32 != quorum {
             return None;
         }
         // This quorum intersects any quorum that has chosen a value, and every ballot since then has proposed that value.
@@ -157,9 +157,9 @@ impl<V: Clone> Decree<V> {
 
     /// Counts an acceptance of this replica's proposal. If it completes the quorum, returns the chosen value.
     pub fn count_accept(&mut self, from: u32, ballot: Ballot, quorum: u32) -> Option<V> {
-        let counts = ballot == self.ballot && self.accepts.insert(from);
-        let chosen = counts && self.accepts.len() as u32 == quorum;
-        self.proposal.clone().filter(|_| chosen)
+        let is_new_acceptance = ballot == self.ballot && self.accepts.insert(from);
+        let is_chosen = is_new_acceptance && self.accepts.len() as u32 == quorum;
+        self.proposal.clone().filter(|_| is_chosen)
     }
 }
 

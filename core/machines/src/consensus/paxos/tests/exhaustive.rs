@@ -1,24 +1,24 @@
-//! Every run of a small group, breadth first: any order, loss and repetition of messages, disks that lag, crashes at any moment.
+//! Explores every run of a small group breadth first, with message reordering, loss and duplication, slow disks and crashes at any moment.
 //!
 //! A sent message stays available, so that it may arrive never, once or repeatedly, at any time, even after a restart. Requests,
 //! ballots and crashes are bounded, so that runs end.
 
 use netsplit_base::machine::Output;
 
-use super::{Out, Process, parameters};
+use super::{Outputs, Process, parameters};
 use crate::consensus::paxos::{Input, PaxosMessage, Proposal, Record, Timer};
 use crate::consensus::{ClientCommand, Payload};
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// Maximum number of states to visit.
-const LIMIT: usize = 10_000;
+const MAX_STATES: usize = 10_000;
 
 /// Limits on the events of a run.
 #[derive(Clone, Copy, Debug)]
 struct Bounds {
     acceptors: u32,
-    /// Processes that only propose.
+    /// Number of processes that propose but are not acceptors.
     proposers: u32,
     requests: u32,
     /// Number of ballots that timers may start.
@@ -33,13 +33,13 @@ struct Host {
     process: Process,
     log: Vec<Record<u32>>,
     /// Unsynced records, each with the outputs that wait for it.
-    writes: VecDeque<(Record<u32>, Out)>,
+    writes: VecDeque<(Record<u32>, Outputs)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct World {
     hosts: Vec<Host>,
-    /// Messages with their hashes, by which they are ordered.
+    /// Sent messages as `(hash, sender, receiver, message)`, sorted by hash.
     sent: Vec<(u64, u32, u32, PaxosMessage<u32>)>,
     /// Values that a quorum has accepted in one ballot, by decree.
     chosen: Vec<Option<Proposal<u32>>>,
@@ -88,14 +88,14 @@ impl World {
     fn actions(&self, bounds: Bounds) -> Vec<Action> {
         let mut actions: Vec<_> = (0..self.sent.len()).map(Action::Deliver).collect();
         for (me, host) in (0..).zip(&self.hosts) {
-            let may = [
+            let candidates = [
                 (self.requests < bounds.requests, Action::Ask(me)),
                 (self.ballots < bounds.ballots, Action::Timeout(me)),
                 (!host.writes.is_empty(), Action::Sync(me)),
                 (self.crashes < bounds.crashes, Action::Crash(me)),
             ];
-            let possible = may.into_iter().filter(|(may, _)| *may);
-            actions.extend(possible.map(|(_, action)| action));
+            let enabled_actions = candidates.into_iter().filter(|(is_enabled, _)| *is_enabled);
+            actions.extend(enabled_actions.map(|(_, action)| action));
         }
         actions
     }
@@ -127,12 +127,12 @@ impl World {
                 host.process = recover(me, bounds, &host.log);
             }
         }
-        while bounds.fast_disks && self.lags() {
+        while bounds.fast_disks && self.has_unsynced_writes() {
             (0..self.hosts.len() as u32).for_each(|me| self.sync(me));
         }
     }
 
-    fn lags(&self) -> bool {
+    fn has_unsynced_writes(&self) -> bool {
         self.hosts.iter().any(|host| !host.writes.is_empty())
     }
 
@@ -142,20 +142,20 @@ impl World {
         self.execute(me, out);
     }
 
-    fn execute(&mut self, me: u32, out: Out) {
-        let mut waits = false;
+    fn execute(&mut self, me: u32, out: Outputs) {
+        let mut awaits_sync = false;
         for effect in out {
             let writes = &mut self.hosts[me as usize].writes;
             match effect {
                 Output::Persist(record) => {
                     writes.push_back((record, Vec::new()));
-                    waits = true;
+                    awaits_sync = true;
                 }
-                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(effect),
+                Output::Send { .. } if awaits_sync => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
-                    let sent = (hash(&(me, to, &message)), me, to, message);
-                    if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
-                        self.sent.insert(at, sent);
+                    let envelope = (hash(&(me, to, &message)), me, to, message);
+                    if let Err(index) = self.sent.binary_search_by_key(&envelope.0, |sent| sent.0) {
+                        self.sent.insert(index, envelope);
                     }
                 }
                 Output::Reply { .. } | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
@@ -165,12 +165,12 @@ impl World {
 
     fn sync(&mut self, me: u32) {
         let host = &mut self.hosts[me as usize];
-        if let Some((record, waiting)) = host.writes.pop_front() {
+        if let Some((record, deferred_outputs)) = host.writes.pop_front() {
             // Skip a duplicate of the last record, to keep the state space finite.
             if host.log.last() != Some(&record) {
                 host.log.push(record);
             }
-            self.execute(me, waiting);
+            self.execute(me, deferred_outputs);
         }
     }
 
@@ -183,18 +183,21 @@ impl World {
             let Record::Accepted { decree, value, .. } = record else {
                 continue;
             };
-            let has = |host: &&Host| host.log.contains(record);
-            if acceptors.iter().filter(has).count() >= quorum {
+            let has_record = |host: &&Host| host.log.contains(record);
+            if acceptors.iter().filter(has_record).count() >= quorum {
                 let index = *decree as usize - 1;
                 self.chosen.resize(self.chosen.len().max(index + 1), None);
-                let first = self.chosen[index].get_or_insert_with(|| value.clone());
-                assert_eq!(first, value, "two values were chosen for decree {decree}");
+                let first_chosen = self.chosen[index].get_or_insert_with(|| value.clone());
+                assert_eq!(
+                    first_chosen, value,
+                    "two values were chosen for decree {decree}"
+                );
             }
         }
         for host in &self.hosts {
-            for (known, chosen) in host.process.chosen().iter().zip(&self.chosen) {
+            for (learned_value, chosen) in host.process.chosen().iter().zip(&self.chosen) {
                 assert_eq!(
-                    Some(known),
+                    Some(learned_value),
                     chosen.as_ref(),
                     "what is believed was not chosen"
                 );
@@ -207,23 +210,26 @@ impl World {
 /// Breadth-first search of the states within the bounds, up to the limit.
 /// Returns the number of states, and the largest number of values chosen in any of them.
 fn search(bounds: Bounds) -> (usize, usize) {
-    let first = World::new(bounds);
-    let mut seen = BTreeSet::from([hash(&first)]);
-    let mut next = VecDeque::from([first]);
-    let mut chosen = 0;
-    while let Some(world) = next.pop_front() {
+    let initial_world = World::new(bounds);
+    let mut seen = BTreeSet::from([hash(&initial_world)]);
+    let mut frontier = VecDeque::from([initial_world]);
+    let mut max_chosen = 0;
+    while let Some(world) = frontier.pop_front() {
         for action in world.actions(bounds) {
-            let mut after = world.clone();
-            after.act(action, bounds);
-            after.check(bounds);
-            chosen = chosen.max(after.chosen.iter().flatten().count());
-            if seen.len() < LIMIT && seen.insert(hash(&after)) {
-                next.push_back(after);
+            let mut successor = world.clone();
+            successor.act(action, bounds);
+            successor.check(bounds);
+            max_chosen = max_chosen.max(successor.chosen.iter().flatten().count());
+            if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
+                frontier.push_back(successor);
             }
         }
     }
-    println!("{bounds:?}: {} worlds, {chosen} values chosen", seen.len());
-    (seen.len(), chosen)
+    println!(
+        "{bounds:?}: {} worlds, {max_chosen} values chosen",
+        seen.len()
+    );
+    (seen.len(), max_chosen)
 }
 
 fn bounds(
@@ -243,21 +249,24 @@ fn bounds(
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_run_of_one_request_chooses_one_value() {
-    let (worlds, chosen) = search(bounds([3, 0, 1, 0, 0], true));
-    assert!(worlds < LIMIT && chosen == 1, "{worlds} worlds");
+    let (state_count, max_chosen) = search(bounds([3, 0, 1, 0, 0], true));
+    assert!(
+        state_count < MAX_STATES && max_chosen == 1,
+        "{state_count} worlds"
+    );
 }
 
 /// The state space is too large to exhaust, so this covers only the shortest runs.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn competing_proposers_crashes_and_slow_disks_change_no_chosen_value() {
-    for (size, fast_disks) in [
+    for (limits, fast_disks) in [
         ([3, 0, 2, 1, 0], true),
         ([2, 1, 2, 1, 1], true),
         ([1, 1, 2, 1, 1], false),
     ] {
-        let (worlds, chosen) = search(bounds(size, fast_disks));
-        assert!(chosen > 0, "{worlds} worlds, none with a value");
+        let (state_count, max_chosen) = search(bounds(limits, fast_disks));
+        assert!(max_chosen > 0, "{state_count} worlds, none with a value");
     }
 }
 

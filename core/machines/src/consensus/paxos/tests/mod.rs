@@ -31,7 +31,7 @@ impl StateMachine<u32> for Journal {
 }
 
 type Process = Paxos<u32, Journal, u32>;
-type Out = Effects<u32, u64, u32>;
+type Outputs = Effects<u32, u64, u32>;
 
 /// Parameters for these numbers of acceptors and of non-voting proposers.
 fn parameters(acceptors: u32, proposers: u32) -> Parameters {
@@ -44,7 +44,7 @@ fn parameters(acceptors: u32, proposers: u32) -> Parameters {
     }
 }
 
-/// A value of one command.
+/// Builds a proposal that contains a single command.
 fn proposal(command: u32) -> Proposal<u32> {
     let stamp = None;
     Proposal {
@@ -55,7 +55,7 @@ fn proposal(command: u32) -> Proposal<u32> {
 
 #[test]
 fn a_process_is_clone_eq_hash_send_and_sync() {
-    fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
-    plain::<Process>();
-    plain::<super::PaxosMessage<u32>>();
+    fn assert_traits<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
+    assert_traits::<Process>();
+    assert_traits::<super::PaxosMessage<u32>>();
 }

@@ -1,4 +1,4 @@
-//! Replicas in memory: messages in any order, disks that lag, crashes, partitions, and a clock.
+//! An in-memory cluster that simulates message reordering, slow disks, crashes, partitions and a clock.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
@@ -22,13 +22,13 @@ impl Rng {
 }
 
 /// An unsynced record, and the outputs that wait for it.
-type Write = (Record<u32, Journal>, Vec<TestEffect>);
+type PendingWrite = (Record<u32, Journal>, Vec<TestEffect>);
 
 pub(super) struct Node {
-    /// The process, while it is up.
+    /// The running replica; `None` while the node is down.
     pub(super) replica: Option<Replica>,
     disk: Durable<u32, Journal>,
-    writes: VecDeque<Write>,
+    writes: VecDeque<PendingWrite>,
     timers: BTreeMap<Timer, Instant>,
 }
 
@@ -104,7 +104,7 @@ impl Cluster {
         self.act(node, |replica, out| replica.step(now, input, out));
     }
 
-    /// Like [`Self::give`], for any method of a replica.
+    /// Like [`Self::feed_input`], but runs an arbitrary `action` on the replica.
     pub(super) fn act(
         &mut self,
         node: u32,
@@ -118,27 +118,27 @@ impl Cluster {
         self.execute(node, out);
         let replicas = self.nodes.iter().filter_map(|node| node.replica.as_ref());
         let replica = self.nodes[node as usize].replica.as_ref().unwrap();
-        let promises = self.checker.check(replica, replicas);
-        promises.unwrap_or_else(|broken| panic!("{broken}"));
+        let result = self.checker.check(replica, replicas);
+        result.unwrap_or_else(|violation| panic!("{violation}"));
     }
 
     fn execute(&mut self, node: u32, out: Effects<u32, Journal, u64>) {
-        let mut waits = false;
+        let mut awaits_sync = false;
         for effect in out {
             match effect {
                 Output::Persist(record) => {
                     self.nodes[node as usize].writes.push_back((record, vec![]));
-                    waits = true;
+                    awaits_sync = true;
                 }
-                Output::Send { .. } | Output::Reply { .. } if waits => {
+                Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
                     let write = self.nodes[node as usize].writes.back_mut();
                     write.unwrap().1.push(effect);
                 }
                 Output::Send { to, message } => self.network.push((node, to, message)),
                 Output::Reply { request, answer } => self.replies.push((request, answer)),
                 Output::SetTimer { timer, min, max } => {
-                    let at = self.now + min + Span(self.rng.below(max.0 - min.0 + 1));
-                    self.nodes[node as usize].timers.insert(timer, at);
+                    let deadline = self.now + min + Span(self.rng.below(max.0 - min.0 + 1));
+                    self.nodes[node as usize].timers.insert(timer, deadline);
                 }
                 Output::CancelTimer(timer) => {
                     self.nodes[node as usize].timers.remove(&timer);
@@ -149,31 +149,31 @@ impl Cluster {
 
     /// Syncs the oldest record of a node.
     pub(super) fn sync(&mut self, node: u32) {
-        let here = &mut self.nodes[node as usize];
-        if let Some((record, waiting)) = here.writes.pop_front() {
-            here.disk.write(&record);
-            self.execute(node, waiting);
+        let host = &mut self.nodes[node as usize];
+        if let Some((record, deferred_outputs)) = host.writes.pop_front() {
+            host.disk.write(&record);
+            self.execute(node, deferred_outputs);
             self.feed_input(node, Input::Persisted { records: 1 });
         }
     }
 
     /// Delivers the message at this index, or drops it if its link is partitioned.
-    pub(super) fn deliver(&mut self, at: usize) {
-        let (from, to, message) = self.network.swap_remove(at);
+    pub(super) fn deliver(&mut self, index: usize) {
+        let (from, to, message) = self.network.swap_remove(index);
         if !self.cut.contains(&(from, to)) {
             self.feed_input(to, Input::Received { from, message });
         }
     }
 
-    /// Delivers the `wanted` messages, oldest first, until none is left, and drops the rest. Disks sync immediately.
+    /// Delivers the messages that `should_deliver` selects, oldest first, and drops the rest, until the network is empty. Disks sync immediately.
     pub(super) fn deliver_matching(
         &mut self,
-        mut wanted: impl FnMut(&RaftMessage<u32, Journal>) -> bool,
+        mut should_deliver: impl FnMut(&RaftMessage<u32, Journal>) -> bool,
     ) {
         self.sync_all();
         while !self.network.is_empty() {
             let (from, to, message) = self.network.remove(0);
-            if !self.cut.contains(&(from, to)) && wanted(&message) {
+            if !self.cut.contains(&(from, to)) && should_deliver(&message) {
                 self.feed_input(to, Input::Received { from, message });
                 self.sync_all();
             }
@@ -188,19 +188,19 @@ impl Cluster {
         }
     }
 
-    /// The process crashes and loses all that is not durable.
+    /// Crashes a node, which loses all state that is not durable.
     pub(super) fn crash(&mut self, node: u32) {
-        let here = &mut self.nodes[node as usize];
-        here.replica = None;
-        here.writes.clear();
-        here.timers.clear();
+        let host = &mut self.nodes[node as usize];
+        host.replica = None;
+        host.writes.clear();
+        host.timers.clear();
     }
 
     pub(super) fn restart(&mut self, node: u32) {
         let mut out = Vec::new();
-        let here = &mut self.nodes[node as usize];
-        if here.replica.is_none() {
-            let (parameters, disk) = (self.parameters, here.disk.clone());
+        let host = &mut self.nodes[node as usize];
+        if host.replica.is_none() {
+            let (parameters, disk) = (self.parameters, host.disk.clone());
             let replica = Replica::recover(node, self.initial, parameters, disk, &mut out);
             self.nodes[node as usize].replica = Some((self.variant)(replica));
             self.execute(node, out);
@@ -209,11 +209,11 @@ impl Cluster {
 
     /// Partitions the nodes in the bit mask `side` from the others, in both directions.
     pub(super) fn partition(&mut self, side: u64) {
-        let is_in = |node: u32| side >> node & 1 == 1;
+        let is_on_side = |node: u32| side >> node & 1 == 1;
         let size = self.size();
         let links = (0..size).flat_map(|from| (0..size).map(move |to| (from, to)));
         self.cut = links
-            .filter(|(from, to)| is_in(*from) != is_in(*to))
+            .filter(|(from, to)| is_on_side(*from) != is_on_side(*to))
             .collect();
     }
 
@@ -221,14 +221,15 @@ impl Cluster {
         self.cut.clear();
     }
 
-    /// Advances the clock and fires the timers that are due.
+    /// Advances the clock and fires the expired timers.
     pub(super) fn advance_clock(&mut self, span: Span) {
         self.now += span;
         for node in 0..self.size() {
-            let due = |(timer, at): (&Timer, &Instant)| (*at <= self.now).then_some(*timer);
+            let if_expired =
+                |(timer, deadline): (&Timer, &Instant)| (*deadline <= self.now).then_some(*timer);
             let timers = &self.nodes[node as usize].timers;
-            let due: Vec<Timer> = timers.iter().filter_map(due).collect();
-            for timer in due {
+            let expired_timers: Vec<Timer> = timers.iter().filter_map(if_expired).collect();
+            for timer in expired_timers {
                 if self.nodes[node as usize].timers.remove(&timer).is_some() {
                     self.feed_input(node, Input::Timer(timer));
                 }
@@ -239,8 +240,8 @@ impl Cluster {
     /// Runs one millisecond without message loss or disk lag.
     pub(super) fn fault_free_millisecond(&mut self) {
         for _ in 0..self.network.len() {
-            let at = self.rng.below(self.network.len() as u64) as usize;
-            self.deliver(at);
+            let index = self.rng.below(self.network.len() as u64) as usize;
+            self.deliver(index);
         }
         self.sync_all();
         self.advance_clock(Span::from_millis(1));
@@ -257,12 +258,12 @@ impl Cluster {
     /// Runs without faults until all members follow one leader.
     pub(super) fn elect(&mut self) -> u32 {
         for _ in 0..5_000 {
-            let follows = |leader: &&Replica| {
+            let is_followed_by_all = |leader: &&Replica| {
                 let members = leader.configuration().voters();
                 let mut others = self.up().filter(|other| members.contains(other.me()));
                 others.all(|other| other.leader() == Some(leader.me()))
             };
-            if let Some(leader) = self.leader().filter(follows) {
+            if let Some(leader) = self.leader().filter(is_followed_by_all) {
                 return leader.me();
             }
             self.fault_free_millisecond();

@@ -1,4 +1,4 @@
-//! Every run of a small group, breadth first: any order, loss and repetition of messages, crashes at any moment.
+//! Explores every run of a small group breadth first, with message reordering, loss and duplication, and crashes at any moment.
 //!
 //! A sent message stays available, so that it may arrive never, once or repeatedly, at any time; two worlds are equal if
 //! their replicas, disks, messages and checkers are. Terms, log length, heartbeats and crashes are bounded, so that runs
@@ -18,9 +18,9 @@ use std::collections::{BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// A process with this many unsynced records takes no input until one is durable.
-const WRITES: usize = 2;
+const MAX_UNSYNCED: usize = 2;
 
-/// Bounds of runs.
+/// The configuration of a search, and the limits that keep its runs finite.
 #[derive(Clone, Copy, Debug)]
 struct Bounds {
     replicas: u32,
@@ -51,12 +51,12 @@ struct Process {
 }
 
 /// A sent message with its hash, which gives the messages of a state a canonical order.
-type Sent = (u64, u32, u32, RaftMessage<u32, Journal>);
+type SentMessage = (u64, u32, u32, RaftMessage<u32, Journal>);
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct World {
     processes: Vec<Process>,
-    sent: Vec<Sent>,
+    sent: Vec<SentMessage>,
     checker: InvariantChecker,
     crashes: u32,
     heartbeats: u32,
@@ -96,30 +96,33 @@ impl World {
 
     /// Possible next actions.
     fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let free = |me: u32| self.processes[me as usize].writes.len() < WRITES;
+        let accepts_input = |me: u32| self.processes[me as usize].writes.len() < MAX_UNSYNCED;
         let sent = self.sent.iter().enumerate();
-        let arrives =
-            |(at, (_, _, to, _)): (usize, &Sent)| free(*to).then_some(Action::Deliver(at));
-        let mut actions: Vec<Action> = sent.filter_map(arrives).collect();
+        let delivery_action = |(index, (_, _, to, _)): (usize, &SentMessage)| {
+            accepts_input(*to).then_some(Action::Deliver(index))
+        };
+        let mut actions: Vec<Action> = sent.filter_map(delivery_action).collect();
         for (me, process) in (0..).zip(&self.processes) {
             let replica = &process.replica;
-            let (free, leads) = (free(me), replica.role() == Role::Leader);
-            let asks = free && leads && replica.log().last().index < bounds.log;
-            let stands = free && !leads && replica.term() < bounds.term;
-            let beats = free && leads && self.heartbeats < bounds.heartbeats;
-            let crashes = self.crashes < bounds.crashes;
-            let transfers = bounds.transfers && free && leads && replica.term() < bounds.term;
-            let may = [
-                (stands, Action::Timeout(me, Timer::Election)),
-                (beats, Action::Timeout(me, Timer::Heartbeat)),
-                (asks, Action::Ask(me)),
+            let (is_ready, is_leader) = (accepts_input(me), replica.role() == Role::Leader);
+            let can_request = is_ready && is_leader && replica.log().last().index < bounds.log;
+            let can_campaign = is_ready && !is_leader && replica.term() < bounds.term;
+            let can_heartbeat = is_ready && is_leader && self.heartbeats < bounds.heartbeats;
+            let can_crash = self.crashes < bounds.crashes;
+            let can_transfer =
+                bounds.transfers && is_ready && is_leader && replica.term() < bounds.term;
+            let candidates = [
+                (can_campaign, Action::Timeout(me, Timer::Election)),
+                (can_heartbeat, Action::Timeout(me, Timer::Heartbeat)),
+                (can_request, Action::Ask(me)),
                 (!process.writes.is_empty(), Action::Sync(me)),
-                (crashes, Action::Crash(me)),
-                (transfers, Action::Transfer(me)),
+                (can_crash, Action::Crash(me)),
+                (can_transfer, Action::Transfer(me)),
             ];
             actions.extend(
-                may.into_iter()
-                    .filter_map(|(may, action)| may.then_some(action)),
+                candidates
+                    .into_iter()
+                    .filter_map(|(is_enabled, action)| is_enabled.then_some(action)),
             );
         }
         actions
@@ -127,8 +130,8 @@ impl World {
 
     fn act(&mut self, action: Action, bounds: Bounds) -> Result<(), String> {
         match action {
-            Action::Deliver(at) => {
-                let (_, from, to, message) = self.sent[at].clone();
+            Action::Deliver(index) => {
+                let (_, from, to, message) = self.sent[index].clone();
                 self.feed_input(to, Input::Received { from, message }, bounds)
             }
             Action::Timeout(me, timer) => {
@@ -165,9 +168,9 @@ impl World {
     fn feed_input(&mut self, me: u32, input: TestInput, bounds: Bounds) -> Result<(), String> {
         let out = step(&mut self.processes[me as usize].replica, input);
         self.execute(me, out);
-        let all = self.processes.iter().map(|process| &process.replica);
+        let replicas = self.processes.iter().map(|process| &process.replica);
         self.checker
-            .check(&self.processes[me as usize].replica, all)?;
+            .check(&self.processes[me as usize].replica, replicas)?;
         while bounds.fast_disks && !self.processes[me as usize].writes.is_empty() {
             self.sync(me, bounds)?;
         }
@@ -175,19 +178,19 @@ impl World {
     }
 
     fn execute(&mut self, me: u32, out: Effects<u32, Journal, u64>) {
-        let mut waits = false;
+        let mut awaits_sync = false;
         for effect in out {
             let writes = &mut self.processes[me as usize].writes;
             match effect {
                 Output::Persist(record) => {
                     writes.push_back((record, Vec::new()));
-                    waits = true;
+                    awaits_sync = true;
                 }
-                Output::Send { .. } if waits => writes.back_mut().unwrap().1.push(effect),
+                Output::Send { .. } if awaits_sync => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
-                    let sent = (hash(&(me, to, &message)), me, to, message);
-                    if let Err(at) = self.sent.binary_search_by_key(&sent.0, |sent| sent.0) {
-                        self.sent.insert(at, sent);
+                    let envelope = (hash(&(me, to, &message)), me, to, message);
+                    if let Err(index) = self.sent.binary_search_by_key(&envelope.0, |sent| sent.0) {
+                        self.sent.insert(index, envelope);
                     }
                 }
                 Output::Reply { .. } | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
@@ -197,11 +200,11 @@ impl World {
 
     fn sync(&mut self, me: u32, bounds: Bounds) -> Result<(), String> {
         let process = &mut self.processes[me as usize];
-        let Some((record, waiting)) = process.writes.pop_front() else {
+        let Some((record, deferred_outputs)) = process.writes.pop_front() else {
             return Ok(());
         };
         process.disk.write(&record);
-        self.execute(me, waiting);
+        self.execute(me, deferred_outputs);
         self.feed_input(me, Input::Persisted { records: 1 }, bounds)
     }
 }
@@ -225,34 +228,35 @@ struct SearchResult {
 
 /// Breadth-first search of at most `limit` states within the bounds.
 fn search(bounds: Bounds, limit: usize) -> SearchResult {
-    let first = World::new(bounds);
-    let mut seen = BTreeSet::from([hash(&first)]);
-    let mut next = VecDeque::from([first]);
-    let (mut led, mut committed) = (0, 0);
-    while let Some(world) = next.pop_front() {
+    let initial_world = World::new(bounds);
+    let mut seen = BTreeSet::from([hash(&initial_world)]);
+    let mut frontier = VecDeque::from([initial_world]);
+    let (mut states_with_leader, mut max_committed) = (0, 0);
+    while let Some(world) = frontier.pop_front() {
         let mut processes = world.processes.iter();
-        led += usize::from(processes.any(|process| process.replica.role() == Role::Leader));
-        committed = committed.max(world.checker.committed().count());
+        states_with_leader +=
+            usize::from(processes.any(|process| process.replica.role() == Role::Leader));
+        max_committed = max_committed.max(world.checker.committed().count());
         for action in world.actions(bounds) {
-            let mut after = world.clone();
-            let promises = after.act(action, bounds);
-            promises.unwrap_or_else(|broken| panic!("{broken}, after {action:?}"));
-            if seen.len() < limit && seen.insert(hash(&after)) {
-                next.push_back(after);
+            let mut successor = world.clone();
+            let check_result = successor.act(action, bounds);
+            check_result.unwrap_or_else(|violation| panic!("{violation}, after {action:?}"));
+            if seen.len() < limit && seen.insert(hash(&successor)) {
+                frontier.push_back(successor);
             }
         }
     }
-    let found = SearchResult {
+    let result = SearchResult {
         worlds: seen.len(),
-        led,
-        committed,
+        led: states_with_leader,
+        committed: max_committed,
         complete: seen.len() < limit,
     };
-    println!("{bounds:?}: {found:?}");
-    found
+    println!("{bounds:?}: {result:?}");
+    result
 }
 
-/// Bounds of replicas, term, log, crashes and heartbeats.
+/// Builds search bounds from the limits on replicas, term, log length, crashes and heartbeats.
 fn bounds([replicas, term, log, crashes, heartbeats]: [u32; 5], fast_disks: bool) -> Bounds {
     Bounds {
         initial: Members::first(replicas),
@@ -268,61 +272,66 @@ fn bounds([replicas, term, log, crashes, heartbeats]: [u32; 5], fast_disks: bool
     }
 }
 
-/// Checks the invariants in every run, and that some run commits this many entries.
-fn every_run(size: [u32; 5], fast_disks: bool, committed: usize) {
-    let found = search(bounds(size, fast_disks), 100_000);
-    assert!(found.complete && found.worlds > 1_000 && found.led > 0);
-    assert_eq!(found.committed, committed);
+/// Checks the invariants in every run, and that the longest committed log has `max_committed` entries.
+fn check_every_run(limits: [u32; 5], fast_disks: bool, max_committed: usize) {
+    let result = search(bounds(limits, fast_disks), 100_000);
+    assert!(result.complete && result.worlds > 1_000 && result.led > 0);
+    assert_eq!(result.committed, max_committed);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_of_two_replicas() {
-    every_run([2, 3, 1, 0, 0], true, 3);
-    every_run([2, 2, 2, 1, 1], true, 3);
+    check_every_run([2, 3, 1, 0, 0], true, 3);
+    check_every_run([2, 2, 2, 1, 1], true, 3);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_of_three_replicas() {
-    every_run([3, 1, 2, 0, 0], true, 2);
-    every_run([3, 1, 1, 1, 0], true, 1);
+    check_every_run([3, 1, 2, 0, 0], true, 2);
+    check_every_run([3, 1, 1, 1, 0], true, 1);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_with_slow_disks() {
-    every_run([2, 2, 1, 0, 0], false, 2);
-    every_run([2, 1, 2, 1, 0], false, 2);
-    every_run([3, 1, 1, 0, 0], false, 1);
+    check_every_run([2, 2, 1, 0, 0], false, 2);
+    check_every_run([2, 1, 2, 1, 0], false, 2);
+    check_every_run([3, 1, 1, 0, 0], false, 1);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_the_shortest_runs_of_two_terms_and_three_replicas() {
-    let found = search(bounds([3, 2, 1, 0, 0], true), 50_000);
-    assert!(found.led > 0 && found.committed > 0);
+    let result = search(bounds([3, 2, 1, 0, 0], true), 50_000);
+    assert!(result.led > 0 && result.committed > 0);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_with_snapshots() {
-    for size in [[2, 3, 1, 0, 0], [2, 2, 2, 1, 1], [3, 1, 1, 1, 0]] {
+    for limits in [[2, 3, 1, 0, 0], [2, 2, 2, 1, 1], [3, 1, 1, 1, 0]] {
         let parameters = Parameters {
             snapshot_after: Some(1),
             ..Parameters::default()
         };
         let bounds = Bounds {
             parameters,
-            ..bounds(size, true)
+            ..bounds(limits, true)
         };
-        let found = search(bounds, 200_000);
-        assert!(found.complete && found.committed > 0);
+        let result = search(bounds, 200_000);
+        assert!(result.complete && result.committed > 0);
     }
 }
 
 /// Bounds of runs in which the members change.
-fn change(from: &[u32], to: &[u32], transition: Transition, size: [u32; 5]) -> Bounds {
+fn membership_change_bounds(
+    from: &[u32],
+    to: &[u32],
+    transition: Transition,
+    limits: [u32; 5],
+) -> Bounds {
     let members = |replicas: &[u32]| replicas.iter().copied().collect();
     Bounds {
         initial: members(from),
@@ -331,13 +340,13 @@ fn change(from: &[u32], to: &[u32], transition: Transition, size: [u32; 5]) -> B
             transition,
             ..Parameters::default()
         },
-        ..bounds(size, true)
+        ..bounds(limits, true)
     }
 }
 
 /// Searches the shortest runs that shrink three replicas to one. They suffice to show that a direct change is unsafe.
-fn three_become_one(transition: Transition) -> SearchResult {
-    let bounds = change(&[0, 1, 2], &[0], transition, [3, 2, 0, 0, 0]);
+fn search_shrink_to_one(transition: Transition) -> SearchResult {
+    let bounds = membership_change_bounds(&[0, 1, 2], &[0], transition, [3, 2, 0, 0, 0]);
     search(bounds, 30_000)
 }
 
@@ -345,9 +354,12 @@ fn three_become_one(transition: Transition) -> SearchResult {
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_while_one_replica_replaces_another() {
     for transition in [Transition::Joint, Transition::OneByOne] {
-        let found = search(change(&[0], &[1], transition, [2, 3, 0, 1, 0]), 100_000);
-        assert!(found.complete && found.led > 0, "{transition:?}");
-        assert!(found.committed >= 3, "{transition:?}");
+        let result = search(
+            membership_change_bounds(&[0], &[1], transition, [2, 3, 0, 1, 0]),
+            100_000,
+        );
+        assert!(result.complete && result.led > 0, "{transition:?}");
+        assert!(result.committed >= 3, "{transition:?}");
     }
 }
 
@@ -356,15 +368,15 @@ fn invariants_hold_while_one_replica_replaces_another() {
 #[should_panic(expected = "leader completeness")]
 #[ignore = "slow: cargo xtask test"]
 fn a_direct_membership_change_violates_leader_completeness() {
-    three_become_one(Transition::Direct);
+    search_shrink_to_one(Transition::Direct);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
     for transition in [Transition::Joint, Transition::OneByOne] {
-        let found = three_become_one(transition);
-        assert!(found.led > 0 && found.committed >= 2, "{transition:?}");
+        let result = search_shrink_to_one(transition);
+        assert!(result.led > 0 && result.committed >= 2, "{transition:?}");
     }
 }
 
@@ -383,7 +395,7 @@ fn invariants_hold_in_every_run_with_leadership_transfers() {
             transfers: true,
             ..bounds([2, 2, 2, 0, 0], true)
         };
-        let found = search(bounds, 200_000);
-        assert!(found.complete && found.committed == 3, "{found:?}");
+        let result = search(bounds, 200_000);
+        assert!(result.complete && result.committed == 3, "{result:?}");
     }
 }

@@ -19,23 +19,23 @@ struct ScriptedCluster {
     text: String,
 }
 
-/// Terms of a log, and the commands in it.
+/// Formats log entries as `term:content`, separated by spaces.
 fn entries<'a>(entries: impl Iterator<Item = &'a Entry<u32>>) -> String {
-    let word = |entry: &Entry<u32>| match &entry.content {
+    let format_entry = |entry: &Entry<u32>| match &entry.content {
         Content::Payload(Payload::Noop) => format!("{}:noop", entry.term),
         Content::Payload(Payload::Command { command, .. }) => format!("{}:{command}", entry.term),
-        Content::Configuration(who) => {
-            let list = |members: Members| members.iter().map(|member| member.to_string());
-            let [old, new] =
-                [who.outgoing, who.members].map(|members| list(members).collect::<String>());
-            let and = if old.is_empty() { "" } else { "+" };
-            format!("{}:members {old}{and}{new}", entry.term)
+        Content::Configuration(config) => {
+            let member_ids = |members: Members| members.iter().map(|member| member.to_string());
+            let [old, new] = [config.outgoing, config.members]
+                .map(|members| member_ids(members).collect::<String>());
+            let separator = if old.is_empty() { "" } else { "+" };
+            format!("{}:members {old}{separator}{new}", entry.term)
         }
     };
-    entries.map(word).collect::<Vec<_>>().join(" ")
+    entries.map(format_entry).collect::<Vec<_>>().join(" ")
 }
 
-fn position(Position { term, index }: Position) -> String {
+fn format_position(Position { term, index }: Position) -> String {
     format!("{index} (term {term})")
 }
 
@@ -44,7 +44,7 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
         RaftMessage::PreVote { term, last_log } => {
             format!(
                 "PreVote after term {term}, log ends at {}",
-                position(*last_log)
+                format_position(*last_log)
             )
         }
         RaftMessage::PreVoteReply { term, granted, .. } => {
@@ -53,7 +53,7 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
         RaftMessage::RequestVote { term, last_log } => {
             format!(
                 "RequestVote term {term}, log ends at {}",
-                position(*last_log)
+                format_position(*last_log)
             )
         }
         RaftMessage::RequestVoteReply { term, granted } => {
@@ -67,7 +67,7 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
             ..
         }) => format!(
             "AppendEntries term {term}, after {}, [{}], commit {leader_commit}",
-            position(*previous),
+            format_position(*previous),
             entries(new.iter())
         ),
         RaftMessage::AppendEntriesReply { term, appended, .. } => {
@@ -82,7 +82,7 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
         }
         RaftMessage::InstallSnapshot { term, snapshot, .. } => format!(
             "InstallSnapshot term {term}, up to {}",
-            position(snapshot.last)
+            format_position(snapshot.last)
         ),
     }
 }
@@ -101,8 +101,8 @@ impl ScriptedCluster {
     fn feed_input(&mut self, to: u32, input: TestInput) {
         let mut out = Vec::new();
         self.replicas[to as usize].step(Instant::ZERO, input, &mut out);
-        let writes = |effect: &&TestEffect| matches!(effect, Output::Persist(_));
-        let records = out.iter().filter(writes).count() as u64;
+        let is_persist = |effect: &&TestEffect| matches!(effect, Output::Persist(_));
+        let records = out.iter().filter(is_persist).count() as u64;
         for effect in out {
             match effect {
                 Output::Send {
@@ -120,27 +120,27 @@ impl ScriptedCluster {
         }
     }
 
-    /// Passes an input to a replica, and delivers the resulting messages among the listed replicas.
-    fn play(&mut self, cue: &str, to: u32, input: TestInput, present: &[u32]) {
-        writeln!(self.text, "{cue}").unwrap();
+    /// Adds `heading` to the trace, passes an input to a replica, and delivers the resulting messages to the `reachable` replicas.
+    fn play(&mut self, heading: &str, to: u32, input: TestInput, reachable: &[u32]) {
+        writeln!(self.text, "{heading}").unwrap();
         self.feed_input(to, input);
         while !self.in_transit.is_empty() {
             let (from, to, message) = self.in_transit.remove(0);
-            if present.contains(&to) {
+            if reachable.contains(&to) {
                 writeln!(self.text, "{from} -> {to}: {}", describe(&message)).unwrap();
                 self.feed_input(to, Input::Received { from, message });
             }
         }
     }
 
-    fn expect(&self, dialogue: &str) {
-        let lines = dialogue
+    fn expect(&self, expected_trace: &str) {
+        let lines = expected_trace
             .lines()
             .map(str::trim)
             .filter(|line| !line.is_empty());
         let expected: Vec<&str> = lines.collect();
-        let found: Vec<&str> = self.text.lines().collect();
-        assert_eq!(found, expected, "\n{}", self.text);
+        let actual: Vec<&str> = self.text.lines().collect();
+        assert_eq!(actual, expected, "\n{}", self.text);
     }
 }
 
@@ -230,11 +230,15 @@ fn pre_vote_matches_the_golden_trace() {
 
 #[test]
 fn log_repair_matches_the_golden_trace() {
-    // Figure 7: the follower has a tail of a leader of term 2 that never committed it.
-    let long = disk(2, &[1, 1, 2, 2, 2]);
+    // As in figure 7 of the Raft paper, the follower's log ends with entries that the leader of term 2 never committed.
+    let divergent_disk = disk(2, &[1, 1, 2, 2, 2]);
     let mut cluster = ScriptedCluster::new(
         Parameters::default(),
-        [disk(3, &[1, 1, 3, 3]), long, disk(3, &[1, 1, 3, 3])],
+        [
+            disk(3, &[1, 1, 3, 3]),
+            divergent_disk,
+            disk(3, &[1, 1, 3, 3]),
+        ],
     );
     cluster.play("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
     assert_eq!(cluster.replicas[0].log(), cluster.replicas[1].log());

@@ -18,13 +18,14 @@ impl InvariantChecker {
     pub(super) fn check<'a>(
         &mut self,
         replica: &Replica,
-        all: impl Iterator<Item = &'a Replica>,
+        running_replicas: impl Iterator<Item = &'a Replica>,
     ) -> Result<(), String> {
-        self.election_safety(replica)?;
-        self.state_machine_safety(replica)?;
-        self.leader_completeness(replica)?;
-        all.filter(|right| right.me() != replica.me())
-            .try_for_each(|right| log_matching(replica, right))
+        self.check_election_safety(replica)?;
+        self.check_state_machine_safety(replica)?;
+        self.check_leader_completeness(replica)?;
+        running_replicas
+            .filter(|other| other.me() != replica.me())
+            .try_for_each(|other| check_log_matching(replica, other))
     }
 
     /// Committed entries, first to last.
@@ -37,26 +38,26 @@ impl InvariantChecker {
         self.leaders.len() as u64
     }
 
-    fn election_safety(&mut self, replica: &Replica) -> Result<(), String> {
+    fn check_election_safety(&mut self, replica: &Replica) -> Result<(), String> {
         if replica.role() != Role::Leader {
             return Ok(());
         }
         let (me, term) = (replica.me(), replica.term());
-        let first = *self.leaders.entry(term).or_insert(me);
-        let broken = || format!("election safety: {first} and {me} lead term {term}");
-        (first == me).then_some(()).ok_or_else(broken)
+        let first_leader = *self.leaders.entry(term).or_insert(me);
+        let violation = || format!("election safety: {first_leader} and {me} lead term {term}");
+        (first_leader == me).then_some(()).ok_or_else(violation)
     }
 
-    fn state_machine_safety(&mut self, replica: &Replica) -> Result<(), String> {
+    fn check_state_machine_safety(&mut self, replica: &Replica) -> Result<(), String> {
         let is_committed = |(index, _): &(Index, _)| *index <= replica.commit_index();
         for (index, entry) in replica.log().iter().take_while(is_committed) {
             match self.committed.get(index as usize - 1) {
                 None => self.committed.push((entry.clone(), replica.term())),
-                Some((first, _)) if first == entry => {}
-                Some((first, _)) => {
+                Some((committed_entry, _)) if committed_entry == entry => {}
+                Some((committed_entry, _)) => {
                     let me = replica.me();
                     return Err(format!(
-                        "state machine safety: {me} commits {entry:?} at {index}, before {first:?}"
+                        "state machine safety: {me} commits {entry:?} at {index}, before {committed_entry:?}"
                     ));
                 }
             }
@@ -64,14 +65,14 @@ impl InvariantChecker {
         Ok(())
     }
 
-    fn leader_completeness(&self, replica: &Replica) -> Result<(), String> {
+    fn check_leader_completeness(&self, replica: &Replica) -> Result<(), String> {
         if replica.role() != Role::Leader {
             return Ok(());
         }
         let (me, term) = (replica.me(), replica.term());
         let committed = (1..).zip(&self.committed);
-        for (index, (entry, committed_in)) in committed.skip(replica.log().start().index as usize) {
-            if *committed_in < term && replica.log().get(index) != Some(entry) {
+        for (index, (entry, commit_term)) in committed.skip(replica.log().start().index as usize) {
+            if *commit_term < term && replica.log().get(index) != Some(entry) {
                 return Err(format!(
                     "leader completeness: {me} leads term {term} without {entry:?} at {index}"
                 ));
@@ -81,18 +82,28 @@ impl InvariantChecker {
     }
 }
 
-/// Two logs that have an entry of the same term at one index agree up to there.
-fn log_matching<'a>(left: &'a Replica, right: &'a Replica) -> Result<(), String> {
+/// Checks that two logs with the same term at an index agree on all entries up to that index.
+fn check_log_matching<'a>(left: &'a Replica, right: &'a Replica) -> Result<(), String> {
     let start = left.log().start().index.max(right.log().start().index);
-    let rest = |replica: &'a Replica| replica.log().iter().skip_while(move |(at, _)| *at <= start);
-    let pairs: Vec<_> = rest(left).zip(rest(right)).collect();
-    let same = |((_, a), (_, b)): &(_, (_, &Entry<u32>))| {
+    let uncompacted_entries = |replica: &'a Replica| {
+        replica
+            .log()
+            .iter()
+            .skip_while(move |(index, _)| *index <= start)
+    };
+    let pairs: Vec<_> = uncompacted_entries(left)
+        .zip(uncompacted_entries(right))
+        .collect();
+    let has_same_term = |((_, a), (_, b)): &(_, (_, &Entry<u32>))| {
         let (a, b): (&&Entry<u32>, &&Entry<u32>) = (a, b);
         a.term == b.term
     };
-    let shared = pairs.iter().rposition(same).map_or(0, |last| last + 1);
-    let differs = pairs[..shared].iter().find(|((_, a), (_, b))| a != b);
-    differs.map_or(Ok(()), |((index, _), _)| {
+    let common_len = pairs
+        .iter()
+        .rposition(has_same_term)
+        .map_or(0, |last| last + 1);
+    let mismatch = pairs[..common_len].iter().find(|((_, a), (_, b))| a != b);
+    mismatch.map_or(Ok(()), |((index, _), _)| {
         let (left, right) = (left.me(), right.me());
         Err(format!(
             "log matching: {left} and {right} differ at {index} and agree later"

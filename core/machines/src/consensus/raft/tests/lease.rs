@@ -24,7 +24,7 @@ fn reply(appended: Appended, round: u64) -> TestInput {
 }
 
 /// The leader of term 1, which has committed its no-op and starts round 1 at 50 ms.
-fn heartbeating() -> Replica {
+fn leader_after_heartbeat() -> Replica {
     let mut replica = leader(0, &[]).with_lease(LEASE);
     step_at(&mut replica, 0, Input::Persisted { records: 1 });
     step_at(&mut replica, 0, reply(Appended::Matched { index: 1 }, 0));
@@ -42,7 +42,7 @@ fn reads_locally(replica: &Replica, millis: u64) -> bool {
     !answers(&step_at(&mut replica.clone(), millis, read)).is_empty()
 }
 
-fn votes(replica: &mut Replica, millis: u64) -> bool {
+fn grants_vote(replica: &mut Replica, millis: u64) -> bool {
     let request = RaftMessage::RequestVote {
         term: 9,
         last_log: at(8, 8),
@@ -54,10 +54,10 @@ fn votes(replica: &mut Replica, millis: u64) -> bool {
 
 #[test]
 fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
-    let mut replica = heartbeating();
+    let mut replica = leader_after_heartbeat();
     assert!(!reads_locally(&replica, 60));
     step_at(&mut replica, 90, reply(Appended::Matched { index: 1 }, 1));
-    // An unconfirmed heartbeat extends nothing: the lease ends at 50 + 100 ms.
+    // An unconfirmed heartbeat does not extend the lease, which ends at 50 + 100 ms.
     step_at(&mut replica, 100, Input::Timer(Timer::Heartbeat));
     assert!(reads_locally(&replica, 149));
     assert!(!reads_locally(&replica, 150));
@@ -76,7 +76,7 @@ fn a_lease_needs_a_committed_entry_of_the_term() {
 
 #[test]
 fn a_reply_to_an_earlier_term_confirms_no_round() {
-    let mut replica = heartbeating();
+    let mut replica = leader_after_heartbeat();
     step_at(&mut replica, 60, reply(Appended::Stale, 7));
     assert!(!reads_locally(&replica, 70));
 }
@@ -85,14 +85,14 @@ fn a_reply_to_an_earlier_term_confirms_no_round() {
 fn a_follower_ignores_candidates_for_an_election_timeout() {
     let mut replica = follower(0, &[]).with_lease(LEASE);
     step_at(&mut replica, 10, from(1, append(1, at(0, 0), &[], 0)));
-    assert!(!votes(&mut replica, 159));
-    assert!(votes(&mut replica, 160));
+    assert!(!grants_vote(&mut replica, 159));
+    assert!(grants_vote(&mut replica, 160));
 }
 
 #[test]
 fn a_restarted_replica_honours_the_lease_that_it_may_have_granted() {
-    assert!(votes(&mut follower(0, &[]).with_lease(LEASE), 10));
+    assert!(grants_vote(&mut follower(0, &[]).with_lease(LEASE), 10));
     let mut restarted = follower(1, &[1]).with_lease(LEASE);
-    assert!(!votes(&mut restarted, 10));
-    assert!(votes(&mut restarted, 160));
+    assert!(!grants_vote(&mut restarted, 10));
+    assert!(grants_vote(&mut restarted, 160));
 }

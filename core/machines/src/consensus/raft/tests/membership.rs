@@ -23,7 +23,7 @@ fn deliver_all(cluster: &mut Cluster) {
 
 /// Repeats elections until the replica leads. Only vote messages are delivered.
 fn elect(cluster: &mut Cluster, node: u32) {
-    let about_votes = |message: &RaftMessage<u32, Journal>| {
+    let is_vote_message = |message: &RaftMessage<u32, Journal>| {
         matches!(
             message,
             RaftMessage::RequestVote { .. } | RaftMessage::RequestVoteReply { .. }
@@ -31,7 +31,7 @@ fn elect(cluster: &mut Cluster, node: u32) {
     };
     for _ in 0..3 {
         cluster.feed_input(node, Input::Timer(Timer::Election));
-        cluster.deliver_matching(about_votes);
+        cluster.deliver_matching(is_vote_message);
         if role(cluster, node) == Role::Leader {
             return;
         }
@@ -53,7 +53,7 @@ fn configuration(cluster: &Cluster, node: u32) -> Configuration {
 }
 
 /// Grows the group to five, with the leader and two new replicas partitioned from the two old followers.
-fn grow_in_two_parts(transition: Transition) -> Cluster {
+fn grow_during_partition(transition: Transition) -> Cluster {
     let parameters = Parameters {
         transition,
         ..Parameters::default()
@@ -78,25 +78,25 @@ fn grow_in_two_parts(transition: Transition) -> Cluster {
     cluster
 }
 
-/// Figure 10: two of the old three and three of the new five have no replica in common.
+/// As in figure 10 of the Raft paper, a majority of the three old members can be disjoint from a majority of the five new members.
 #[test]
 #[should_panic(expected = "leader completeness")]
 fn a_direct_change_allows_two_disjoint_majorities() {
-    grow_in_two_parts(Transition::Direct);
+    grow_during_partition(Transition::Direct);
 }
 
 #[test]
 fn joint_and_single_server_changes_let_only_one_side_commit() {
     for transition in [Transition::Joint, Transition::OneByOne] {
-        let mut cluster = grow_in_two_parts(transition);
+        let mut cluster = grow_during_partition(transition);
         assert!(cluster.replies.is_empty(), "{transition:?}");
         assert_eq!(cluster.leader().unwrap().commit_index(), 2);
         cluster.heal();
         cluster.feed_input(1, Input::Members(Members::first(5)));
         (0..1_000).for_each(|_| cluster.fault_free_millisecond());
         for node in 0..5 {
-            let all = Configuration::of(Members::first(5));
-            assert_eq!(configuration(&cluster, node), all, "{transition:?}");
+            let expected = Configuration::of(Members::first(5));
+            assert_eq!(configuration(&cluster, node), expected, "{transition:?}");
         }
     }
 }
@@ -163,8 +163,8 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
         cluster.feed_input(leader, Input::Members(Members::first(2)));
         assert_eq!(configuration(&cluster, leader).is_joint(), !learners);
         (0..200).for_each(|_| cluster.fault_free_millisecond());
-        let all = Configuration::of(Members::first(2));
-        assert_eq!(configuration(&cluster, 1), all);
+        let expected = Configuration::of(Members::first(2));
+        assert_eq!(configuration(&cluster, 1), expected);
         assert_eq!(cluster.up().last().unwrap().state().0.len(), 20);
     }
 }
@@ -179,19 +179,22 @@ fn a_leader_may_remove_itself() {
         };
         let mut cluster = Cluster::new(3, parameters, 0);
         let leader = cluster.elect();
-        let others = Members::first(3).without(members(&[leader]));
+        let remaining_members = Members::first(3).without(members(&[leader]));
         for node in 0..3 {
-            cluster.feed_input(node, Input::Members(others));
+            cluster.feed_input(node, Input::Members(remaining_members));
         }
         (0..1_000).for_each(|_| cluster.fault_free_millisecond());
         assert_eq!(role(&cluster, leader), Role::Follower);
-        let next = cluster.leader().unwrap();
-        assert!(others.contains(next.me()));
-        assert_eq!(next.configuration(), Configuration::of(others));
+        let new_leader = cluster.leader().unwrap();
+        assert!(remaining_members.contains(new_leader.me()));
+        assert_eq!(
+            new_leader.configuration(),
+            Configuration::of(remaining_members)
+        );
     }
 }
 
-/// The increase in the term over ten seconds, after the removal of a replica that never learns of it.
+/// Removes a replica that never learns of its removal, and returns how much the term increases in the next ten seconds.
 fn terms_after_a_removal(pre_vote: bool) -> u64 {
     let parameters = Parameters {
         pre_vote,
@@ -200,16 +203,16 @@ fn terms_after_a_removal(pre_vote: bool) -> u64 {
     let mut cluster = Cluster::new(4, parameters, 2);
     let leader = cluster.elect();
     let term = cluster.leader().unwrap().term();
-    let removed = (leader + 1) % 4;
-    let others = Members::first(4).without(members(&[removed]));
+    let removed_replica = (leader + 1) % 4;
+    let remaining_members = Members::first(4).without(members(&[removed_replica]));
     for node in 0..4 {
-        cluster.feed_input(node, Input::Members(others));
+        cluster.feed_input(node, Input::Members(remaining_members));
     }
     (0..10_000).for_each(|_| cluster.fault_free_millisecond());
     cluster.leader().unwrap().term() - term
 }
 
-/// Section 4.2.3 of the dissertation.
+/// Reproduces the disruptive servers described in section 4.2.3 of Ongaro's dissertation.
 #[test]
 fn a_removed_replica_disrupts_the_group_without_pre_vote() {
     assert!(terms_after_a_removal(false) > 10);

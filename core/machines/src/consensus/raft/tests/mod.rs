@@ -36,7 +36,7 @@ impl StateMachine<u32> for Journal {
         self.0.len() as u64
     }
 
-    /// Zero, so that the state size never postpones a snapshot.
+    /// Returns zero, so that the state size never postpones a snapshot.
     fn size(&self) -> u64 {
         0
     }
@@ -46,7 +46,7 @@ type Replica = Raft<u32, Journal, u64>;
 type TestInput = Input<u32, Journal, u64>;
 type TestEffect = Effect<u32, Journal, u64>;
 
-/// Enables optional behaviour after each recovery.
+/// A function that enables an optional Raft feature on a replica. It is applied after each recovery.
 type Variant = fn(Replica) -> Replica;
 
 const VARIANTS: &[Variant] = &[
@@ -66,7 +66,7 @@ fn write(command: u32) -> TestInput {
     Input::Request { request, command }
 }
 
-/// Outputs of a replica for an input at time zero.
+/// Passes an input to a replica at time zero, and returns the outputs.
 fn step(replica: &mut Replica, input: TestInput) -> Effects<u32, Journal, u64> {
     let mut out = Vec::new();
     replica.step(Instant::ZERO, input, &mut out);
@@ -75,7 +75,7 @@ fn step(replica: &mut Replica, input: TestInput) -> Effects<u32, Journal, u64> {
 
 #[test]
 fn a_replica_is_clone_eq_hash_send_and_sync() {
-    fn plain<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
-    plain::<Replica>();
-    plain::<super::RaftMessage<u32, Journal>>();
+    fn assert_traits<T: Clone + Eq + std::hash::Hash + Send + Sync>() {}
+    assert_traits::<Replica>();
+    assert_traits::<super::RaftMessage<u32, Journal>>();
 }

@@ -8,8 +8,8 @@ use super::cluster::Cluster;
 use super::{Replica, VARIANTS};
 use std::collections::BTreeMap;
 
-/// Request ids from this value on are reads.
-const READ: u64 = 1 << 32;
+/// Request IDs at or above this value identify reads.
+const FIRST_READ_ID: u64 = 1 << 32;
 
 /// A client that sends each command repeatedly, to any replica. The value of a command is its sequence number.
 struct Client {
@@ -34,18 +34,19 @@ impl Client {
     }
 
     fn unanswered(&self) -> u64 {
-        let open = (0..self.next).find(|sequence| !self.confirmed.contains_key(sequence));
-        open.unwrap_or(self.next)
+        let first_unconfirmed =
+            (0..self.next).find(|sequence| !self.confirmed.contains_key(sequence));
+        first_unconfirmed.unwrap_or(self.next)
     }
 
     /// Retries an unacknowledged command, or sends a new one.
     fn write(&mut self, cluster: &mut Cluster, node: u32) {
         let unanswered = self.unanswered();
         let sequence = unanswered + cluster.rng.below(self.next - unanswered + 1);
-        self.attempt(cluster, node, sequence);
+        self.send_command(cluster, node, sequence);
     }
 
-    fn attempt(&mut self, cluster: &mut Cluster, node: u32, sequence: u64) {
+    fn send_command(&mut self, cluster: &mut Cluster, node: u32, sequence: u64) {
         self.next = self.next.max(sequence + 1);
         let stamp = Some(Stamp {
             session: 7,
@@ -61,9 +62,9 @@ impl Client {
     }
 
     fn read(&mut self, cluster: &mut Cluster, node: u32) {
-        let request = READ + self.floors.len() as u64;
-        let floor = self.confirmed.values().max().copied().unwrap_or(0);
-        self.floors.insert(request, floor);
+        let request = FIRST_READ_ID + self.floors.len() as u64;
+        let min_length = self.confirmed.values().max().copied().unwrap_or(0);
+        self.floors.insert(request, min_length);
         let command = ClientCommand::Read(());
         cluster.feed_input(node, Input::Request { request, command });
     }
@@ -74,11 +75,11 @@ impl Client {
             let ClientReply::Done(length) = answer else {
                 continue;
             };
-            if let Some(floor) = self.floors.get(&request) {
+            if let Some(min_length) = self.floors.get(&request) {
                 self.reads += 1;
                 assert!(
-                    length >= *floor,
-                    "a read shows {length}, {floor} were confirmed"
+                    length >= *min_length,
+                    "a read shows {length}, {min_length} were confirmed"
                 );
             } else {
                 let index = *self.confirmed.entry(request).or_insert(length);
@@ -91,12 +92,12 @@ impl Client {
     fn check_exactly_once(&self, cluster: &Cluster) {
         for (sequence, index) in &self.confirmed {
             let mut committed = cluster.checker.committed().map(value);
-            let lost = !committed.any(|value| value == Some(*sequence));
-            assert!(!lost, "{sequence} was confirmed and is not committed");
+            let is_lost = !committed.any(|value| value == Some(*sequence));
+            assert!(!is_lost, "{sequence} was confirmed and is not committed");
             for replica in cluster.up() {
                 let journal = &replica.state().0;
-                let found = journal.get(*index as usize - 1);
-                assert!(found.is_none_or(|found| u64::from(*found) == *sequence));
+                let applied_command = journal.get(*index as usize - 1);
+                assert!(applied_command.is_none_or(|command| u64::from(*command) == *sequence));
             }
         }
         for replica in cluster.up() {
@@ -112,7 +113,7 @@ impl Client {
     }
 }
 
-/// The value of a command; other entries have none.
+/// The value of the command in `entry`; `None` for a no-op or a configuration entry.
 fn value(entry: &Entry<u32>) -> Option<u64> {
     match entry.content {
         Content::Payload(Payload::Command { command, .. }) => Some(command.into()),
@@ -120,7 +121,7 @@ fn value(entry: &Entry<u32>) -> Option<u64> {
     }
 }
 
-/// A random event.
+/// Executes one random event, such as a message delivery, a client request or a fault.
 fn random_event(cluster: &mut Cluster, client: &mut Client) {
     let node = cluster.any_node();
     match cluster.rng.below(1_000) {
@@ -149,15 +150,15 @@ fn deliver_random_message(cluster: &mut Cluster) {
     if count == 0 {
         return;
     }
-    let at = cluster.rng.below(count) as usize;
+    let index = cluster.rng.below(count) as usize;
     match cluster.rng.below(20) {
-        0 => drop(cluster.network.swap_remove(at)),
+        0 => drop(cluster.network.swap_remove(index)),
         1 => {
-            let copy = cluster.network[at].clone();
-            cluster.network.push(copy);
-            cluster.deliver(at);
+            let duplicate = cluster.network[index].clone();
+            cluster.network.push(duplicate);
+            cluster.deliver(index);
         }
-        2.. => cluster.deliver(at),
+        2.. => cluster.deliver(index),
     }
 }
 
@@ -177,29 +178,29 @@ fn request_transfer(cluster: &mut Cluster) {
 /// Ends all faults and restores full membership, then checks that a leader is elected and commits a new command.
 fn recover(cluster: &mut Cluster, client: &mut Client) {
     cluster.heal();
-    let all = Members::first(cluster.size());
+    let all_members = Members::first(cluster.size());
     for node in 0..cluster.size() {
         cluster.restart(node);
-        cluster.feed_input(node, Input::Members(all));
+        cluster.feed_input(node, Input::Members(all_members));
     }
-    let are_members = |cluster: &Cluster| {
+    let has_full_membership = |cluster: &Cluster| {
         let mut replicas = cluster.up().map(Replica::configuration);
-        replicas.all(|configuration| configuration == Configuration::of(all))
+        replicas.all(|configuration| configuration == Configuration::of(all_members))
     };
     let sequence = client.next;
-    while !client.confirmed.contains_key(&sequence) || !are_members(cluster) {
+    while !client.confirmed.contains_key(&sequence) || !has_full_membership(cluster) {
         assert!(cluster.now < DEADLINE, "nothing commits after healing");
         let leader = cluster.elect();
-        client.attempt(cluster, leader, sequence);
+        client.send_command(cluster, leader, sequence);
         (0..100).for_each(|_| cluster.fault_free_millisecond());
         client.check_replies(cluster);
     }
     (0..100).for_each(|_| cluster.fault_free_millisecond());
-    let committed = cluster.leader().unwrap().commit_index();
+    let commit_index = cluster.leader().unwrap().commit_index();
     assert!(
         cluster
             .up()
-            .all(|replica| replica.last_applied() == committed)
+            .all(|replica| replica.last_applied() == commit_index)
     );
 }
 
@@ -224,17 +225,17 @@ fn random_run(mut cluster: Cluster, requests: &[fn(&mut Cluster)]) -> (u64, u64,
     (terms, client.confirmed.len() as u64, client.reads)
 }
 
-/// Many runs with random faults. Each must include elections, acknowledged commands and reads.
-fn random_runs(replicas: u32, parameters: Parameters, changes: bool, seeds: u64) {
-    let requests: &[fn(&mut Cluster)] = if changes {
+/// Executes one run with random faults per seed, and checks that the average run includes elections, acknowledged commands and reads.
+fn random_runs(replicas: u32, parameters: Parameters, change_membership: bool, seeds: u64) {
+    let requests: &[fn(&mut Cluster)] = if change_membership {
         &[request_membership_change]
     } else {
         &[]
     };
-    let days =
+    let runs =
         (0..seeds).map(|seed| random_run(Cluster::new(replicas, parameters, seed), requests));
-    let total = days.fold((0, 0, 0), |sum, day| {
-        (sum.0 + day.0, sum.1 + day.1, sum.2 + day.2)
+    let total = runs.fold((0, 0, 0), |sum, run| {
+        (sum.0 + run.0, sum.1 + run.1, sum.2 + run.2)
     });
     let mean = (total.0 / seeds, total.1 / seeds, total.2 / seeds);
     println!("{replicas} replicas, a day: {mean:?} terms with a leader, commands, reads");

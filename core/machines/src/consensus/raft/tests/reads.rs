@@ -7,7 +7,7 @@ use super::{Replica, step};
 
 #[test]
 fn a_replica_serves_the_reads_that_its_read_mode_allows() {
-    let answers_of = |read_mode, seen, mut replica: Replica| {
+    let read_replies = |read_mode, seen, mut replica: Replica| {
         let read = Input::Read {
             request: 1,
             query: (),
@@ -16,23 +16,29 @@ fn a_replica_serves_the_reads_that_its_read_mode_allows() {
         replica.parameters.read_mode = read_mode;
         answers(&step(&mut replica, read))
     };
-    let follows = || {
+    let new_follower = || {
         let mut replica = follower(2, &[1, 2]);
         step(&mut replica, from(1, append(2, at(2, 2), &[], 1)));
         assert_eq!(replica.last_applied(), 1);
         replica
     };
-    let referred = [ClientReply::NotLeader { hint: Some(1) }];
-    let answered = [ClientReply::Done(follows().state().query(&()))];
+    let redirect_reply = [ClientReply::NotLeader { hint: Some(1) }];
+    let value_reply = [ClientReply::Done(new_follower().state().query(&()))];
     for read_mode in [ReadMode::LeaderLocal, ReadMode::ReadIndex] {
-        assert_eq!(answers_of(read_mode, 0, follows()), referred);
+        assert_eq!(read_replies(read_mode, 0, new_follower()), redirect_reply);
     }
-    assert_eq!(answers_of(ReadMode::Any, 2, follows()), answered);
-    assert_eq!(answers_of(ReadMode::Causal, 1, follows()), answered);
-    assert_eq!(answers_of(ReadMode::Causal, 2, follows()), referred);
+    assert_eq!(read_replies(ReadMode::Any, 2, new_follower()), value_reply);
+    assert_eq!(
+        read_replies(ReadMode::Causal, 1, new_follower()),
+        value_reply
+    );
+    assert_eq!(
+        read_replies(ReadMode::Causal, 2, new_follower()),
+        redirect_reply
+    );
     // A new leader does not know the commit index yet, so it confirms the read with a quorum.
-    let leads = || leader(2, &[1, 2]);
-    assert_eq!(answers_of(ReadMode::Causal, 1, leads()), []);
-    assert_eq!(answers_of(ReadMode::Causal, 0, leads()).len(), 1);
-    assert_eq!(answers_of(ReadMode::ReadIndex, 0, leads()), []);
+    let new_leader = || leader(2, &[1, 2]);
+    assert_eq!(read_replies(ReadMode::Causal, 1, new_leader()), []);
+    assert_eq!(read_replies(ReadMode::Causal, 0, new_leader()).len(), 1);
+    assert_eq!(read_replies(ReadMode::ReadIndex, 0, new_leader()), []);
 }

@@ -1,4 +1,4 @@
-//! Scripted runs: the purpose of a rule or a parameter, shown with and without it.
+//! Scripted runs that show why a rule or parameter is needed, by running with and without it.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
@@ -11,21 +11,21 @@ use super::super::{
 use super::Journal;
 use super::cluster::Cluster;
 
-const WRITE: u64 = 1;
-const READ: u64 = 2;
+const WRITE_REQUEST: u64 = 1;
+const READ_REQUEST: u64 = 2;
 
-fn is_about_votes(message: &RaftMessage<u32, Journal>) -> bool {
+fn is_vote_message(message: &RaftMessage<u32, Journal>) -> bool {
     matches!(
         message,
         RaftMessage::RequestVote { .. } | RaftMessage::RequestVoteReply { .. }
     )
 }
 
-/// Makes a replica time out until it leads; others receive only messages about votes.
+/// Fires a replica's election timer until it becomes leader. Only vote messages are delivered.
 fn elect_without_replicating(cluster: &mut Cluster, node: u32) {
     for _ in 0..3 {
         cluster.feed_input(node, Input::Timer(Timer::Election));
-        cluster.deliver_matching(is_about_votes);
+        cluster.deliver_matching(is_vote_message);
         if cluster.leader().is_some_and(|leader| leader.me() == node) {
             return;
         }
@@ -49,14 +49,14 @@ fn an_earlier_terms_entry_on_a_majority_can_be_overwritten() {
     cluster.restart(0);
     elect_without_replicating(&mut cluster, 0);
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
-    let mut copied = false;
+    let mut is_replicated = false;
     cluster.deliver_matching(|message| {
         let matched = Appended::Matched { index: 1 };
-        copied |=
+        is_replicated |=
             matches!(message, RaftMessage::AppendEntriesReply { appended, .. } if *appended == matched);
-        !copied || matches!(message, RaftMessage::AppendEntriesReply { .. })
+        !is_replicated || matches!(message, RaftMessage::AppendEntriesReply { .. })
     });
-    assert!(copied);
+    assert!(is_replicated);
     cluster.crash(0);
     cluster.restart(1);
     elect_without_replicating(&mut cluster, 1);
@@ -71,23 +71,23 @@ fn read_behind_a_partition(read_mode: ReadMode) -> Vec<(u64, ClientReply<u64>)> 
         ..Parameters::default()
     };
     let mut cluster = Cluster::new(5, parameters, 1);
-    let old = cluster.elect();
-    cluster.partition(1 << old | 1 << ((old + 1) % 5));
+    let old_leader = cluster.elect();
+    cluster.partition(1 << old_leader | 1 << ((old_leader + 1) % 5));
     (0..1_000).for_each(|_| cluster.fault_free_millisecond());
-    let new = cluster.leader().unwrap().me();
-    assert_ne!(new, old);
+    let new_leader = cluster.leader().unwrap().me();
+    assert_ne!(new_leader, old_leader);
     let command = ClientCommand::Execute {
         stamp: None,
         command: 42,
     };
-    let request = WRITE;
-    cluster.feed_input(new, Input::Request { request, command });
+    let request = WRITE_REQUEST;
+    cluster.feed_input(new_leader, Input::Request { request, command });
     (0..100).for_each(|_| cluster.fault_free_millisecond());
-    assert_eq!(cluster.replies, [(WRITE, ClientReply::Done(1))]);
+    assert_eq!(cluster.replies, [(WRITE_REQUEST, ClientReply::Done(1))]);
     cluster.replies.clear();
     let command = ClientCommand::Read(());
-    let request = READ;
-    cluster.feed_input(old, Input::Request { request, command });
+    let request = READ_REQUEST;
+    cluster.feed_input(old_leader, Input::Request { request, command });
     (0..300).for_each(|_| cluster.fault_free_millisecond());
     cluster.heal();
     (0..300).for_each(|_| cluster.fault_free_millisecond());
@@ -97,17 +97,20 @@ fn read_behind_a_partition(read_mode: ReadMode) -> Vec<(u64, ClientReply<u64>)> 
 #[test]
 fn a_leader_local_read_may_be_stale() {
     let replies = read_behind_a_partition(ReadMode::LeaderLocal);
-    assert_eq!(replies, [(READ, ClientReply::Done(0))]);
+    assert_eq!(replies, [(READ_REQUEST, ClientReply::Done(0))]);
 }
 
 #[test]
 fn a_read_index_is_never_stale() {
     let replies = read_behind_a_partition(ReadMode::ReadIndex);
-    assert_eq!(replies, [(READ, ClientReply::NotLeader { hint: None })]);
+    assert_eq!(
+        replies,
+        [(READ_REQUEST, ClientReply::NotLeader { hint: None })]
+    );
 }
 
 /// Partitions a follower for a second. Returns the increase in the term, and whether the leader remains.
-fn return_of_a_follower(parameters: Parameters) -> (u64, bool) {
+fn isolate_and_rejoin_follower(parameters: Parameters) -> (u64, bool) {
     let mut cluster = Cluster::new(3, parameters, 3);
     let leader = cluster.elect();
     let term = cluster.leader().unwrap().term();
@@ -115,8 +118,8 @@ fn return_of_a_follower(parameters: Parameters) -> (u64, bool) {
     (0..1_000).for_each(|_| cluster.fault_free_millisecond());
     cluster.heal();
     (0..1_000).for_each(|_| cluster.fault_free_millisecond());
-    let now = cluster.leader().unwrap();
-    (now.term() - term, now.me() == leader)
+    let current_leader = cluster.leader().unwrap();
+    (current_leader.term() - term, current_leader.me() == leader)
 }
 
 #[test]
@@ -125,8 +128,8 @@ fn pre_vote_keeps_a_returning_replica_from_deposing_the_leader() {
         pre_vote: true,
         ..Parameters::default()
     };
-    assert_eq!(return_of_a_follower(pre_vote), (0, true));
-    assert!(return_of_a_follower(Parameters::default()).0 > 0);
+    assert_eq!(isolate_and_rejoin_follower(pre_vote), (0, true));
+    assert!(isolate_and_rejoin_follower(Parameters::default()).0 > 0);
 }
 
 #[test]
@@ -149,7 +152,7 @@ fn check_quorum_deposes_a_leader_without_a_majority() {
     }
 }
 
-/// A compare-and-set that is sent twice succeeds once, and both attempts get this reply.
+/// A compare-and-set that is sent twice is applied once, and both attempts get the success reply.
 #[test]
 fn a_retried_compare_and_set_gets_the_first_reply() {
     let mut out = Vec::new();
@@ -185,10 +188,10 @@ fn a_retried_compare_and_set_gets_the_first_reply() {
         store.step(Instant::ZERO, input, &mut out);
     }
     out.retain(|effect| matches!(effect, Output::Reply { .. }));
-    let written = |request| Output::Reply {
+    let written_reply = |request| Output::Reply {
         request,
         answer: ClientReply::Done(key_value::CommandResult::Written),
     };
-    assert_eq!(out, [1, 2].map(written));
+    assert_eq!(out, [1, 2].map(written_reply));
     assert_eq!(store.state().get(1), Some(5));
 }

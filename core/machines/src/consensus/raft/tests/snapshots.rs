@@ -28,12 +28,12 @@ fn write(cluster: &mut Cluster, leader: u32, commands: std::ops::Range<u32>) {
 fn a_lagging_follower_gets_a_snapshot_and_the_later_entries() {
     let mut cluster = Cluster::new(3, parameters(), 0);
     let leader = cluster.elect();
-    let away = (leader + 1) % 3;
-    cluster.crash(away);
+    let crashed_follower = (leader + 1) % 3;
+    cluster.crash(crashed_follower);
     write(&mut cluster, leader, 0..100);
     let log = cluster.leader().unwrap().log();
     assert!(log.start().index > 20 && log.iter().count() < 80);
-    cluster.restart(away);
+    cluster.restart(crashed_follower);
     (0..100).for_each(|_| cluster.fault_free_millisecond());
     write(&mut cluster, leader, 100..101);
     (0..100).for_each(|_| cluster.fault_free_millisecond());
@@ -46,23 +46,23 @@ fn after_a_crash_the_state_is_that_of_the_snapshot() {
     let mut cluster = Cluster::new(1, parameters(), 0);
     cluster.elect();
     write(&mut cluster, 0, 0..50);
-    let snapshot = cluster.leader().unwrap().log().start().index;
-    assert!(snapshot > 0);
+    let snapshot_index = cluster.leader().unwrap().log().start().index;
+    assert!(snapshot_index > 0);
     cluster.crash(0);
     cluster.restart(0);
     let replica = cluster.up().next().unwrap();
-    assert!(replica.last_applied() >= snapshot);
-    assert!(replica.state().0.len() as u64 >= snapshot - 1);
+    assert!(replica.last_applied() >= snapshot_index);
+    assert!(replica.state().0.len() as u64 >= snapshot_index - 1);
     cluster.elect();
     write(&mut cluster, 0, 50..51);
     assert_eq!(cluster.replies.last(), Some(&(50, ClientReply::Done(51))));
 }
 
-/// A snapshot includes the membership, so a replica that joins through one can follow a leader and be elected.
+/// A snapshot includes the membership, so a replica that catches up from a snapshot can follow a leader and be elected.
 #[test]
 fn a_snapshot_includes_the_membership() {
-    let first = Members::first(1);
-    let mut cluster = Cluster::of(first, 3, parameters(), 0);
+    let initial_members = Members::first(1);
+    let mut cluster = Cluster::of(initial_members, 3, parameters(), 0);
     cluster.elect();
     write(&mut cluster, 0, 0..50);
     cluster.feed_input(0, Input::Members(Members::first(2)));

@@ -4,7 +4,7 @@ use super::super::Parameters;
 use super::cluster::Cluster;
 use super::{Replica, VARIANTS, write};
 
-/// No time passes, so no election timer helps.
+/// The clock does not advance during the transfer, so it must succeed without an election timeout.
 #[test]
 fn a_lagging_successor_catches_up_and_leads_the_next_term() {
     let parameters = Parameters {
@@ -15,18 +15,18 @@ fn a_lagging_successor_catches_up_and_leads_the_next_term() {
     };
     for variant in VARIANTS {
         let mut cluster = Cluster::new(5, parameters, 1).with(*variant);
-        let old = cluster.elect();
+        let old_leader = cluster.elect();
         cluster.deliver_matching(|_| true);
         let term = cluster.leader().unwrap().term();
-        (0..10).for_each(|command| cluster.feed_input(old, write(command)));
-        cluster.act(old, Replica::transfer_leadership);
-        assert_eq!(cluster.leader().map(Replica::me), Some(old));
-        cluster.feed_input(old, write(10));
+        (0..10).for_each(|command| cluster.feed_input(old_leader, write(command)));
+        cluster.act(old_leader, Replica::transfer_leadership);
+        assert_eq!(cluster.leader().map(Replica::me), Some(old_leader));
+        cluster.feed_input(old_leader, write(10));
         cluster.deliver_matching(|_| true);
-        let new = cluster.leader().unwrap();
-        assert_ne!(new.me(), old);
-        assert_eq!(new.term(), term + 1);
-        assert_eq!(new.state().0, (0..=10).collect::<Vec<_>>());
+        let new_leader = cluster.leader().unwrap();
+        assert_ne!(new_leader.me(), old_leader);
+        assert_eq!(new_leader.term(), term + 1);
+        assert_eq!(new_leader.state().0, (0..=10).collect::<Vec<_>>());
     }
 }
 

@@ -1,4 +1,4 @@
-//! Rules of figure 2, one test each: a replica of three, an input, and the result.
+//! One test for each rule in figure 2 of the Raft paper. Each passes inputs to one replica of three and checks the result.
 
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
@@ -35,12 +35,12 @@ fn with_parameters(term: Term, terms: &[Term], parameters: Parameters) -> Replic
     Replica::recover(0, Members::first(3), parameters, durable, &mut Vec::new())
 }
 
-/// Replica 0 of three in a term, with a log of these terms.
+/// Creates follower 0 of three in `term`, with one log entry for each item of `terms`.
 pub(super) fn follower(term: Term, terms: &[Term]) -> Replica {
     with_parameters(term, terms, Parameters::default())
 }
 
-/// The same replica after its election timer has expired, so in the next term.
+/// Like [`follower`], but the replica has timed out and is a candidate in the next term.
 fn candidate(term: Term, terms: &[Term]) -> Replica {
     into_candidate(follower(term, terms))
 }
@@ -51,7 +51,7 @@ fn into_candidate(mut replica: Replica) -> Replica {
     replica
 }
 
-/// The same replica with a vote of replica 1: its log ends with its own no-op, not yet durable.
+/// Like [`candidate`], but the replica has won the election. Its log ends with a no-op that is not durable yet.
 pub(super) fn leader(term: Term, terms: &[Term]) -> Replica {
     into_leader(follower(term, terms))
 }
@@ -147,7 +147,7 @@ fn roles_change_as_figure_4_says() {
             },
         )
     };
-    let none = Position::default();
+    let start = Position::default();
     let rows = [
         (follower(1, &[]), timeout(), Candidate, 2),
         (candidate(1, &[]), timeout(), Candidate, 3),
@@ -155,35 +155,35 @@ fn roles_change_as_figure_4_says() {
         (candidate(1, &[]), vote(1), Candidate, 2),
         (
             candidate(1, &[]),
-            from(1, append(2, none, &[], 0)),
+            from(1, append(2, start, &[], 0)),
             Follower,
             2,
         ),
         (
             candidate(1, &[]),
-            from(1, append(1, none, &[], 0)),
+            from(1, append(1, start, &[], 0)),
             Candidate,
             2,
         ),
         (
             candidate(1, &[]),
-            from(1, request_vote(2, none)),
+            from(1, request_vote(2, start)),
             Candidate,
             2,
         ),
         (
             candidate(1, &[]),
-            from(1, request_vote(3, none)),
+            from(1, request_vote(3, start)),
             Follower,
             3,
         ),
         (
             leader(1, &[]),
-            from(1, append(3, none, &[], 0)),
+            from(1, append(3, start, &[], 0)),
             Follower,
             3,
         ),
-        (leader(1, &[]), from(1, request_vote(3, none)), Follower, 3),
+        (leader(1, &[]), from(1, request_vote(3, start)), Follower, 3),
         (
             leader(1, &[]),
             from(1, reply(3, Appended::Stale)),
@@ -200,19 +200,19 @@ fn roles_change_as_figure_4_says() {
 
 #[test]
 fn a_vote_goes_to_one_candidate_whose_log_is_up_to_date() {
-    let mut voted = follower(2, &[1, 2]);
-    step(&mut voted, from(1, request_vote(3, at(2, 2))));
-    let fresh = || follower(2, &[1, 2]);
+    let mut voted_replica = follower(2, &[1, 2]);
+    step(&mut voted_replica, from(1, request_vote(3, at(2, 2))));
+    let new_follower = || follower(2, &[1, 2]);
     for (row, (mut replica, sender, term, last_log, granted)) in (0..).zip([
-        (fresh(), 1, 3, at(2, 2), true),
-        (fresh(), 1, 2, at(2, 2), true),
-        (fresh(), 1, 3, at(3, 1), true),
-        (fresh(), 1, 3, at(2, 1), false),
-        (fresh(), 1, 3, at(1, 9), false),
-        (fresh(), 1, 1, at(2, 2), false),
-        (voted.clone(), 1, 3, at(2, 2), true),
-        (voted.clone(), 2, 3, at(2, 2), false),
-        (voted.clone(), 2, 4, at(2, 2), true),
+        (new_follower(), 1, 3, at(2, 2), true),
+        (new_follower(), 1, 2, at(2, 2), true),
+        (new_follower(), 1, 3, at(3, 1), true),
+        (new_follower(), 1, 3, at(2, 1), false),
+        (new_follower(), 1, 3, at(1, 9), false),
+        (new_follower(), 1, 1, at(2, 2), false),
+        (voted_replica.clone(), 1, 3, at(2, 2), true),
+        (voted_replica.clone(), 2, 3, at(2, 2), false),
+        (voted_replica.clone(), 2, 4, at(2, 2), true),
     ]) {
         let out = step(&mut replica, from(sender, request_vote(term, last_log)));
         let term = replica.term();
@@ -224,7 +224,7 @@ fn a_vote_goes_to_one_candidate_whose_log_is_up_to_date() {
 /// Dissertation, section 9.6: a replica that hears a leader grants no pre-vote.
 #[test]
 fn a_replica_with_a_live_leader_grants_no_pre_vote() {
-    let granted = |replica: &mut Replica, now| {
+    let grants = |replica: &mut Replica, now| {
         let (term, last_log) = (replica.term(), at(9, 9));
         let mut out = Vec::new();
         replica.step(
@@ -237,16 +237,16 @@ fn a_replica_with_a_live_leader_grants_no_pre_vote() {
         };
         granted
     };
-    let patience = Parameters::default().election_min.0;
+    let timeout = Parameters::default().election_min.0;
     let mut replica = follower(1, &[]);
-    assert!(granted(&mut replica, Instant(0)), "it has heard of none");
-    let heard = from(1, append(1, Position::default(), &[], 0));
-    replica.step(Instant(5), heard, &mut Vec::new());
-    assert!(!granted(&mut replica, Instant(5)));
-    assert!(!granted(&mut replica, Instant(5 + patience - 1)));
-    assert!(granted(&mut replica, Instant(5 + patience)));
-    let mut itself = leader(1, &[]);
-    assert!(!granted(&mut itself, Instant(9 * patience)));
+    assert!(grants(&mut replica, Instant(0)), "it has heard of none");
+    let heartbeat = from(1, append(1, Position::default(), &[], 0));
+    replica.step(Instant(5), heartbeat, &mut Vec::new());
+    assert!(!grants(&mut replica, Instant(5)));
+    assert!(!grants(&mut replica, Instant(5 + timeout - 1)));
+    assert!(grants(&mut replica, Instant(5 + timeout)));
+    let mut incumbent = leader(1, &[]);
+    assert!(!grants(&mut incumbent, Instant(9 * timeout)));
 }
 
 #[test]
@@ -257,7 +257,7 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
     };
     let mut replica = with_parameters(3, &[], parameters);
     step(&mut replica, Input::Timer(Timer::Election));
-    let granted = |asked| {
+    let pre_vote_grant = |asked| {
         let (term, granted) = (asked, true);
         let reply = RaftMessage::PreVoteReply {
             term,
@@ -266,9 +266,9 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
         };
         from(1, reply)
     };
-    step(&mut replica, granted(2));
+    step(&mut replica, pre_vote_grant(2));
     assert_eq!((replica.role(), replica.term()), (Role::PreCandidate, 3));
-    step(&mut replica, granted(3));
+    step(&mut replica, pre_vote_grant(3));
     assert_eq!((replica.role(), replica.term()), (Role::Candidate, 4));
 }
 
@@ -277,13 +277,13 @@ fn a_repeated_vote_waits_for_the_disk_as_the_first_does() {
     let mut replica = follower(0, &[]);
     for _ in 0..2 {
         let out = step(&mut replica, from(1, request_vote(1, Position::default())));
-        let writes = out
+        let first_persist = out
             .iter()
             .position(|effect| matches!(effect, Output::Persist(_)));
-        let sends = out
+        let first_send = out
             .iter()
             .position(|effect| matches!(effect, Output::Send { .. }));
-        assert!(writes.is_some() && writes < sends);
+        assert!(first_persist.is_some() && first_persist < first_send);
     }
     step(&mut replica, Input::Persisted { records: 2 });
     let out = step(&mut replica, from(1, request_vote(1, Position::default())));
@@ -301,7 +301,7 @@ fn a_follower_appends_only_after_a_matching_entry() {
         first,
     };
     let matched = |index| Appended::Matched { index };
-    for (row, (terms, message, appended, after)) in (0..).zip([
+    for (row, (terms, message, appended, terms_after)) in (0..).zip([
         (&[][..], append(4, at(0, 0), &[4], 0), matched(1), &[4][..]),
         (
             &[1, 1],
@@ -338,7 +338,7 @@ fn a_follower_appends_only_after_a_matching_entry() {
         let mut replica = follower(4, terms);
         let out = step(&mut replica, from(1, message));
         assert_eq!(sends(&out), [reply(4, appended)], "row {row}");
-        assert_eq!(*replica.log(), log(after), "row {row}");
+        assert_eq!(*replica.log(), log(terms_after), "row {row}");
     }
 }
 
@@ -352,7 +352,7 @@ fn a_follower_commits_only_up_to_its_match_index() {
     assert_eq!((replica.commit_index(), replica.last_applied()), (2, 2));
 }
 
-/// Figure 8: an entry of an earlier term that a majority has is not committed until one of this term is.
+/// As in figure 8, an earlier term's entry on a majority is not committed until an entry of the current term is.
 #[test]
 fn an_entry_of_an_earlier_term_is_not_committed_by_counting_replicas() {
     let mut replica = leader(3, &[1, 2]);
@@ -424,7 +424,7 @@ fn a_leader_skips_a_whole_conflicting_term() {
 
 #[test]
 fn a_stale_rejection_causes_no_retransmission() {
-    let refused = |previous, first| {
+    let rejection = |previous, first| {
         let term = None;
         let conflict = Appended::Conflict {
             previous,
@@ -433,7 +433,7 @@ fn a_stale_rejection_causes_no_retransmission() {
         };
         from(1, reply(2, conflict))
     };
-    let starts = |out: &[TestEffect]| -> Vec<u64> {
+    let batch_starts = |out: &[TestEffect]| -> Vec<u64> {
         let start = |message: &RaftMessage<u32, Journal>| match message {
             RaftMessage::AppendEntries(append) => append.previous.index,
             other => panic!("a leader says {other:?}"),
@@ -441,16 +441,16 @@ fn a_stale_rejection_causes_no_retransmission() {
         sends(out).iter().map(start).collect()
     };
     let mut probing = leader(1, &[1; 5]);
-    assert_eq!(starts(&step(&mut probing, refused(5, 3))), [2]);
-    let twice = starts(&step(&mut probing, refused(5, 3)));
-    assert!(twice.is_empty());
+    assert_eq!(batch_starts(&step(&mut probing, rejection(5, 3))), [2]);
+    let duplicate_resends = batch_starts(&step(&mut probing, rejection(5, 3)));
+    assert!(duplicate_resends.is_empty());
     let mut matched = leader(1, &[1; 5]);
-    let three = from(1, reply(2, Appended::Matched { index: 3 }));
-    step(&mut matched, three);
-    let late = starts(&step(&mut matched, refused(3, 1)));
-    assert!(late.is_empty(), "it has them");
-    let again = starts(&step(&mut matched, refused(5, 1)));
-    assert_eq!(again, [3], "never what it is known to have");
+    let match_reply = from(1, reply(2, Appended::Matched { index: 3 }));
+    step(&mut matched, match_reply);
+    let stale_resends = batch_starts(&step(&mut matched, rejection(3, 1)));
+    assert!(stale_resends.is_empty(), "it has them");
+    let resends = batch_starts(&step(&mut matched, rejection(5, 1)));
+    assert_eq!(resends, [3], "never what it is known to have");
 }
 
 #[test]
@@ -460,13 +460,13 @@ fn batches_have_a_limit_and_follow_each_other() {
         ..Parameters::default()
     };
     let mut replica = into_leader(with_parameters(1, &[1; 5], parameters));
-    let refused = Appended::Conflict {
+    let conflict = Appended::Conflict {
         previous: 5,
         term: None,
         first: 1,
     };
     let mut sizes = Vec::new();
-    let mut answer = refused;
+    let mut answer = conflict;
     while let [RaftMessage::AppendEntries(append)] =
         &sends(&step(&mut replica, from(1, reply(2, answer))))[..]
     {
@@ -493,10 +493,13 @@ fn entries_are_batched_while_the_pipeline_is_full() {
     };
     let matched = |index| from(1, reply(1, Appended::Matched { index }));
     assert!(sizes(&step(&mut replica, matched(1))).is_empty());
-    let asked = (2..=5).map(|request| sizes(&step(&mut replica, command(request))));
-    assert_eq!(asked.collect::<Vec<_>>(), [vec![1], vec![], vec![], vec![]]);
+    let batches = (2..=5).map(|request| sizes(&step(&mut replica, command(request))));
+    assert_eq!(
+        batches.collect::<Vec<_>>(),
+        [vec![1], vec![], vec![], vec![]]
+    );
     assert_eq!(sizes(&step(&mut replica, matched(2))), [3]);
-    // A heartbeat is still sent. The one to replica 2 carries all its unacknowledged entries.
+    // Heartbeats are still sent. The heartbeat to replica 2 carries all entries that it has not acknowledged.
     let heartbeat = step(&mut replica, Input::Timer(Timer::Heartbeat));
     assert_eq!(sizes(&heartbeat), [0, 5]);
     assert!(sizes(&step(&mut replica, matched(5))).is_empty());
@@ -505,15 +508,15 @@ fn entries_are_batched_while_the_pipeline_is_full() {
 #[test]
 fn only_a_leader_takes_requests() {
     let mut replica = follower(1, &[]);
-    let nobody = [ClientReply::NotLeader { hint: None }];
-    assert_eq!(answers(&step(&mut replica, command(1))), nobody);
+    let no_hint = [ClientReply::NotLeader { hint: None }];
+    assert_eq!(answers(&step(&mut replica, command(1))), no_hint);
     step(
         &mut replica,
         from(2, append(1, Position::default(), &[], 0)),
     );
-    let two = ClientReply::NotLeader { hint: Some(2) };
-    assert_eq!(answers(&step(&mut replica, read(1))), [two]);
-    assert_eq!(answers(&step(&mut candidate(1, &[]), command(1))), nobody);
+    let redirect = ClientReply::NotLeader { hint: Some(2) };
+    assert_eq!(answers(&step(&mut replica, read(1))), [redirect]);
+    assert_eq!(answers(&step(&mut candidate(1, &[]), command(1))), no_hint);
 }
 
 #[test]
@@ -522,15 +525,15 @@ fn a_deposed_leader_fails_its_pending_requests() {
     assert_eq!(answers(&step(&mut replica, command(1))), []);
     assert_eq!(answers(&step(&mut replica, read(2))), []);
     let out = step(&mut replica, from(1, request_vote(2, at(9, 9))));
-    let nobody = ClientReply::NotLeader { hint: None };
-    assert_eq!(answers(&out), [ClientReply::Deposed, nobody]);
+    let no_hint = ClientReply::NotLeader { hint: None };
+    assert_eq!(answers(&out), [ClientReply::Deposed, no_hint]);
 }
 
 #[test]
 fn a_single_replica_commits_after_its_disk_sync() {
-    let alone = Parameters::default();
+    let defaults = Parameters::default();
     let durable = Durable::default();
-    let mut replica = Replica::recover(0, Members::first(1), alone, durable, &mut Vec::new());
+    let mut replica = Replica::recover(0, Members::first(1), defaults, durable, &mut Vec::new());
     step(&mut replica, Input::Timer(Timer::Election));
     assert_eq!(replica.role(), Role::Candidate);
     step(&mut replica, Input::Persisted { records: 1 });
@@ -578,15 +581,15 @@ fn a_read_that_waits_only_for_a_commit_starts_no_new_round() {
     let mut replica = leader(0, &[]);
     step(&mut replica, Input::Persisted { records: 1 });
     step(&mut replica, read(1));
-    let confirmed = RaftMessage::AppendEntriesReply {
+    let confirmation = RaftMessage::AppendEntriesReply {
         term: 1,
         appended: Appended::Matched { index: 0 },
         round: 1,
     };
-    let out = step(&mut replica, from(2, confirmed));
+    let out = step(&mut replica, from(2, confirmation));
     assert_eq!(answers(&out), [], "nothing of this term is committed");
-    let asks = |message: &RaftMessage<u32, Journal>| matches!(message, RaftMessage::AppendEntries(append) if append.round > 1);
-    assert!(!sends(&out).iter().any(asks));
+    let starts_new_round = |message: &RaftMessage<u32, Journal>| matches!(message, RaftMessage::AppendEntries(append) if append.round > 1);
+    assert!(!sends(&out).iter().any(starts_new_round));
     let out = step(
         &mut replica,
         from(2, reply(1, Appended::Matched { index: 1 })),

@@ -1,4 +1,5 @@
-//! Every run of a write and a later read with all variants: any order and loss of messages, timers at any moment, and with two replicas one crash.
+//! Explores every run of a write followed by a read, with all variants enabled. Messages may be reordered or lost, timers may fire at any moment, and
+//! runs with two replicas may include one crash.
 //!
 //! Records are durable at once. The random tests cover lagging disks and duplicated messages.
 
@@ -22,7 +23,7 @@ struct World {
 struct Search {
     settings: QuorumSettings,
     reader: u32,
-    /// Whether each completed read has returned the write.
+    /// The read outcomes seen so far: true if a read returned the write, and false if a read missed it.
     reads: BTreeSet<bool>,
     has_handed_over: bool,
 }
@@ -67,10 +68,10 @@ impl Search {
                     },
                 )),
                 Output::Reply {
-                    answer: QuorumReply::Value(found),
+                    answer: QuorumReply::Value(read_value),
                     ..
                 } => {
-                    self.reads.insert(found.is_some());
+                    self.reads.insert(read_value.is_some());
                     return pending.clear();
                 }
                 Output::Persist(_) | Output::SetTimer { .. } | Output::Reply { .. } => {}
@@ -93,7 +94,7 @@ impl Search {
             value: 1,
             seen: 0,
         };
-        let mut open = vec![World {
+        let mut frontier = vec![World {
             processes: nodes
                 .clone()
                 .map(|me| (self.recover(me, 0, &[]), Vec::new()))
@@ -102,24 +103,24 @@ impl Search {
             may_crash: self.settings.replicas == 2,
         }];
         let mut visited = BTreeSet::new();
-        while let Some(world) = open.pop() {
+        while let Some(world) = frontier.pop() {
             if world.pending.is_empty() || !visited.insert(hash(&world)) {
                 continue;
             }
             for index in 0..world.pending.len() {
-                let mut next = world.clone();
-                let (me, input) = next.pending.remove(index);
-                self.deliver(&mut next, me, input);
-                open.push(next);
+                let mut successor = world.clone();
+                let (me, input) = successor.pending.remove(index);
+                self.deliver(&mut successor, me, input);
+                frontier.push(successor);
             }
             for me in nodes.clone().filter(|_| world.may_crash) {
-                let mut next = World {
+                let mut successor = World {
                     may_crash: false,
                     ..world.clone()
                 };
-                let (process, log) = &mut next.processes[me as usize];
+                let (process, log) = &mut successor.processes[me as usize];
                 *process = self.recover(me, 1, log);
-                open.push(next);
+                frontier.push(successor);
             }
         }
     }

@@ -15,8 +15,8 @@ pub(super) struct CompletedOperation {
     pub(super) version: Option<Version>,
 }
 
-/// Two successive operations whose versions are in the opposite order. Without any, ordering all operations by version
-/// explains every answer: the history is linearizable.
+/// Finds two non-overlapping operations whose version order contradicts their real-time order. If there are none, the history is linearizable in
+/// version order.
 pub(super) fn first_inversion(
     operations: &[CompletedOperation],
 ) -> Option<(CompletedOperation, CompletedOperation)> {
@@ -24,9 +24,9 @@ pub(super) fn first_inversion(
         .iter()
         .flat_map(|earlier| operations.iter().map(move |later| (*earlier, *later)));
     pairs.into_iter().find(|(earlier, later)| {
-        let backwards =
+        let is_inverted =
             later.version < earlier.version || (later.wrote && later.version == earlier.version);
-        earlier.end < later.start && backwards
+        earlier.end < later.start && is_inverted
     })
 }
 
@@ -53,12 +53,12 @@ pub(super) struct Cluster {
     processes: Vec<Option<Quorum<u32>>>,
     incarnations: Vec<u32>,
     logs: Vec<Vec<Record>>,
-    /// Records since the process started.
+    /// For each process, the number of records synced since it last started.
     synced: Vec<u64>,
     skews: Vec<Span>,
-    /// Pending events by time, each with its number.
+    /// Pending events as `(time, event ID)`, earliest first.
     events: BinaryHeap<Reverse<(Instant, u64)>>,
-    /// The process of each pending event, and its incarnation if a crash cancels the event.
+    /// By event ID: the target process, its incarnation if a crash should cancel the event, and the event itself.
     what: BTreeMap<u64, (u32, Option<u32>, Event)>,
     begun: BTreeMap<u32, (Instant, bool)>,
     done: Vec<CompletedOperation>,
@@ -75,7 +75,7 @@ impl Cluster {
         seed: u64,
         skew: Span,
     ) -> Self {
-        let count = variants.ring(&settings).nodes();
+        let node_count = variants.ring(&settings).nodes();
         let process = |me| Some(Quorum::recover(settings, me, 0, &[]).with_variants(variants));
         Self {
             luck: Luck::new(Seed(seed)),
@@ -84,11 +84,11 @@ impl Cluster {
             settings,
             variants,
             key: seed as u32,
-            processes: (0..count).map(process).collect(),
-            incarnations: vec![0; count as usize],
-            logs: vec![Vec::new(); count as usize],
-            synced: vec![0; count as usize],
-            skews: (0..count).map(|me| skew * u64::from(me)).collect(),
+            processes: (0..node_count).map(process).collect(),
+            incarnations: vec![0; node_count as usize],
+            logs: vec![Vec::new(); node_count as usize],
+            synced: vec![0; node_count as usize],
+            skews: (0..node_count).map(|me| skew * u64::from(me)).collect(),
             events: BinaryHeap::new(),
             what: BTreeMap::new(),
             begun: BTreeMap::new(),
@@ -102,7 +102,7 @@ impl Cluster {
         let has_hints = self.variants.coordinator_hints;
         for process in (0..nodes).filter(|_| has_hints) {
             for tick in 0..15 {
-                self.after(
+                self.schedule(
                     Span::from_millis(200 * tick),
                     process,
                     None,
@@ -111,22 +111,27 @@ impl Cluster {
             }
         }
         for request in 0..requests {
-            let at = Span::from_millis(u64::from(self.draw().below(2_000)));
+            let start_delay = Span::from_millis(u64::from(self.draw().below(2_000)));
             let process = self.draw().below(nodes);
-            self.after(at, process, None, Event::Begin(request));
+            self.schedule(start_delay, process, None, Event::Begin(request));
         }
         for _ in 0..4 {
-            let at = Span::from_millis(u64::from(self.draw().below(2_000)));
+            let crash_delay = Span::from_millis(u64::from(self.draw().below(2_000)));
             let process = self.draw().below(nodes);
-            self.after(at, process, None, Event::Crash);
-            self.after(at + Span::from_millis(150), process, None, Event::Restart);
+            self.schedule(crash_delay, process, None, Event::Crash);
+            self.schedule(
+                crash_delay + Span::from_millis(150),
+                process,
+                None,
+                Event::Restart,
+            );
         }
-        while let Some(Reverse((at, number))) = self.events.pop() {
-            self.now = at;
-            if let Some((process, incarnation, event)) = self.what.remove(&number) {
-                let same = incarnation
+        while let Some(Reverse((event_time, event_id))) = self.events.pop() {
+            self.now = event_time;
+            if let Some((process, incarnation, event)) = self.what.remove(&event_id) {
+                let is_current = incarnation
                     .is_none_or(|scheduled_in| scheduled_in == self.incarnations[process as usize]);
-                if same {
+                if is_current {
                     self.handle_event(process, event);
                 }
             }
@@ -141,19 +146,19 @@ impl Cluster {
             .draw(Entity::named("cluster"), Purpose::Latency, key)
     }
 
-    fn after(&mut self, span: Span, process: u32, incarnation: Option<u32>, event: Event) {
+    fn schedule(&mut self, delay: Span, process: u32, incarnation: Option<u32>, event: Event) {
         self.draws += 1;
-        self.events.push(Reverse((self.now + span, self.draws)));
+        self.events.push(Reverse((self.now + delay, self.draws)));
         self.what.insert(self.draws, (process, incarnation, event));
     }
 
     fn handle_event(&mut self, me: u32, event: Event) {
         match event {
-            Event::Begin(request) => self.begin(me, request),
+            Event::Begin(request) => self.start_request(me, request),
             Event::Leave { to, message } => self.transmit(me, to, message),
-            Event::QuorumReply { request, answer } => self.answered(request, answer),
+            Event::QuorumReply { request, answer } => self.record_reply(request, answer),
             Event::Arrive { from, message } => self.step(me, Input::Received { from, message }),
-            Event::Durable(record) => self.durable(me, record),
+            Event::Durable(record) => self.sync_record(me, record),
             Event::Timer(timer) => self.step(me, Input::Timer(timer)),
             Event::Crash => {
                 self.processes[me as usize] = None;
@@ -164,7 +169,7 @@ impl Cluster {
         }
     }
 
-    fn durable(&mut self, me: u32, record: Record) {
+    fn sync_record(&mut self, me: u32, record: Record) {
         if let Record::Copy { key, .. } = record {
             assert!(self.variants.ring(&self.settings).stores(me, key));
         }
@@ -174,7 +179,7 @@ impl Cluster {
         self.step(me, Input::Synced { records });
     }
 
-    /// A process that crashed twice is restarted once.
+    /// Restarts a crashed process. Does nothing if the process is already running.
     fn restart(&mut self, me: u32) {
         let incarnation = self.incarnations[me as usize];
         let (process, log) = (&mut self.processes[me as usize], &self.logs[me as usize]);
@@ -183,13 +188,13 @@ impl Cluster {
         });
     }
 
-    fn begin(&mut self, me: u32, request: u32) {
-        let write = self.draw().chance(0.4);
-        self.begun.insert(request, (self.now, write));
+    fn start_request(&mut self, me: u32, request: u32) {
+        let is_write = self.draw().chance(0.4);
+        self.begun.insert(request, (self.now, is_write));
         let (key, value) = (self.key, request);
         self.step(
             me,
-            if write {
+            if is_write {
                 Input::Write {
                     request,
                     key,
@@ -206,23 +211,23 @@ impl Cluster {
         );
     }
 
-    /// One message in twenty is lost, one in twenty arrives twice, and slow ones take ten times as long.
+    /// Sends a message over a faulty network: 5% are lost, 5% are duplicated, and 20% take about ten times as long.
     fn transmit(&mut self, from: u32, to: u32, message: QuorumMessage) {
-        let luck = self.draw();
-        let copies = match luck.below(20) {
+        let fault_draw = self.draw();
+        let copies = match fault_draw.below(20) {
             0 => 0,
             1 => 2,
             2.. => 1,
         };
         for _ in 0..copies {
             let draw = self.draw();
-            let longest = if draw.second() < 0.2 { 100.0 } else { 10.0 };
-            let delay = Span::from_millis(1).scaled(1.0 + longest * draw.uniform());
-            self.after(delay, to, None, Event::Arrive { from, message });
+            let max_delay_ms = if draw.second() < 0.2 { 100.0 } else { 10.0 };
+            let delay = Span::from_millis(1).scaled(1.0 + max_delay_ms * draw.uniform());
+            self.schedule(delay, to, None, Event::Arrive { from, message });
         }
     }
 
-    fn answered(&mut self, request: u32, answer: QuorumReply) {
+    fn record_reply(&mut self, request: u32, answer: QuorumReply) {
         let (start, wrote) = self.begun[&request];
         let version = match answer {
             QuorumReply::Value(copy) => copy.map(|copy| copy.version),
@@ -239,36 +244,42 @@ impl Cluster {
     }
 
     fn step(&mut self, me: u32, input: Input<u32>) {
-        let local = self.now + self.skews[me as usize];
+        let local_time = self.now + self.skews[me as usize];
         let Some(process) = &mut self.processes[me as usize] else {
             return;
         };
         let mut out = Vec::new();
-        process.step(local, input, &mut out);
-        let here = Some(self.incarnations[me as usize]);
+        process.step(local_time, input, &mut out);
+        let incarnation = Some(self.incarnations[me as usize]);
         let fsync = Span::from_millis(2);
         let mut wait = Span::ZERO;
         for output in out {
             match output {
                 Output::Send { to, message } => {
-                    self.after(wait, me, here, Event::Leave { to, message });
+                    self.schedule(wait, me, incarnation, Event::Leave { to, message });
                 }
                 Output::Persist(record) => {
                     wait = fsync;
-                    self.after(wait, me, here, Event::Durable(record));
+                    self.schedule(wait, me, incarnation, Event::Durable(record));
                 }
-                // `play` schedules the handoffs, so that a run ends. The timer of an operation that is over has no effect.
+                // Handoff timers are ignored because `play` schedules a fixed number, so that the run ends. Cancellations are ignored because a
+                // finished operation's timer has no effect.
                 Output::SetTimer {
                     timer: Timer::HandOver,
                     ..
                 }
                 | Output::CancelTimer(_) => {}
                 Output::SetTimer { timer, max, .. } => {
-                    self.after(max, me, here, Event::Timer(timer));
+                    self.schedule(max, me, incarnation, Event::Timer(timer));
                 }
 
                 Output::Reply { request, answer } => {
-                    self.after(wait, me, here, Event::QuorumReply { request, answer });
+                    self.schedule(
+                        wait,
+                        me,
+                        incarnation,
+                        Event::QuorumReply { request, answer },
+                    );
                 }
             }
         }

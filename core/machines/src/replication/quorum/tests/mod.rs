@@ -76,26 +76,26 @@ fn a_write_is_confirmed_by_w_replicas() {
         key: 7,
         copy,
     };
-    let all = [
+    let expected = [
         timer(settings),
         send(0, write),
         send(1, write),
         send(2, write),
     ];
-    assert_eq!(out, all);
-    let written = QuorumMessage::Written { round: ROUND };
-    assert_eq!(step(&mut process, 6, from(1, written)), []);
+    assert_eq!(out, expected);
+    let ack = QuorumMessage::Written { round: ROUND };
+    assert_eq!(step(&mut process, 6, from(1, ack)), []);
     assert_eq!(
-        step(&mut process, 7, from(1, written)),
+        step(&mut process, 7, from(1, ack)),
         [],
         "twice the same replica"
     );
-    let confirmed = [
+    let completion = [
         reply(QuorumReply::Written(copy.version)),
         Output::CancelTimer(Timer::GiveUp(ROUND)),
     ];
-    assert_eq!(step(&mut process, 8, from(2, written)), confirmed);
-    assert_eq!(step(&mut process, 9, from(0, written)), [], "late");
+    assert_eq!(step(&mut process, 8, from(2, ack)), completion);
+    assert_eq!(step(&mut process, 9, from(0, ack)), [], "late");
     assert_eq!(process.under_way(), 0);
 }
 
@@ -133,14 +133,17 @@ fn a_read_answers_with_the_newest_and_repairs_the_others() {
             },
         )
     };
-    let answered = [reply(QuorumReply::Value(Some(old))), repair(0, old)];
-    assert_eq!(step(&mut process, 7, from(1, value(Some(old)))), answered);
-    let repaired = [
+    let reply_and_repair = [reply(QuorumReply::Value(Some(old))), repair(0, old)];
+    assert_eq!(
+        step(&mut process, 7, from(1, value(Some(old)))),
+        reply_and_repair
+    );
+    let repairs = [
         repair(0, new),
         repair(1, new),
         Output::CancelTimer(Timer::GiveUp(ROUND)),
     ];
-    assert_eq!(step(&mut process, 8, from(2, value(Some(new)))), repaired);
+    assert_eq!(step(&mut process, 8, from(2, value(Some(new)))), repairs);
 }
 
 #[test]
@@ -193,7 +196,7 @@ fn a_read_that_writes_back_waits_for_w_replicas() {
     let value = |copy| QuorumMessage::Value { round: ROUND, copy };
     let new = copy(2, 42);
     step(&mut process, 6, from(1, value(Some(new))));
-    let back = |to| {
+    let write_back_to = |to| {
         send(
             to,
             QuorumMessage::Write {
@@ -205,7 +208,7 @@ fn a_read_that_writes_back_waits_for_w_replicas() {
     };
     assert_eq!(
         step(&mut process, 7, from(2, value(None))),
-        [back(0), back(2)]
+        [write_back_to(0), write_back_to(2)]
     );
     let out = step(
         &mut process,
@@ -310,13 +313,13 @@ fn a_missed_quorum_reports_the_number_of_responses() {
         1,
         from(1, QuorumMessage::Written { round: ROUND }),
     );
-    let refused = QuorumReply::Unavailable {
+    let unavailable = QuorumReply::Unavailable {
         answered: 1,
         needed: 2,
     };
     assert_eq!(
         step(&mut process, 1_000, Input::Timer(Timer::GiveUp(ROUND))),
-        [reply(refused)]
+        [reply(unavailable)]
     );
     assert_eq!(
         step(&mut process, 1_001, Input::Timer(Timer::GiveUp(ROUND))),
@@ -339,15 +342,15 @@ fn a_replica_responds_only_with_durable_versions() {
         )
     };
     let persist = Output::Persist(Record::Copy { key: 7, copy: new });
-    let written = send(1, QuorumMessage::Written { round: ROUND });
+    let ack = send(1, QuorumMessage::Written { round: ROUND });
     assert_eq!(
         step(&mut process, 0, write(new)),
-        [persist.clone(), written.clone()]
+        [persist.clone(), ack.clone()]
     );
-    let again = [persist.clone(), written.clone()];
+    let persist_and_ack = [persist.clone(), ack.clone()];
     assert_eq!(
         step(&mut process, 0, write(old)),
-        again,
+        persist_and_ack,
         "the newer one is not on disk yet"
     );
     let read = from(
@@ -367,7 +370,7 @@ fn a_replica_responds_only_with_durable_versions() {
     assert_eq!(step(&mut process, 0, read), [persist, value.clone()]);
     step(&mut process, 1, Input::Synced { records: 3 });
     assert_eq!(step(&mut process, 1, read), [value]);
-    assert_eq!(step(&mut process, 1, write(old)), [written]);
+    assert_eq!(step(&mut process, 1, write(old)), [ack]);
     let log = [
         Record::Copy { key: 7, copy: new },
         Record::Copy { key: 7, copy: old },
@@ -409,8 +412,8 @@ fn a_duplicate_version_is_not_persisted_again() {
     let mut process = process(QuorumSettings::default());
     step(&mut process, 0, write(7, copy(1, 41)));
     step(&mut process, 1, Input::Synced { records: 1 });
-    let written = send(1, QuorumMessage::Written { round: ROUND });
-    assert_eq!(step(&mut process, 1, write(7, copy(1, 41))), [written]);
+    let ack = send(1, QuorumMessage::Written { round: ROUND });
+    assert_eq!(step(&mut process, 1, write(7, copy(1, 41))), [ack]);
 }
 
 #[test]
@@ -427,17 +430,17 @@ fn a_replica_has_the_newest_copy_of_each_key() {
 
 /// Timestamps that a process gives to writes requested at these moments.
 fn timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
-    let mut found = Vec::new();
-    for at in millis {
+    let mut assigned = Vec::new();
+    for time_ms in millis {
         let (request, key, value) = ('a', 7, 42);
-        let ask = Input::Write {
+        let input = Input::Write {
             request,
             key,
             value,
             seen: 0,
         };
-        found.extend(
-            step(process, *at, ask)
+        assigned.extend(
+            step(process, *time_ms, input)
                 .iter()
                 .find_map(|output| match output {
                     Output::Send {
@@ -452,7 +455,7 @@ fn timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
                 }),
         );
     }
-    found
+    assigned
 }
 
 #[test]
@@ -472,12 +475,12 @@ fn new_settings_apply_from_the_next_operation() {
     });
     timestamps(&mut process, &[0]);
     assert_eq!(process.under_way(), 2);
-    let written = |number| {
+    let ack = |number| {
         let round = Round { number, ..ROUND };
         from(1, QuorumMessage::Written { round })
     };
-    assert_eq!(step(&mut process, 1, written(0)), [], "W is 2");
-    assert_eq!(step(&mut process, 1, written(1)).len(), 2, "W is 1");
+    assert_eq!(step(&mut process, 1, ack(0)), [], "W is 2");
+    assert_eq!(step(&mut process, 1, ack(1)).len(), 2, "W is 1");
     assert_eq!(process.under_way(), 1);
 }
 
@@ -488,12 +491,12 @@ fn operations(settings: QuorumSettings, seed: u64, skew: Span) -> Vec<CompletedO
 }
 
 /// Number of seeds with operations whose versions contradict their real-time order.
-fn inverted(settings: QuorumSettings, skew: Span) -> u64 {
-    let wrong = |seed: &u64| first_inversion(&operations(settings, *seed, skew)).is_some();
-    (0..SEEDS).filter(wrong).count() as u64
+fn count_inverted_runs(settings: QuorumSettings, skew: Span) -> u64 {
+    let has_inversion = |seed: &u64| first_inversion(&operations(settings, *seed, skew)).is_some();
+    (0..SEEDS).filter(has_inversion).count() as u64
 }
 
-/// Loss, random delays, crashes that lose what is not durable, and clocks half a second apart.
+/// Runs with message loss, random delays, crashes that lose unsynced records, and clocks that are half a second apart.
 #[test]
 fn write_back_with_read_before_write_is_linearizable() {
     let skew = Span::from_millis(500);
@@ -506,17 +509,20 @@ fn write_back_with_read_before_write_is_linearizable() {
             read_before_write: true,
             ..QuorumSettings::default()
         };
-        let mut done = 0;
+        let mut completed_count = 0;
         for seed in 0..SEEDS {
             let operations = operations(settings, seed, skew);
-            done += operations.len();
+            completed_count += operations.len();
             assert_eq!(
                 first_inversion(&operations),
                 None,
                 "{settings:?}, seed {seed}"
             );
         }
-        assert!(done > 1_000, "only {done} operations were done");
+        assert!(
+            completed_count > 1_000,
+            "only {completed_count} operations were done"
+        );
     }
 }
 
@@ -528,33 +534,37 @@ fn overlapping_quorums_see_acknowledged_writes_without_clock_skew() {
         ..QuorumSettings::default()
     };
     for seed in 0..SEEDS {
-        let all = operations(settings, seed, Span::ZERO);
-        let writes = all.iter().filter(|operation| operation.wrote);
-        for (write, read) in writes.flat_map(|write| all.iter().map(move |read| (write, read))) {
-            let after = !read.wrote && write.end < read.start;
-            assert!(!after || read.version >= write.version, "seed {seed}");
+        let history = operations(settings, seed, Span::ZERO);
+        let writes = history.iter().filter(|operation| operation.wrote);
+        for (write, read) in writes.flat_map(|write| history.iter().map(move |read| (write, read)))
+        {
+            let is_later_read = !read.wrote && write.end < read.start;
+            assert!(
+                !is_later_read || read.version >= write.version,
+                "seed {seed}"
+            );
         }
     }
 }
 
 #[test]
 fn overlap_alone_is_not_linearizable() {
-    let alone = QuorumSettings {
+    let overlap_only = QuorumSettings {
         read_repair: false,
         ..QuorumSettings::default()
     };
-    assert!(inverted(alone, Span::ZERO) > 0);
+    assert!(count_inverted_runs(overlap_only, Span::ZERO) > 0);
 }
 
 #[test]
 fn clock_skew_loses_acknowledged_writes_without_read_before_write() {
     let skew = Span::from_millis(500);
-    let back = QuorumSettings {
+    let write_back_only = QuorumSettings {
         write_back: true,
         ..QuorumSettings::default()
     };
-    assert!(inverted(back, skew) > SEEDS / 2);
-    assert_eq!(inverted(back, Span::ZERO), 0);
+    assert!(count_inverted_runs(write_back_only, skew) > SEEDS / 2);
+    assert_eq!(count_inverted_runs(write_back_only, Span::ZERO), 0);
 }
 
 #[test]
@@ -564,5 +574,5 @@ fn without_overlap_reads_are_stale() {
         read: 1,
         ..QuorumSettings::default()
     };
-    assert!(inverted(partial_quorums, Span::ZERO) > SEEDS / 2);
+    assert!(count_inverted_runs(partial_quorums, Span::ZERO) > SEEDS / 2);
 }

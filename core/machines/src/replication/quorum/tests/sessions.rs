@@ -19,12 +19,15 @@ fn a_read_waits_for_the_session_version() {
     let value = |copy| QuorumMessage::Value { round: ROUND, copy };
     assert_eq!(step(&mut process, 6, from(1, value(None))), []);
     assert_eq!(step(&mut process, 7, from(2, value(Some(copy(1, 41))))), []);
-    let seen = Some(copy(2, 42));
-    let answered = [
-        reply(QuorumReply::Value(seen)),
+    let session_copy = Some(copy(2, 42));
+    let expected = [
+        reply(QuorumReply::Value(session_copy)),
         Output::CancelTimer(Timer::GiveUp(ROUND)),
     ];
-    assert_eq!(step(&mut process, 8, from(0, value(seen))), answered);
+    assert_eq!(
+        step(&mut process, 8, from(0, value(session_copy))),
+        expected
+    );
 }
 
 #[test]

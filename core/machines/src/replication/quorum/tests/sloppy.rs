@@ -57,7 +57,7 @@ impl Ring {
     /// Process 0 coordinates a write, and detects the unresponsive replicas.
     fn write(&mut self, key: u32, value: u32) -> Option<QuorumReply> {
         let request = 'a';
-        self.ask(Input::Write {
+        self.run_request(Input::Write {
             request,
             key,
             value,
@@ -66,21 +66,23 @@ impl Ring {
     }
 
     fn read(&mut self, key: u32) -> Option<QuorumReply> {
-        self.ask(Input::Read {
+        self.run_request(Input::Read {
             request: 'a',
             key,
             seen: 0,
         })
     }
 
-    fn ask(&mut self, input: Input<char>) -> Option<QuorumReply> {
+    fn run_request(&mut self, input: Input<char>) -> Option<QuorumReply> {
         self.replies.clear();
         self.timers.clear();
         self.feed_input(0, input);
         for _ in 0..4 {
             self.now += 200;
-            let due = std::mem::take(&mut self.timers).into_iter();
-            for (me, timer) in due.filter(|(_, timer)| matches!(timer, Timer::Silence { .. })) {
+            let pending_timers = std::mem::take(&mut self.timers).into_iter();
+            for (me, timer) in
+                pending_timers.filter(|(_, timer)| matches!(timer, Timer::Silence { .. }))
+            {
                 self.feed_input(me, Input::Timer(timer));
             }
         }
@@ -99,7 +101,7 @@ impl Ring {
     }
 }
 
-fn sloppy(write: u32, read: u32, spares: u32) -> QuorumSettings {
+fn sloppy_settings(write: u32, read: u32, spares: u32) -> QuorumSettings {
     QuorumSettings {
         write,
         read,
@@ -110,7 +112,7 @@ fn sloppy(write: u32, read: u32, spares: u32) -> QuorumSettings {
 
 #[test]
 fn a_spare_stores_a_hint_for_an_unreachable_replica_and_hands_it_off() {
-    let mut ring = Ring::new(sloppy(3, 1, 1));
+    let mut ring = Ring::new(sloppy_settings(3, 1, 1));
     ring.unreachable = vec![2];
     assert!(matches!(ring.write(7, 42), Some(QuorumReply::Written(_))));
     assert_eq!((ring.processes[3].hints(), ring.value(2, 7)), (1, None));
@@ -127,7 +129,7 @@ fn a_spare_stores_a_hint_for_an_unreachable_replica_and_hands_it_off() {
 
 #[test]
 fn an_acknowledged_write_still_reaches_all_replicas() {
-    let mut ring = Ring::new(sloppy(1, 1, 1));
+    let mut ring = Ring::new(sloppy_settings(1, 1, 1));
     ring.unreachable = vec![2];
     assert!(ring.write(7, 42).is_some());
     assert_eq!(ring.replies.len(), 1, "it is confirmed once");
@@ -138,20 +140,20 @@ fn an_acknowledged_write_still_reaches_all_replicas() {
 #[test]
 fn a_sloppy_quorum_fails_with_too_few_spares() {
     for spares in [0, 1] {
-        let mut ring = Ring::new(sloppy(3, 1, spares));
+        let mut ring = Ring::new(sloppy_settings(3, 1, spares));
         ring.unreachable = vec![1, 2];
         assert_eq!(ring.write(7, 42), None);
     }
-    let mut ring = Ring::new(sloppy(3, 1, 2));
+    let mut ring = Ring::new(sloppy_settings(3, 1, 2));
     ring.unreachable = vec![1, 2];
     assert!(ring.write(7, 42).is_some());
-    let kept = [3, 4].map(|spare: usize| ring.processes[spare].hints());
-    assert_eq!(kept, [1, 1], "one for each replica");
+    let hint_counts = [3, 4].map(|spare: usize| ring.processes[spare].hints());
+    assert_eq!(hint_counts, [1, 1], "one for each replica");
 }
 
 #[test]
 fn an_unreachable_spare_is_skipped_until_it_recovers() {
-    let mut ring = Ring::new(sloppy(3, 1, 2));
+    let mut ring = Ring::new(sloppy_settings(3, 1, 2));
     ring.unreachable = vec![2, 3];
     assert!(ring.write(7, 42).is_some());
     assert_eq!(ring.processes[4].hints(), 1);
@@ -162,11 +164,11 @@ fn an_unreachable_spare_is_skipped_until_it_recovers() {
 
 #[test]
 fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
-    let mut ring = Ring::new(sloppy(3, 1, 1));
+    let mut ring = Ring::new(sloppy_settings(3, 1, 1));
     ring.unreachable = vec![2];
     ring.write(7, 42);
-    let asked = |ring: &mut Ring| {
-        let before = ring.processes[3].hints();
+    let hints_added_by_write = |ring: &mut Ring| {
+        let hints_before = ring.processes[3].hints();
         ring.timers.clear();
         let (request, value) = ('a', 1);
         let key = 100 + ring.now as u32;
@@ -179,17 +181,21 @@ fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
                 seen: 0,
             },
         );
-        ring.processes[3].hints() - before
+        ring.processes[3].hints() - hints_before
     };
-    assert_eq!(asked(&mut ring), 1, "at once, without a timer");
+    assert_eq!(
+        hints_added_by_write(&mut ring),
+        1,
+        "at once, without a timer"
+    );
     ring.unreachable.clear();
     ring.read(7);
-    assert_eq!(asked(&mut ring), 0);
+    assert_eq!(hints_added_by_write(&mut ring), 0);
 }
 
 #[test]
 fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
-    let mut ring = Ring::new(sloppy(2, 2, 2));
+    let mut ring = Ring::new(sloppy_settings(2, 2, 2));
     // Only the first replica and the spares are reachable.
     ring.unreachable = vec![1, 2];
     assert!(ring.write(7, 42).is_some());
@@ -209,21 +215,21 @@ fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
 
 #[test]
 fn a_spare_serves_reads_from_its_hints() {
-    let mut ring = Ring::new(sloppy(3, 3, 1));
+    let mut ring = Ring::new(sloppy_settings(3, 3, 1));
     ring.unreachable = vec![2];
     ring.write(7, 42);
-    let Some(QuorumReply::Value(Some(found))) = ring.read(7) else {
+    let Some(QuorumReply::Value(Some(read_copy))) = ring.read(7) else {
         panic!("the spare stands in for the third replica");
     };
-    assert_eq!(found.value, 42);
-    let unsynced = from(
+    assert_eq!(read_copy.value, 42);
+    let read_request = from(
         0,
         QuorumMessage::Read {
             round: ROUND,
             key: 7,
         },
     );
-    let out = step(&mut ring.processes[3], 0, unsynced);
+    let out = step(&mut ring.processes[3], 0, read_request);
     assert!(
         matches!(
             out[..],
@@ -235,7 +241,7 @@ fn a_spare_serves_reads_from_its_hints() {
 
 #[test]
 fn the_first_acknowledged_hint_triggers_handoff_of_the_rest() {
-    let mut ring = Ring::new(sloppy(3, 1, 1));
+    let mut ring = Ring::new(sloppy_settings(3, 1, 1));
     ring.unreachable = vec![2];
     (0..100).for_each(|key| {
         ring.write(key, key + 1);
@@ -249,7 +255,7 @@ fn the_first_acknowledged_hint_triggers_handoff_of_the_rest() {
 
 #[test]
 fn a_newer_hint_is_not_dropped_with_the_older_one() {
-    let settings = sloppy(3, 1, 1);
+    let settings = sloppy_settings(3, 1, 1);
     let mut spare: Quorum<char> = Quorum::recover(settings, 3, 0, &[]);
     let hint = |copy| {
         from(
@@ -276,7 +282,7 @@ fn a_newer_hint_is_not_dropped_with_the_older_one() {
     assert_eq!(spare.hints(), 1);
 }
 
-fn comparing(replicas: u32) -> QuorumSettings {
+fn anti_entropy_settings(replicas: u32) -> QuorumSettings {
     QuorumSettings {
         replicas,
         write: 1,
@@ -288,7 +294,7 @@ fn comparing(replicas: u32) -> QuorumSettings {
 
 #[test]
 fn anti_entropy_makes_replicas_converge() {
-    let mut ring = Ring::new(comparing(3));
+    let mut ring = Ring::new(anti_entropy_settings(3));
     (0..500).for_each(|key| {
         ring.write(key, key + 1);
     });
@@ -313,11 +319,11 @@ fn anti_entropy_makes_replicas_converge() {
 
 #[test]
 fn anti_entropy_picks_peers_round_robin() {
-    let mut ring = Ring::new(comparing(4));
-    let mut asked = Vec::new();
+    let mut ring = Ring::new(anti_entropy_settings(4));
+    let mut peers = Vec::new();
     for _ in 0..4 {
         let out = step(&mut ring.processes[1], 0, Input::Timer(Timer::Compare));
-        asked.extend(out.iter().filter_map(|output| match output {
+        peers.extend(out.iter().filter_map(|output| match output {
             Output::Send { to, .. } => Some(*to),
             Output::Persist(_)
             | Output::SetTimer { .. }
@@ -325,23 +331,30 @@ fn anti_entropy_picks_peers_round_robin() {
             | Output::Reply { .. } => None,
         }));
     }
-    assert_eq!(asked, [2, 3, 0, 2]);
+    assert_eq!(peers, [2, 3, 0, 2]);
 }
 
 #[test]
 fn only_a_process_with_a_background_task_sets_a_timer() {
-    let timers = |settings, me| {
+    let timer_count = |settings, me| {
         let mut out = Vec::new();
         Quorum::<char>::recover(settings, me, 0, &[]).start(&mut out);
         out.len()
     };
-    assert_eq!(timers(QuorumSettings::default(), 0), 0);
-    assert_eq!(timers(QuorumSettings::default(), 3), 0, "a coordinator");
-    assert_eq!(timers(comparing(3), 0), 1);
-    assert_eq!([0, 3].map(|me| timers(sloppy(2, 2, 1), me)), [0, 1]);
-    let never = QuorumSettings {
+    assert_eq!(timer_count(QuorumSettings::default(), 0), 0);
+    assert_eq!(
+        timer_count(QuorumSettings::default(), 3),
+        0,
+        "a coordinator"
+    );
+    assert_eq!(timer_count(anti_entropy_settings(3), 0), 1);
+    assert_eq!(
+        [0, 3].map(|me| timer_count(sloppy_settings(2, 2, 1), me)),
+        [0, 1]
+    );
+    let no_handoff = QuorumSettings {
         handoff: None,
-        ..sloppy(2, 2, 1)
+        ..sloppy_settings(2, 2, 1)
     };
-    assert_eq!(timers(never, 3), 0);
+    assert_eq!(timer_count(no_handoff, 3), 0);
 }

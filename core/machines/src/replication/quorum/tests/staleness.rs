@@ -17,10 +17,10 @@ impl Rng {
             .draw(Entity::named("staleness"), Purpose::Latency, key)
     }
 
-    /// A random sample of the numbers below `of`, in random order.
-    fn some(&mut self, count: u32, of: u32) -> Vec<u32> {
-        let mut all: Vec<u32> = (0..of).collect();
-        let pick = |_| all.swap_remove(self.draw().below(all.len() as u32) as usize);
+    /// Picks `count` distinct numbers below `bound`, in random order.
+    fn some(&mut self, count: u32, bound: u32) -> Vec<u32> {
+        let mut candidates: Vec<u32> = (0..bound).collect();
+        let pick = |_| candidates.swap_remove(self.draw().below(candidates.len() as u32) as usize);
         (0..count).map(pick).collect()
     }
 }
@@ -32,14 +32,14 @@ fn rng() -> Rng {
     }
 }
 
-/// Replicas, and a coordinator that is not one of them.
-struct Partial {
+/// A store with partial quorums, whose coordinator is not one of the replicas.
+struct PartialQuorumStore {
     settings: QuorumSettings,
     replicas: Vec<Quorum<char>>,
     coordinator: Quorum<char>,
 }
 
-impl Partial {
+impl PartialQuorumStore {
     fn new(settings: QuorumSettings) -> Self {
         let process = |me| Quorum::recover(settings, me, 0, &[]);
         Self {
@@ -49,16 +49,17 @@ impl Partial {
         }
     }
 
-    /// An operation that reaches only these replicas.
-    fn operate(&mut self, input: Input<char>, reached: &[u32]) -> QuorumReply {
+    /// Runs an operation whose messages reach only the `reachable` replicas.
+    fn operate(&mut self, input: Input<char>, reachable: &[u32]) -> QuorumReply {
         let mut out = step(&mut self.coordinator, 0, input);
         let mut answers = Vec::new();
-        for replica in reached {
-            let asked = sent(&out, *replica).expect("all are asked");
-            let asked = from(self.settings.replicas, asked);
-            let said = step(&mut self.replicas[*replica as usize], 0, asked);
-            let said = sent(&said, self.settings.replicas).expect("an answer");
-            answers.push((*replica, said));
+        for replica in reachable {
+            let request = first_message_to(&out, *replica).expect("all are asked");
+            let delivery = from(self.settings.replicas, request);
+            let replica_outputs = step(&mut self.replicas[*replica as usize], 0, delivery);
+            let response =
+                first_message_to(&replica_outputs, self.settings.replicas).expect("an answer");
+            answers.push((*replica, response));
         }
         for (replica, answer) in answers {
             out.extend(step(&mut self.coordinator, 0, from(replica, answer)));
@@ -75,7 +76,7 @@ impl Partial {
 }
 
 /// The first message to a process.
-fn sent(out: &[Output<char>], receiver: u32) -> Option<QuorumMessage> {
+fn first_message_to(out: &[Output<char>], receiver: u32) -> Option<QuorumMessage> {
     out.iter().find_map(|output| match output {
         Output::Send { to, message } => (*to == receiver).then_some(*message),
         Output::Persist(_)
@@ -85,7 +86,7 @@ fn sent(out: &[Output<char>], receiver: u32) -> Option<QuorumMessage> {
     })
 }
 
-/// Writes that stay at W random replicas, each followed by a read of R random ones.
+/// Each write reaches only W random replicas, and is followed by a read from R random replicas.
 #[test]
 fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
     const ROUNDS: u32 = 20_000;
@@ -97,40 +98,40 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
             read_repair: false,
             ..QuorumSettings::default()
         };
-        let (mut partial, mut rng) = (Partial::new(settings), rng());
-        let mut missed = [0_u32; 4];
+        let (mut store, mut rng) = (PartialQuorumStore::new(settings), rng());
+        let mut miss_counts = [0_u32; 4];
         for value in 1..=ROUNDS {
-            let reached = rng.some(write, replicas);
-            partial.operate(
+            let write_set = rng.some(write, replicas);
+            store.operate(
                 Input::Write {
                     request: 'a',
                     key: 0,
                     value,
                     seen: 0,
                 },
-                &reached,
+                &write_set,
             );
-            let reached = rng.some(read, replicas);
-            let found = match partial.operate(
+            let read_set = rng.some(read, replicas);
+            let read_value = match store.operate(
                 Input::Read {
                     request: 'a',
                     key: 0,
                     seen: 0,
                 },
-                &reached,
+                &read_set,
             ) {
                 QuorumReply::Value(copy) => copy.map_or(0, |copy| copy.value),
                 QuorumReply::Written(_) | QuorumReply::Unavailable { .. } => {
                     panic!("a read is answered")
                 }
             };
-            for (k, missed) in (0..).zip(&mut missed) {
-                *missed += u32::from(value - found >= k);
+            for (k, miss_count) in (0..).zip(&mut miss_counts) {
+                *miss_count += u32::from(value - read_value >= k);
             }
         }
         let miss = miss_probability(replicas, write, read);
-        for (k, missed) in (0..).zip(missed) {
-            let measured = 1.0 - f64::from(missed) / f64::from(ROUNDS);
+        for (k, miss_count) in (0..).zip(miss_counts) {
+            let measured = 1.0 - f64::from(miss_count) / f64::from(ROUNDS);
             let expected = within_versions(miss, k);
             assert!(
                 (measured - expected).abs() < 0.012,
@@ -140,7 +141,7 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
     }
 }
 
-/// The four latency distributions of the WARS model, as the authors measured them.
+/// The latencies of the WARS model, as measured by Bailis et al. 2012: one distribution for writes, and one for the other three messages.
 struct Latencies {
     write: Sampler,
     other: Sampler,
@@ -160,8 +161,8 @@ impl Latencies {
     }
 }
 
-/// The fraction of reads (R = 1) that see a write (W = 1), if they start `later` after its acknowledgement.
-fn consistent(latencies: &Latencies, later: Span, trials: u32) -> f64 {
+/// The fraction of reads (R = 1) that see a write (W = 1), if they start `read_delay` after its acknowledgement.
+fn fresh_read_fraction(latencies: &Latencies, read_delay: Span, trials: u32) -> f64 {
     let settings = QuorumSettings {
         write: 1,
         read: 1,
@@ -169,58 +170,62 @@ fn consistent(latencies: &Latencies, later: Span, trials: u32) -> f64 {
         ..QuorumSettings::default()
     };
     let mut rng = rng();
-    let mut fresh = 0;
+    let mut fresh_reads = 0;
     for _ in 0..trials {
-        let arrive: Vec<Span> = (0..3).map(|_| latencies.write.sample(rng.draw())).collect();
-        let confirmed = arrive
+        let write_arrivals: Vec<Span> =
+            (0..3).map(|_| latencies.write.sample(rng.draw())).collect();
+        let ack_time = write_arrivals
             .iter()
             .map(|at| *at + latencies.other.sample(rng.draw()))
             .min();
-        let begin = confirmed.expect("three replicas") + later;
-        let asked: Vec<Span> = (0..3)
-            .map(|_| begin + latencies.other.sample(rng.draw()))
+        let read_start = ack_time.expect("three replicas") + read_delay;
+        let read_arrivals: Vec<Span> = (0..3)
+            .map(|_| read_start + latencies.other.sample(rng.draw()))
             .collect();
-        let first = (0..3_u32)
-            .min_by_key(|replica| asked[*replica as usize] + latencies.other.sample(rng.draw()));
-        let first = first.expect("three replicas");
+        let fastest_replica = (0..3_u32).min_by_key(|replica| {
+            read_arrivals[*replica as usize] + latencies.other.sample(rng.draw())
+        });
+        let fastest_replica = fastest_replica.expect("three replicas");
         // The read sees the write if the write reached the first responding replica before the read did.
-        let mut partial = Partial::new(settings);
-        let reached: Vec<u32> = (0..3)
-            .filter(|replica| arrive[*replica as usize] <= asked[first as usize])
+        let mut store = PartialQuorumStore::new(settings);
+        let write_set: Vec<u32> = (0..3)
+            .filter(|replica| {
+                write_arrivals[*replica as usize] <= read_arrivals[fastest_replica as usize]
+            })
             .collect();
-        partial.operate(
+        store.operate(
             Input::Write {
                 request: 'a',
                 key: 0,
                 value: 1,
                 seen: 0,
             },
-            &reached,
+            &write_set,
         );
-        let answer = partial.operate(
+        let answer = store.operate(
             Input::Read {
                 request: 'a',
                 key: 0,
                 seen: 0,
             },
-            &[first],
+            &[fastest_replica],
         );
-        fresh += u32::from(matches!(answer, QuorumReply::Value(Some(_))));
+        fresh_reads += u32::from(matches!(answer, QuorumReply::Value(Some(_))));
     }
-    f64::from(fresh) / f64::from(trials)
+    f64::from(fresh_reads) / f64::from(trials)
 }
 
 #[test]
 fn reads_are_consistent_as_often_as_published() {
     let ssd = "mix(91.22%: pareto(0.235ms, 10), 8.78%: exp(0.602410ms))";
     let disk = "mix(38%: pareto(1.05ms, 1.51), 62%: exp(5.464481ms))";
-    let at_once = Span::ZERO;
-    for (latencies, later, published) in [
-        (Latencies::new(ssd, ssd), at_once, 0.974),
-        (Latencies::new(disk, ssd), at_once, 0.437),
+    let no_delay = Span::ZERO;
+    for (latencies, read_delay, published) in [
+        (Latencies::new(ssd, ssd), no_delay, 0.974),
+        (Latencies::new(disk, ssd), no_delay, 0.437),
         (Latencies::new(disk, ssd), Span::from_millis(10), 0.926),
     ] {
-        let measured = consistent(&latencies, later, 40_000);
+        let measured = fresh_read_fraction(&latencies, read_delay, 40_000);
         assert!(
             (measured - published).abs() < 0.005,
             "{measured} of {published}"

@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// All variants at once.
+/// Enables all quorum variants together, as Cassandra does.
 pub(super) fn cassandra(nodes: u32) -> QuorumVariants {
     let mut routing = ReadRouting::new(Span::from_millis(100));
     routing.speculate_after = Some(Span::from_millis(20));
@@ -17,7 +17,7 @@ fn coordinator() -> Quorum<char> {
     process(QuorumSettings::default()).with_variants(cassandra(3))
 }
 
-fn sent(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
+fn sent_messages(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
     let message = |output: &Output<char>| {
         if let Output::Send { to, message } = output {
             Some((*to, *message))
@@ -29,7 +29,7 @@ fn sent(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
 }
 
 fn receivers(process: &mut Quorum<char>, millis: u64, input: Input<char>) -> Vec<u32> {
-    sent(&step(process, millis, input))
+    sent_messages(&step(process, millis, input))
         .iter()
         .map(|(to, _)| *to)
         .collect()
@@ -46,7 +46,7 @@ const WRITE: Input<char> = Input::Write {
     value: 1,
     seen: 0,
 };
-const EMPTY: QuorumMessage = QuorumMessage::Value {
+const EMPTY_RESPONSE: QuorumMessage = QuorumMessage::Value {
     round: ROUND,
     copy: None,
 };
@@ -71,25 +71,25 @@ fn a_ring_spreads_keys_evenly_and_knows_its_peers() {
 #[test]
 fn a_read_speculates_and_later_avoids_a_silent_replica() {
     let mut process = coordinator();
-    let [0, silent] = receivers(&mut process, 0, READ)[..] else {
+    let [0, silent_replica] = receivers(&mut process, 0, READ)[..] else {
         panic!("a read goes to its coordinator and another replica");
     };
-    step(&mut process, 1, from(0, EMPTY));
+    step(&mut process, 1, from(0, EMPTY_RESPONSE));
     let timer = Input::Timer(Timer::Silence {
         round: ROUND,
         writes: false,
     });
-    assert_eq!(receivers(&mut process, 20, timer), [3 - silent]);
+    assert_eq!(receivers(&mut process, 20, timer), [3 - silent_replica]);
     assert_eq!(receivers(&mut process, 99, READ).len(), 2);
     assert_eq!(receivers(&mut process, 100, READ), [0, 1, 2]);
-    step(&mut process, 101, from(silent, EMPTY));
+    step(&mut process, 101, from(silent_replica, EMPTY_RESPONSE));
     assert_eq!(receivers(&mut process, 102, READ).len(), 2);
 }
 
 #[test]
 fn a_session_reads_further_replicas_if_its_quorum_is_behind() {
     let mut process = coordinator();
-    let asked = receivers(
+    let contacted_replicas = receivers(
         &mut process,
         0,
         Input::Read {
@@ -98,15 +98,15 @@ fn a_session_reads_further_replicas_if_its_quorum_is_behind() {
             seen: 5,
         },
     );
-    step(&mut process, 1, from(0, EMPTY));
+    step(&mut process, 1, from(0, EMPTY_RESPONSE));
     assert_eq!(
-        receivers(&mut process, 1, from(asked[1], EMPTY)),
-        [3 - asked[1]]
+        receivers(&mut process, 1, from(contacted_replicas[1], EMPTY_RESPONSE)),
+        [3 - contacted_replicas[1]]
     );
 }
 
-/// A coordinator whose first write only it and replica 1 have acknowledged.
-fn with_hint() -> Quorum<char> {
+/// Creates a coordinator that holds a hint for replica 2, which never acknowledged the first write.
+fn coordinator_with_hint() -> Quorum<char> {
     let mut process = coordinator();
     step(&mut process, 0, WRITE);
     for replica in [0, 1] {
@@ -126,9 +126,9 @@ fn with_hint() -> Quorum<char> {
 
 #[test]
 fn a_handoff_is_not_mistaken_for_an_operation() {
-    let mut process = with_hint();
+    let mut process = coordinator_with_hint();
     let outputs = step(&mut process, 1001, Input::Timer(Timer::HandOver));
-    let [(2, QuorumMessage::Write { round, .. })] = sent(&outputs)[..] else {
+    let [(2, QuorumMessage::Write { round, .. })] = sent_messages(&outputs)[..] else {
         panic!("{outputs:?}");
     };
     for (round, hints) in [(ROUND, 1), (round, 0)] {
@@ -143,10 +143,13 @@ fn a_handoff_is_not_mistaken_for_an_operation() {
 
 #[test]
 fn a_synced_hint_does_not_make_a_later_write_durable() {
-    let mut process = with_hint();
-    let first = step(&mut process, 1001, write(8, copy(1, 41)));
+    let mut process = coordinator_with_hint();
+    let first_outputs = step(&mut process, 1001, write(8, copy(1, 41)));
     step(&mut process, 1002, Input::Synced { records: 1 });
-    assert_eq!(step(&mut process, 1002, write(8, copy(1, 41))), first);
+    assert_eq!(
+        step(&mut process, 1002, write(8, copy(1, 41))),
+        first_outputs
+    );
 }
 
 #[test]
@@ -157,15 +160,18 @@ fn every_combination_of_variants_stays_linearizable_under_faults() {
         timeout: Span::from_millis(200),
         ..QuorumSettings::default()
     };
-    let mut done = 0;
+    let mut completed_count = 0;
     for seed in 0..SEEDS {
         let mut variants = cassandra(3 + seed as u32 % 3);
         variants.coordinator_hints = seed & 1 == 0;
         variants.read_routing.take_if(|_| seed & 2 == 0);
         let operations =
             Cluster::with_variants(settings, variants, seed, Span::from_millis(500)).play(60);
-        done += operations.len();
+        completed_count += operations.len();
         assert_eq!(first_inversion(&operations), None, "seed {seed}");
     }
-    assert!(done > 5_000, "only {done} operations were done");
+    assert!(
+        completed_count > 5_000,
+        "only {completed_count} operations were done"
+    );
 }

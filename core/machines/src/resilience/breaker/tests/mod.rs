@@ -18,7 +18,7 @@ fn breaker(settings: BreakerSettings) -> CircuitBreaker {
     CircuitBreaker::new(settings, START)
 }
 
-/// One call that takes no time.
+/// Records one call that starts and ends at `now`.
 fn call(breaker: &mut CircuitBreaker, now: Instant, failed: bool) {
     let permit = breaker.allow(now).expect("refused");
     if failed {
@@ -44,12 +44,12 @@ fn five_failures_open_the_breaker_for_thirty_seconds_until_a_probe() {
         assert_eq!(breaker.state(at(millis)), State::Closed);
         call(&mut breaker, at(millis), true);
     }
-    let refused = |state| Err(Rejected { state });
-    assert_eq!(breaker.allow(at(30_003)), refused(State::Open));
+    let rejection = |state| Err(Rejected { state });
+    assert_eq!(breaker.allow(at(30_003)), rejection(State::Open));
     let probe = breaker.allow(at(30_004)).expect("the probe");
-    assert_eq!(breaker.allow(at(30_005)), refused(State::HalfOpen));
+    assert_eq!(breaker.allow(at(30_005)), rejection(State::HalfOpen));
     breaker.failure(at(31_000), probe);
-    assert_eq!(breaker.allow(at(60_999)), refused(State::Open));
+    assert_eq!(breaker.allow(at(60_999)), rejection(State::Open));
     let probe = breaker.allow(at(61_000)).expect("the probe");
     breaker.success(at(61_001), probe);
     let state_changes = state_changes(&mut breaker);
@@ -81,18 +81,18 @@ fn a_success_resets_the_failure_count() {
 #[test]
 fn a_late_result_of_an_earlier_state_is_ignored() {
     let mut breaker = breaker(BreakerSettings::default());
-    let early: Vec<_> = (0..6)
+    let early_permits: Vec<_> = (0..6)
         .map(|_| breaker.allow(START).expect("closed"))
         .collect();
-    for permit in &early[..5] {
+    for permit in &early_permits[..5] {
         breaker.failure(at(5_000), *permit);
     }
     assert_eq!(breaker.state(at(35_000)), State::HalfOpen);
     let probe = breaker.allow(at(35_000)).expect("the probe");
-    breaker.success(at(35_001), early[5]);
+    breaker.success(at(35_001), early_permits[5]);
     assert_eq!(breaker.state(at(35_001)), State::HalfOpen);
     breaker.failure(at(35_002), probe);
-    breaker.failure(at(35_003), early[5]);
+    breaker.failure(at(35_003), early_permits[5]);
     assert_eq!(breaker.state(at(65_001)), State::Open);
     assert_eq!(breaker.state(at(65_002)), State::HalfOpen);
 }
@@ -105,12 +105,16 @@ fn failures_outside_the_time_window_do_not_open_the_breaker() {
         trip,
         ..BreakerSettings::default()
     };
-    for (third, state) in [(9_000, State::Open), (10_000, State::Closed)] {
+    for (third_failure_ms, state) in [(9_000, State::Open), (10_000, State::Closed)] {
         let mut breaker = breaker(settings);
-        for millis in [0, 5_000, third] {
+        for millis in [0, 5_000, third_failure_ms] {
             call(&mut breaker, at(millis), true);
         }
-        assert_eq!(breaker.state(at(third)), state, "{third} ms");
+        assert_eq!(
+            breaker.state(at(third_failure_ms)),
+            state,
+            "{third_failure_ms} ms"
+        );
     }
 }
 
@@ -151,7 +155,7 @@ fn a_slow_probe_counts_as_a_failure() {
 
 #[test]
 fn probes_are_limited_to_the_maximum_and_to_those_that_can_decide() {
-    for (probes, successes, failures, pass) in
+    for (probes, successes, failures, expected_admitted) in
         [(1, 3, 1, 1), (5, 1, 1, 1), (5, 2, 2, 3), (2, 3, 2, 2)]
     {
         let trial = Trial {
@@ -164,15 +168,15 @@ fn probes_are_limited_to_the_maximum_and_to_those_that_can_decide() {
             ..BreakerSettings::default()
         });
         breaker.force_open(START);
-        let passed = (0..10)
+        let admitted = (0..10)
             .filter(|_| breaker.allow(at(30_000)).is_ok())
             .count();
-        assert_eq!(passed, pass, "{trial:?}");
+        assert_eq!(admitted, expected_admitted, "{trial:?}");
     }
 }
 
-/// Opens once at least four calls have ended and 50 % failed or 75 % were slow.
-fn by_rate(window: Window) -> BreakerSettings {
+/// Settings that open the breaker once at least four calls have ended, and 50% failed or 75% were slow.
+fn rate_based_settings(window: Window) -> BreakerSettings {
     let trip = Trip::Rate {
         failures: 500,
         slow: Some(750),
@@ -192,7 +196,7 @@ fn by_rate(window: Window) -> BreakerSettings {
 
 #[test]
 fn the_failure_rate_needs_the_minimum_number_of_calls() {
-    let mut breaker = breaker(by_rate(Window::Calls(10)));
+    let mut breaker = breaker(rate_based_settings(Window::Calls(10)));
     for failed in [true, true, false] {
         call(&mut breaker, START, failed);
         assert_eq!((breaker.failure_rate(), breaker.slow_rate()), (None, None));
@@ -206,7 +210,7 @@ fn the_failure_rate_needs_the_minimum_number_of_calls() {
 
 #[test]
 fn a_failure_rate_below_the_threshold_keeps_the_breaker_closed() {
-    let mut breaker = breaker(by_rate(Window::Calls(10)));
+    let mut breaker = breaker(rate_based_settings(Window::Calls(10)));
     for failed in [true, false, false, false, true] {
         call(&mut breaker, START, failed);
         assert_eq!(breaker.state(START), Closed, "at most two fifths");
@@ -215,7 +219,7 @@ fn a_failure_rate_below_the_threshold_keeps_the_breaker_closed() {
 
 #[test]
 fn a_count_based_window_holds_the_latest_calls() {
-    let mut breaker = breaker(by_rate(Window::Calls(4)));
+    let mut breaker = breaker(rate_based_settings(Window::Calls(4)));
     for (failed, millis) in [(true, 0), (false, 200), (false, 200), (false, 0), (true, 0)] {
         let permit = breaker.allow(START).expect("closed");
         if failed {
@@ -238,7 +242,7 @@ fn a_count_based_window_holds_the_latest_calls() {
 
 #[test]
 fn the_slow_call_rate_opens_the_breaker_without_failures() {
-    let mut breaker = breaker(by_rate(Window::Calls(10)));
+    let mut breaker = breaker(rate_based_settings(Window::Calls(10)));
     for (millis, state) in [(101, Closed), (101, Closed), (100, Closed), (150, Open)] {
         let permit = breaker.allow(START).expect("closed");
         breaker.success(at(millis), permit);
@@ -250,17 +254,21 @@ fn the_slow_call_rate_opens_the_breaker_without_failures() {
 
 #[test]
 fn a_new_interval_resets_the_failure_count() {
-    for (third, state) in [(9_999, Open), (10_000, Closed)] {
+    for (third_failure_ms, state) in [(9_999, Open), (10_000, Closed)] {
         let window = Window::Interval(Span::from_millis(10_000));
         let trip = Trip::Failures { count: 3, window };
         let mut breaker = breaker(BreakerSettings {
             trip,
             ..BreakerSettings::default()
         });
-        for millis in [0, 5_000, third] {
+        for millis in [0, 5_000, third_failure_ms] {
             call(&mut breaker, at(millis), true);
         }
-        assert_eq!(breaker.state(at(third)), state, "{third} ms");
+        assert_eq!(
+            breaker.state(at(third_failure_ms)),
+            state,
+            "{third_failure_ms} ms"
+        );
     }
 }
 
@@ -281,10 +289,10 @@ fn a_zero_interval_never_resets_the_counts() {
 #[test]
 fn a_released_probe_permit_can_be_reused() {
     let mut breaker = breaker(BreakerSettings::default());
-    let early = breaker.allow(START).expect("closed");
+    let early_permit = breaker.allow(START).expect("closed");
     breaker.force_open(START);
     let probe = breaker.allow(at(30_000)).expect("the probe");
-    breaker.release(at(30_000), early);
+    breaker.release(at(30_000), early_permit);
     assert_eq!(
         breaker.counts().under_way(),
         1,
@@ -381,29 +389,32 @@ fn the_check_names_an_illegal_transition() {
         to,
     };
     let open_for = Span::from_millis(10);
-    let opened = transition(5, State::Closed, State::Open);
-    let early = transition(14, State::Open, State::HalfOpen);
+    let to_open = transition(5, State::Closed, State::Open);
+    let too_early = transition(14, State::Open, State::HalfOpen);
     assert_eq!(
-        first_illegal(&[opened, early], open_for),
-        Some(Illegal::TooEarly(early))
+        first_illegal(&[to_open, too_early], open_for),
+        Some(Illegal::TooEarly(too_early))
     );
-    let skip = transition(9, State::Open, State::Closed);
+    let skips_half_open = transition(9, State::Open, State::Closed);
     assert_eq!(
-        first_illegal(&[opened, skip], open_for),
-        Some(Illegal::NoSuchRule(skip))
+        first_illegal(&[to_open, skips_half_open], open_for),
+        Some(Illegal::NoSuchRule(skips_half_open))
     );
     assert_eq!(
-        first_illegal(&[early], open_for),
-        Some(Illegal::Broken(early))
+        first_illegal(&[too_early], open_for),
+        Some(Illegal::Broken(too_early))
     );
-    let back = transition(4, State::Open, State::HalfOpen);
+    let back_in_time = transition(4, State::Open, State::HalfOpen);
     assert_eq!(
-        first_illegal(&[opened, back], Span::ZERO),
-        Some(Illegal::Broken(back))
+        first_illegal(&[to_open, back_in_time], Span::ZERO),
+        Some(Illegal::Broken(back_in_time))
     );
-    let probed = transition(15, State::Open, State::HalfOpen);
-    let closed = transition(15, State::HalfOpen, State::Closed);
-    assert_eq!(first_illegal(&[opened, probed, closed], open_for), None);
+    let to_half_open = transition(15, State::Open, State::HalfOpen);
+    let to_closed = transition(15, State::HalfOpen, State::Closed);
+    assert_eq!(
+        first_illegal(&[to_open, to_half_open, to_closed], open_for),
+        None
+    );
 }
 
 fn draw(seed: u64, key: u64) -> Draw {
@@ -443,25 +454,28 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
             trial,
             ..BreakerSettings::default()
         });
-        let mut under_way = Vec::new();
-        let mut passed = 0;
+        let mut in_flight = Vec::new();
+        let mut completed_calls = 0;
         for step in 0..2_000 {
             let now = at(step * 3);
-            let luck = draw(seed, 100 + step);
-            if luck.chance(0.6) {
-                under_way.extend(breaker.allow(now).ok());
-            } else if !under_way.is_empty() {
+            let step_draw = draw(seed, 100 + step);
+            if step_draw.chance(0.6) {
+                in_flight.extend(breaker.allow(now).ok());
+            } else if !in_flight.is_empty() {
                 let permit =
-                    under_way.swap_remove(luck.second().to_bits() as usize % under_way.len());
-                passed += 1;
-                match luck.below(50) {
+                    in_flight.swap_remove(step_draw.second().to_bits() as usize % in_flight.len());
+                completed_calls += 1;
+                match step_draw.below(50) {
                     0..20 => breaker.failure(now, permit),
                     20..22 => breaker.release(now, permit),
                     22.. => breaker.success(now, permit),
                 }
             }
         }
-        assert!(passed > 50, "seed {seed}: stuck after {passed} calls");
+        assert!(
+            completed_calls > 50,
+            "seed {seed}: stuck after {completed_calls} calls"
+        );
         let transitions = breaker.take_transitions();
         assert_eq!(first_illegal(&transitions, open_for), None, "seed {seed}");
     }

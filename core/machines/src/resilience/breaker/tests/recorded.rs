@@ -51,26 +51,26 @@ impl Script {
     }
 
     fn play(&mut self, verb: &str, value: &Value) {
-        let times = value.as_u64().unwrap_or(0);
+        let amount = value.as_u64().unwrap_or(0);
         match verb {
-            "fail" => (0..times).for_each(|_| self.call(true, 0)),
-            "succeed" => (0..times).for_each(|_| self.call(false, 0)),
-            "alternate_succeed_fail" => (0..times).for_each(|_| {
+            "fail" => (0..amount).for_each(|_| self.call(true, 0)),
+            "succeed" => (0..amount).for_each(|_| self.call(false, 0)),
+            "alternate_succeed_fail" => (0..amount).for_each(|_| {
                 self.call(false, 0);
                 self.call(true, 0);
             }),
-            "fail_taking_ms" => self.call(true, times),
-            "succeed_taking_ms" => self.call(false, times),
-            "advance_ms" => self.now += Span::from_millis(times),
+            "fail_taking_ms" => self.call(true, amount),
+            "succeed_taking_ms" => self.call(false, amount),
+            "advance_ms" => self.now += Span::from_millis(amount),
             "call_rejected" | "acquire_rejected" => {
-                (0..times)
+                (0..amount)
                     .for_each(|_| assert!(self.breaker.allow(self.now).is_err(), "{}", self.name));
             }
-            "acquire_ok" => (0..times).for_each(|_| {
+            "acquire_ok" => (0..amount).for_each(|_| {
                 let permit = self.breaker.allow(self.now).expect(&self.name);
                 self.held.push(permit);
             }),
-            "release" => (0..times).for_each(|_| {
+            "release" => (0..amount).for_each(|_| {
                 let permit = self.held.pop().expect("held");
                 self.breaker.release(self.now, permit);
             }),
@@ -81,15 +81,15 @@ impl Script {
         }
     }
 
-    /// A call that takes `millis` and ends now; the next begins at the same time.
+    /// Records a call that starts now and takes `millis`. The script's clock does not advance.
     fn call(&mut self, failed: bool, millis: u64) {
         let mut permit = self.breaker.allow(self.now).expect(&self.name);
         permit.began = self.now;
-        let ended = self.now + Span::from_millis(millis);
+        let end_time = self.now + Span::from_millis(millis);
         if failed {
-            self.breaker.failure(ended, permit);
+            self.breaker.failure(end_time, permit);
         } else {
-            self.breaker.success(ended, permit);
+            self.breaker.success(end_time, permit);
         }
     }
 
@@ -102,11 +102,11 @@ impl Script {
         let counts = self.breaker.counts();
         let window = self.breaker.window();
         let percent = |rate: Option<f64>| rate.map_or(-1.0, |rate| rate * 100.0);
-        for (what, value) in expected.as_object().expect("expectations") {
+        for (field, value) in expected.as_object().expect("expectations") {
             let name = &self.name;
-            match what.as_str() {
+            match field.as_str() {
                 "state" => assert_eq!(value, state, "{name}"),
-                "counts" => assert_eq!(counted(value), counts, "{name}"),
+                "counts" => assert_eq!(parse_counts(value), counts, "{name}"),
                 "buffered" => assert_eq!(value, window.calls, "{name}"),
                 "failed" => assert_eq!(value, window.failures, "{name}"),
                 "slow" => assert_eq!(value, window.slow, "{name}"),
@@ -127,7 +127,7 @@ impl Script {
     }
 }
 
-fn counted(value: &Value) -> Counts {
+fn parse_counts(value: &Value) -> Counts {
     let count = |name: &str| value[name].as_u64().expect("a count") as u32;
     Counts {
         requests: count("requests"),
@@ -138,27 +138,27 @@ fn counted(value: &Value) -> Counts {
     }
 }
 
-/// Settings by the names that the three libraries use.
+/// Converts a recorded configuration, which uses its library's option names, to breaker settings.
 fn settings(config: &Value) -> BreakerSettings {
     if let Some(trip) = config["trip"].as_str() {
-        return of_gobreaker(config, trip);
+        return gobreaker_settings(config, trip);
     }
     if config["failure_rate_threshold_pct"].is_u64() {
-        return of_resilience4j(config);
+        return resilience4j_settings(config);
     }
-    let failure = k_of_n(config["failure_threshold"].as_str().unwrap_or("1"));
-    let (count, window) = (failure.0, Window::Calls(failure.1));
-    let success = config["success_threshold"].as_str().map(k_of_n);
-    let trial = match success {
+    let failure_threshold = parse_k_of_n(config["failure_threshold"].as_str().unwrap_or("1"));
+    let (count, window) = (failure_threshold.0, Window::Calls(failure_threshold.1));
+    let success_threshold = config["success_threshold"].as_str().map(parse_k_of_n);
+    let trial = match success_threshold {
         Some((k, n)) => Trial {
             probes: n,
             successes: k,
             failures: n - k + 1,
         },
         None => Trial {
-            probes: failure.1,
-            successes: failure.1 - failure.0 + 1,
-            failures: failure.0,
+            probes: failure_threshold.1,
+            successes: failure_threshold.1 - failure_threshold.0 + 1,
+            failures: failure_threshold.0,
         },
     };
     BreakerSettings {
@@ -168,8 +168,8 @@ fn settings(config: &Value) -> BreakerSettings {
     }
 }
 
-/// `1`, `3 consecutive` or `2 of 3`.
-fn k_of_n(text: &str) -> (u32, u32) {
+/// Parses a threshold such as `1`, `3 consecutive` or `2 of 3` into `(k, n)`.
+fn parse_k_of_n(text: &str) -> (u32, u32) {
     let numbers: Vec<u32> = text
         .split(' ')
         .filter_map(|word| word.parse().ok())
@@ -177,7 +177,7 @@ fn k_of_n(text: &str) -> (u32, u32) {
     (numbers[0], *numbers.last().expect("a number"))
 }
 
-fn of_gobreaker(config: &Value, trip: &str) -> BreakerSettings {
+fn gobreaker_settings(config: &Value, trip: &str) -> BreakerSettings {
     let number = |name: &str| config[name].as_u64().expect("a number");
     let window = Window::Interval(Span::from_millis(1000 * number("interval_s")));
     let trip = match trip {
@@ -203,7 +203,7 @@ fn of_gobreaker(config: &Value, trip: &str) -> BreakerSettings {
     }
 }
 
-fn of_resilience4j(config: &Value) -> BreakerSettings {
+fn resilience4j_settings(config: &Value) -> BreakerSettings {
     let number = |name: &str| config[name].as_u64().expect("a number") as u32;
     assert_eq!(config["window"], "time 20s");
     let (percent, probes) = (

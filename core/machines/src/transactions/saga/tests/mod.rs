@@ -1,4 +1,4 @@
-//! A golden trace, a table of a participant's answers, every crash point, and random faults.
+//! Saga tests: golden traces, participant replies, every crash point, and random faults.
 
 mod world;
 
@@ -75,32 +75,40 @@ fn begin() -> Input<Command, char> {
     }
 }
 
-fn begun() -> Record<Command> {
+fn begin_record() -> Record<Command> {
     let steps = transfer((0, 0), (1, 1), 100);
     Record::Begun { saga: 7, steps }
 }
 
-const DONE: Record<Command> = Record::Done { saga: 7, step: 0 };
+const FIRST_STEP_DONE: Record<Command> = Record::Done { saga: 7, step: 0 };
 
 #[test]
 fn a_transfer_debits_one_account_and_credits_the_other() {
     let mut saga = orchestrator();
-    let first = [Output::Persist(begun()), act(0, 0, debit(0, 100)), timer(1)];
-    assert_eq!(step_orchestrator(&mut saga, begin()), first);
-    let second = [Output::Persist(DONE), act(1, 1, credit(1, 100)), timer(1)];
+    let debit_outputs = [
+        Output::Persist(begin_record()),
+        act(0, 0, debit(0, 100)),
+        timer(1),
+    ];
+    assert_eq!(step_orchestrator(&mut saga, begin()), debit_outputs);
+    let credit_outputs = [
+        Output::Persist(FIRST_STEP_DONE),
+        act(1, 1, credit(1, 100)),
+        timer(1),
+    ];
     let acted = |step| Input::Received(Report::Acted(key(step)));
-    assert_eq!(step_orchestrator(&mut saga, acted(0)), second);
+    assert_eq!(step_orchestrator(&mut saga, acted(0)), credit_outputs);
     assert_eq!(step_orchestrator(&mut saga, acted(0)), [], "twice");
-    let last = Output::Persist(Record::Done { saga: 7, step: 1 });
-    let ended = [
-        last.clone(),
+    let last_record = Output::Persist(Record::Done { saga: 7, step: 1 });
+    let final_outputs = [
+        last_record.clone(),
         Output::CancelTimer(7),
         reply(SagaOutcome::Completed),
     ];
-    assert_eq!(step_orchestrator(&mut saga, acted(1)), ended);
+    assert_eq!(step_orchestrator(&mut saga, acted(1)), final_outputs);
     assert_eq!(
         step_orchestrator(&mut saga, begin()),
-        ended,
+        final_outputs,
         "the client asks again"
     );
 }
@@ -110,23 +118,30 @@ fn a_rejected_credit_refunds_the_debit() {
     let mut saga = orchestrator();
     step_orchestrator(&mut saga, begin());
     step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
-    let aborted = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let back = [aborted.clone(), compensate(0, 0, credit(0, 100)), timer(1)];
+    let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
+    let rollback_outputs = [
+        abort_record.clone(),
+        compensate(0, 0, credit(0, 100)),
+        timer(1),
+    ];
     assert_eq!(
         step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1)))),
-        back
+        rollback_outputs
     );
-    let again = [aborted, compensate(0, 0, credit(0, 100)), timer(2)];
-    assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), again);
-    let compensated = Output::Persist(Record::Compensated { saga: 7, step: 0 });
-    let ended = [
-        compensated,
+    let retry_outputs = [abort_record, compensate(0, 0, credit(0, 100)), timer(2)];
+    assert_eq!(
+        step_orchestrator(&mut saga, Input::TimedOut(7)),
+        retry_outputs
+    );
+    let end_record = Output::Persist(Record::Compensated { saga: 7, step: 0 });
+    let final_outputs = [
+        end_record,
         Output::CancelTimer(7),
         reply(SagaOutcome::Compensated),
     ];
     assert_eq!(
         step_orchestrator(&mut saga, Input::Received(Report::Compensated(key(0)))),
-        ended
+        final_outputs
     );
     assert_eq!(
         step_orchestrator(&mut saga, Input::Received(Report::Acted(key(1)))),
@@ -141,25 +156,34 @@ fn a_step_that_stays_unanswered_is_compensated_too() {
     step_orchestrator(&mut saga, begin());
     step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
     for attempt in 2..=5 {
-        let again = [
-            Output::Persist(DONE),
+        let retry_outputs = [
+            Output::Persist(FIRST_STEP_DONE),
             act(1, 1, credit(1, 100)),
             timer(attempt),
         ];
-        assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), again);
+        assert_eq!(
+            step_orchestrator(&mut saga, Input::TimedOut(7)),
+            retry_outputs
+        );
     }
-    let aborted = Output::Persist(Record::Aborted { saga: 7, left: 2 });
-    let back = [aborted, compensate(1, 1, debit(1, 100)), timer(1)];
-    assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), back);
+    let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 2 });
+    let rollback_outputs = [abort_record, compensate(1, 1, debit(1, 100)), timer(1)];
+    assert_eq!(
+        step_orchestrator(&mut saga, Input::TimedOut(7)),
+        rollback_outputs
+    );
 }
 
 #[test]
 fn a_saga_that_times_out_aborts_once() {
     let mut saga = orchestrator();
     step_orchestrator(&mut saga, begin());
-    let aborted = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let back = [aborted, compensate(0, 0, credit(0, 100)), timer(1)];
-    assert_eq!(step_orchestrator(&mut saga, Input::Overdue(7)), back);
+    let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
+    let rollback_outputs = [abort_record, compensate(0, 0, credit(0, 100)), timer(1)];
+    assert_eq!(
+        step_orchestrator(&mut saga, Input::Overdue(7)),
+        rollback_outputs
+    );
     assert_eq!(step_orchestrator(&mut saga, Input::Overdue(7)), []);
 }
 
@@ -167,20 +191,20 @@ fn a_saga_that_times_out_aborts_once() {
 fn parallel_steps_are_started_and_compensated_together() {
     let mut saga = orchestrator();
     let steps = transfer((0, 0), (1, 1), 100);
-    let joined = |(index, step): (usize, &Step<Command>)| Step {
+    let make_parallel = |(index, step): (usize, &Step<Command>)| Step {
         joined: index == 1,
         ..*step
     };
-    let steps: Arc<[_]> = steps.iter().enumerate().map(joined).collect();
+    let steps: Arc<[_]> = steps.iter().enumerate().map(make_parallel).collect();
     let input = Input::Begin {
         request: 'a',
         saga: 7,
         steps,
     };
-    let (debited, credited) = (act(0, 0, debit(0, 100)), act(1, 1, credit(1, 100)));
+    let (send_debit, send_credit) = (act(0, 0, debit(0, 100)), act(1, 1, credit(1, 100)));
     assert_eq!(
         step_orchestrator(&mut saga, input)[1..],
-        [debited, credited.clone(), timer(1)]
+        [send_debit, send_credit.clone(), timer(1)]
     );
     assert_eq!(
         step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0)))),
@@ -189,9 +213,9 @@ fn parallel_steps_are_started_and_compensated_together() {
     assert!(!saga.awaits(Report::Acted(key(0))) && saga.awaits(Report::Acted(key(1))));
     assert_eq!(
         step_orchestrator(&mut saga, Input::TimedOut(7))[1..],
-        [credited, timer(2)]
+        [send_credit, timer(2)]
     );
-    let back = [
+    let rollback_outputs = [
         Output::Persist(Record::Aborted { saga: 7, left: 2 }),
         compensate(0, 0, credit(0, 100)),
         compensate(1, 1, debit(1, 100)),
@@ -199,7 +223,7 @@ fn parallel_steps_are_started_and_compensated_together() {
     ];
     assert_eq!(
         step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1)))),
-        back
+        rollback_outputs
     );
     let compensated = |step| Input::Received(Report::Compensated(key(step)));
     assert_eq!(step_orchestrator(&mut saga, compensated(1)), []);
@@ -221,12 +245,15 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
     step_orchestrator(&mut saga, Input::Received(Report::Acted(key(0))));
     step_orchestrator(&mut saga, Input::Received(Report::Refused(key(1))));
     step_orchestrator(&mut saga, Input::TimedOut(7));
-    let given_up = [Output::CancelTimer(7), answer(SagaReply::GivenUp)];
-    assert_eq!(step_orchestrator(&mut saga, Input::TimedOut(7)), given_up);
+    let give_up_outputs = [Output::CancelTimer(7), answer(SagaReply::GivenUp)];
+    assert_eq!(
+        step_orchestrator(&mut saga, Input::TimedOut(7)),
+        give_up_outputs
+    );
     assert!(saga.state(7).given_up);
-    let aborted = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let again = [aborted, compensate(0, 0, credit(0, 100)), timer(1)];
-    assert_eq!(step_orchestrator(&mut saga, begin()), again);
+    let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
+    let retry_outputs = [abort_record, compensate(0, 0, credit(0, 100)), timer(1)];
+    assert_eq!(step_orchestrator(&mut saga, begin()), retry_outputs);
     step_orchestrator(&mut saga, Input::Received(Report::Compensated(key(0))));
     assert_eq!(
         saga.state(7).phase,
@@ -263,8 +290,8 @@ fn a_report_for_another_step_is_ignored() {
     (1..=5).for_each(|_| drop(step_orchestrator(&mut saga, Input::TimedOut(7))));
     let compensating = Some(Phase::Compensating { left: 2 });
     assert_eq!(saga.state(7).phase, compensating);
-    let early = Input::Received(Report::Compensated(key(0)));
-    assert_eq!(step_orchestrator(&mut saga, early), []);
+    let premature_report = Input::Received(Report::Compensated(key(0)));
+    assert_eq!(step_orchestrator(&mut saga, premature_report), []);
     assert_eq!(saga.state(7).phase, compensating);
 }
 
@@ -315,8 +342,8 @@ fn a_rejection_by_a_participant_is_final() {
     let mut out = Vec::new();
     participant.step(3, order, false, &mut out);
     participant.step(3, order, true, &mut out);
-    let refused = |output: &ParticipantOutput| matches!(output, ParticipantOutput::Send { message, .. } if *message == Report::Refused(key(0)));
-    assert_eq!(out.iter().filter(|output| refused(output)).count(), 2);
+    let is_rejection = |output: &ParticipantOutput| matches!(output, ParticipantOutput::Send { message, .. } if *message == Report::Refused(key(0)));
+    assert_eq!(out.iter().filter(|output| is_rejection(output)).count(), 2);
     assert_eq!(participant.balance(0), Some(1_000));
 }
 
@@ -325,20 +352,29 @@ fn recovery_resumes_from_the_log() {
     let aborted = Record::Aborted { saga: 7, left: 2 };
     let compensated = Record::Compensated { saga: 7, step: 1 };
     let ended = Record::Compensated { saga: 7, step: 0 };
-    for (log, next) in [
+    for (log, next_command) in [
         (vec![], None),
-        (vec![begun()], Some(act(0, 0, debit(0, 100)))),
-        (vec![begun(), begun()], Some(act(0, 0, debit(0, 100)))),
-        (vec![begun(), DONE], Some(act(1, 1, credit(1, 100)))),
+        (vec![begin_record()], Some(act(0, 0, debit(0, 100)))),
         (
-            vec![begun(), DONE, aborted.clone()],
+            vec![begin_record(), begin_record()],
+            Some(act(0, 0, debit(0, 100))),
+        ),
+        (
+            vec![begin_record(), FIRST_STEP_DONE],
+            Some(act(1, 1, credit(1, 100))),
+        ),
+        (
+            vec![begin_record(), FIRST_STEP_DONE, aborted.clone()],
             Some(compensate(1, 1, debit(1, 100))),
         ),
-        (vec![begun(), DONE, aborted, compensated, ended], None),
+        (
+            vec![begin_record(), FIRST_STEP_DONE, aborted, compensated, ended],
+            None,
+        ),
     ] {
         let mut out = Vec::new();
         Orchestrator::<Command, char>::recover(SagaSettings::default(), &log, &mut out);
-        assert_eq!(out.first(), next.as_ref(), "{log:?}");
+        assert_eq!(out.first(), next_command.as_ref(), "{log:?}");
     }
 }
 
@@ -354,107 +390,107 @@ fn a_participant_applies_each_command_once_in_any_order() {
             command: credit(0, 100),
         },
     );
-    let too_much = Order::Act {
+    let overdraft = Order::Act {
         key: key(0),
         command: debit(0, 1_001),
     };
-    let nowhere = Order::Act {
+    let unknown_account = Order::Act {
         key: key(0),
         command: credit(9, 100),
     };
     let (acted, refused) = (Report::Acted(key(0)), Report::Refused(key(0)));
-    let made_up = Report::Compensated(key(0));
+    let compensated = Report::Compensated(key(0));
     for (orders, reports, balance) in [
         (vec![act, act], vec![acted, acted], 900),
         (
             vec![act, compensate, compensate],
-            vec![acted, made_up, made_up],
+            vec![acted, compensated, compensated],
             1_000,
         ),
         (
             vec![act, compensate, act],
-            vec![acted, made_up, refused],
+            vec![acted, compensated, refused],
             1_000,
         ),
-        (vec![compensate, act], vec![made_up, refused], 1_000),
+        (vec![compensate, act], vec![compensated, refused], 1_000),
         (
-            vec![too_much, act, compensate],
-            vec![refused, refused, made_up],
+            vec![overdraft, act, compensate],
+            vec![refused, refused, compensated],
             1_000,
         ),
-        (vec![nowhere], vec![refused], 1_000),
+        (vec![unknown_account], vec![refused], 1_000),
     ] {
         let mut participant = Participant::recover(&[(0, 1_000)], &[]);
         let mut out = Vec::new();
         for order in &orders {
             participant.step(3, *order, true, &mut out);
         }
-        let (mut log, mut said) = (Vec::new(), Vec::new());
+        let (mut log, mut sent_reports) = (Vec::new(), Vec::new());
         for output in out {
             match output {
                 ParticipantOutput::Persist(entry) => log.push(entry),
-                ParticipantOutput::Send { message, .. } => said.push(message),
+                ParticipantOutput::Send { message, .. } => sent_reports.push(message),
                 ParticipantOutput::SetTimer { .. }
                 | ParticipantOutput::CancelTimer(())
                 | ParticipantOutput::Reply { .. } => panic!("a participant only answers"),
             }
         }
-        assert_eq!(said, reports, "{orders:?}");
+        assert_eq!(sent_reports, reports, "{orders:?}");
         assert_eq!(participant.balance(0), Some(balance), "{orders:?}");
         assert_eq!(Participant::recover(&[(0, 1_000)], &log), participant);
     }
 }
 
-/// Two debits and a credit at three participants, in sequence or in parallel. The step `refused` is rejected.
-fn three_steps(refused: Option<u32>, at_once: bool) -> Arc<[Step<Command>]> {
-    let plain = [debit(0, 100), debit(1, 5), credit(2, 105)];
-    let step = |(number, command): (u32, Command)| {
-        // The account is empty. Its number modulo three selects the participant.
-        let command = if refused == Some(number) {
-            debit(number + 3, 1)
+/// Builds two debits and a credit at three participants, in sequence or in parallel. The step `rejected_step`, if any, will be rejected.
+fn three_steps(rejected_step: Option<u32>, parallel: bool) -> Arc<[Step<Command>]> {
+    let commands = [debit(0, 100), debit(1, 5), credit(2, 105)];
+    let step = |(index, command): (u32, Command)| {
+        // Debiting an account that does not exist forces a rejection. The account number modulo three still identifies the participant.
+        let command = if rejected_step == Some(index) {
+            debit(index + 3, 1)
         } else {
             command
         };
         Step {
-            joined: at_once && number > 0,
-            ..command.at(number)
+            joined: parallel && index > 0,
+            ..command.at(index)
         }
     };
-    (0..).zip(plain).map(step).collect()
+    (0..).zip(commands).map(step).collect()
 }
 
-/// Crashes each process after each event, alone and combined with every second crash point of the orchestrator.
+/// Crashes each process after each event, and combines that crash with a second crash of the orchestrator at every later point.
 #[test]
 fn sagas_stay_atomic_at_every_crash_point() {
     let cases =
-        [None, Some(0), Some(1), Some(2)].map(|refused| [(refused, false), (refused, true)]);
-    for (refused, at_once) in cases.concat() {
+        [None, Some(0), Some(1), Some(2)].map(|rejected| [(rejected, false), (rejected, true)]);
+    for (rejected_step, parallel) in cases.concat() {
         let world = || {
             World::new(
-                vec![three_steps(refused, at_once)],
+                vec![three_steps(rejected_step, parallel)],
                 SagaSettings::default(),
                 FaultRates::default(),
                 1,
             )
         };
-        let mut quiet = world();
-        quiet.run(&[]);
-        let expected = if refused.is_none() {
+        let mut fault_free = world();
+        fault_free.run(&[]);
+        let expected = if rejected_step.is_none() {
             SagaOutcome::Completed
         } else {
             SagaOutcome::Compensated
         };
-        assert_eq!(quiet.outcome(0), expected);
-        assert!(quiet.happened > 10);
-        for first in 1..=quiet.happened {
+        assert_eq!(fault_free.outcome(0), expected);
+        assert!(fault_free.happened > 10);
+        for first_crash in 1..=fault_free.happened {
             for process in 0..=ORCHESTRATOR {
-                for second in first..=quiet.happened + 4 {
+                for second_crash in first_crash..=fault_free.happened + 4 {
                     let mut world = world();
-                    world.run(&[(first, process), (second, ORCHESTRATOR)]);
+                    world.run(&[(first_crash, process), (second_crash, ORCHESTRATOR)]);
                     assert_eq!(
                         world.outcome(0),
                         expected,
-                        "crashes after {first} and {second}"
+                        "crashes after {first_crash} and {second_crash}"
                     );
                 }
             }
@@ -466,17 +502,17 @@ fn sagas_stay_atomic_at_every_crash_point() {
 fn sagas_stay_atomic_under_loss_duplication_and_crashes() {
     let mut outcomes = [0, 0];
     for seed in 0..150 {
-        let refused = |number: usize| [None, Some(2), None, Some(1)][number % 4];
-        let sagas = (0..8).map(|number| three_steps(refused(number), number > 3));
+        let rejected_step = |number: usize| [None, Some(2), None, Some(1)][number % 4];
+        let sagas = (0..8).map(|number| three_steps(rejected_step(number), number > 3));
         let settings = SagaSettings {
             attempts: 2,
             ..SagaSettings::default()
         };
-        let trouble = FaultRates {
+        let fault_rates = FaultRates {
             loss: 0.2,
             crashes: 0.02,
         };
-        let mut world = World::new(sagas.collect(), settings, trouble, seed);
+        let mut world = World::new(sagas.collect(), settings, fault_rates, seed);
         world.run(&[]);
         (0..8).for_each(|saga| outcomes[world.outcome(saga) as usize] += 1);
     }

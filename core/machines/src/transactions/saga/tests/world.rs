@@ -1,4 +1,4 @@
-//! An orchestrator, participants, their disks and a network, under every fault.
+//! Simulates an orchestrator, participants, their disks and a network, with message loss, duplication, reordering and crashes.
 
 use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_base::time::{Instant, Span};
@@ -6,9 +6,9 @@ use netsplit_base::time::{Instant, Span};
 use super::*;
 use std::collections::BTreeMap;
 
-/// Process number of the orchestrator; participants have the numbers below.
+/// The orchestrator's process number. The participants have the lower numbers.
 pub(super) const ORCHESTRATOR: u32 = 3;
-/// Opening balance of the one account of each participant, which has the participant's number.
+/// The opening balance of each participant's only account, whose ID equals the participant's number.
 const OPENING_BALANCE: i64 = 1_000;
 
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ enum Event {
 }
 
 /// An event, with the process and incarnation that it belongs to, if any.
-type Planned = (Option<(u32, u32)>, Event);
+type ScheduledEvent = (Option<(u32, u32)>, Event);
 
 /// Rates of faults.
 #[derive(Clone, Copy, Default)]
@@ -48,10 +48,10 @@ pub(super) struct World {
     participants: Vec<Participant>,
     entries: Vec<Vec<Entry>>,
     incarnations: [u32; 4],
-    /// Event of the current timer of each saga.
+    /// For each saga, the ID of the event that represents its current timer.
     timers: BTreeMap<u64, u64>,
-    /// Pending events by time and number.
-    events: BTreeMap<(Instant, u64), Planned>,
+    /// Pending events, ordered by time and then by event ID.
+    events: BTreeMap<(Instant, u64), ScheduledEvent>,
     answers: BTreeMap<u32, SagaOutcome>,
     pub(super) happened: u64,
 }
@@ -60,14 +60,14 @@ impl World {
     pub(super) fn new(
         sagas: Vec<Arc<[Step<Command>]>>,
         settings: SagaSettings,
-        trouble: FaultRates,
+        fault_rates: FaultRates,
         seed: u64,
     ) -> Self {
         let mut world = Self {
             luck: Luck::new(Seed(seed)),
             draws: 0,
             now: Instant::ZERO,
-            trouble,
+            trouble: fault_rates,
             settings,
             orchestrator: Orchestrator::recover(settings, &[], &mut Vec::new()),
             log: Vec::new(),
@@ -89,24 +89,24 @@ impl World {
 
     /// Runs to the end, crashing the given process after each given event, then checks the invariants.
     pub(super) fn run(&mut self, crashes: &[(u64, u32)]) {
-        while let Some(((at, number), (part_of, event))) = self.events.pop_first() {
-            self.now = at;
-            if part_of.is_some_and(|(process, incarnation)| {
+        while let Some(((event_time, event_id), (owner, event))) = self.events.pop_first() {
+            self.now = event_time;
+            if owner.is_some_and(|(process, incarnation)| {
                 self.incarnations[process as usize] != incarnation
             }) {
                 continue;
             }
             self.happened += 1;
             assert!(self.happened < 100_000, "it never ends");
-            self.handle_event(number, event);
-            for (after, process) in crashes {
-                if *after == self.happened {
+            self.handle_event(event_id, event);
+            for (event_count, process) in crashes {
+                if *event_count == self.happened {
                     self.crash(*process);
                 }
             }
-            let unlucky = self.draw();
-            if self.happened < 2_000 && unlucky.chance(self.trouble.crashes) {
-                self.crash((unlucky.second() * 4.0) as u32);
+            let crash_draw = self.draw();
+            if self.happened < 2_000 && crash_draw.chance(self.trouble.crashes) {
+                self.crash((crash_draw.second() * 4.0) as u32);
             }
         }
         self.check_invariants();
@@ -119,33 +119,33 @@ impl World {
             .draw(Entity::named("world"), Purpose::Latency, key)
     }
 
-    fn after(&mut self, span: Span, part_of: Option<u32>, event: Event) {
+    fn after(&mut self, delay: Span, owner: Option<u32>, event: Event) {
         self.draws += 1;
-        let part_of = part_of.map(|process| (process, self.incarnations[process as usize]));
+        let owner = owner.map(|process| (process, self.incarnations[process as usize]));
         self.events
-            .insert((self.now + span, self.draws), (part_of, event));
+            .insert((self.now + delay, self.draws), (owner, event));
     }
 
     fn transmit(&mut self, event: &Event) {
-        let luck = self.draw();
-        let copies = 1 + u32::from(luck.second() < self.trouble.loss)
-            - u32::from(luck.chance(self.trouble.loss));
+        let fault_draw = self.draw();
+        let copies = 1 + u32::from(fault_draw.second() < self.trouble.loss)
+            - u32::from(fault_draw.chance(self.trouble.loss));
         for _ in 0..copies {
-            let slow = if self.trouble.loss > 0.0 {
+            let delay_ms = if self.trouble.loss > 0.0 {
                 let draw = self.draw();
                 draw.uniform() * draw.uniform() * draw.second() * 9_000.0
             } else {
                 1.0
             };
-            self.after(Span::from_millis(1).scaled(slow), None, event.clone());
+            self.after(Span::from_millis(1).scaled(delay_ms), None, event.clone());
         }
     }
 
-    fn handle_event(&mut self, number: u64, event: Event) {
+    fn handle_event(&mut self, event_id: u64, event: Event) {
         match event {
-            Event::Ask(saga) => self.ask(saga),
+            Event::Ask(saga) => self.send_request(saga),
             Event::Order { to, order } => self.transmit(&Event::Arrive { to, order }),
-            Event::Arrive { to, order } => self.order(to, order),
+            Event::Arrive { to, order } => self.deliver_command(to, order),
             Event::Report(report) => self.transmit(&Event::Hear(report)),
             Event::Hear(report) => self.step_orchestrator(Input::Received(report)),
             Event::Written(entry) => {
@@ -153,19 +153,22 @@ impl World {
                 self.entries[owner].push(entry);
             }
             Event::Logged(record) => self.log.push(record),
-            Event::Timer(saga) if self.timers.get(&saga) == Some(&number) => {
+            Event::Timer(saga) if self.timers.get(&saga) == Some(&event_id) => {
                 self.step_orchestrator(Input::TimedOut(saga));
             }
             Event::Timer(_) => {}
             Event::SagaReply(saga, outcome) => {
-                let before = self.answers.insert(saga, outcome);
-                assert!(before.is_none_or(|before| before == outcome), "two answers");
+                let previous_outcome = self.answers.insert(saga, outcome);
+                assert!(
+                    previous_outcome.is_none_or(|previous| previous == outcome),
+                    "two answers"
+                );
             }
         }
     }
 
-    /// A client repeats its request until it is answered.
-    fn ask(&mut self, request: u32) {
+    /// Sends a client request and schedules its retry, unless the request has been answered.
+    fn send_request(&mut self, request: u32) {
         if !self.answers.contains_key(&request) {
             let (saga, steps) = (
                 u64::from(request),
@@ -187,20 +190,20 @@ impl World {
     }
 
     fn execute(&mut self, out: Vec<Output<Command, u32>>) {
-        let here = Some(ORCHESTRATOR);
+        let owner = Some(ORCHESTRATOR);
         let mut wait = Span::ZERO;
         for output in out {
             match output {
                 Output::Send { to, message: order } => {
-                    self.after(wait, here, Event::Order { to, order });
+                    self.after(wait, owner, Event::Order { to, order });
                 }
                 Output::Persist(record) => {
                     wait = Span::from_millis(2);
-                    self.after(wait, here, Event::Logged(record));
+                    self.after(wait, owner, Event::Logged(record));
                 }
                 Output::SetTimer { timer, min, max } => {
                     let span = min + (max - min).scaled(self.draw().uniform());
-                    self.after(span, here, Event::Timer(timer));
+                    self.after(span, owner, Event::Timer(timer));
                     self.timers.insert(timer, self.draws);
                 }
                 Output::CancelTimer(timer) => {
@@ -208,7 +211,7 @@ impl World {
                 }
                 Output::Reply { request, answer } => match answer {
                     SagaReply::Ended(outcome) => {
-                        self.after(wait, here, Event::SagaReply(request, outcome));
+                        self.after(wait, owner, Event::SagaReply(request, outcome));
                     }
                     SagaReply::GivenUp => panic!("compensations have no limit here"),
                 },
@@ -216,7 +219,7 @@ impl World {
         }
     }
 
-    fn order(&mut self, to: u32, order: Order<Command>) {
+    fn deliver_command(&mut self, to: u32, order: Order<Command>) {
         let mut out = Vec::new();
         self.participants[to as usize].step(ORCHESTRATOR, order, true, &mut out);
         let mut wait = Span::ZERO;
@@ -236,7 +239,7 @@ impl World {
         }
     }
 
-    /// Drops all that is not durable, and restarts the process at once.
+    /// Discards a process's volatile state, and restarts the process immediately.
     fn crash(&mut self, process: u32) {
         self.incarnations[process as usize] += 1;
         if process == ORCHESTRATOR {

@@ -119,7 +119,7 @@ struct Lock {
     holder: (u64, u32),
     /// The holder's prepared branches.
     promised: SortedSet<Key>,
-    /// Queued branches, each with its `willing` flag.
+    /// The branches queued for the lock, each with its `willing` flag (false if the branch must vote no).
     waiting: VecDeque<(Branch, bool)>,
 }
 
@@ -145,9 +145,9 @@ pub struct Participant {
     done: SortedMap<Key, Branch>,
     /// Durable: the aborted branches that peers may ask about.
     aborted: SortedSet<Key>,
-    /// Holders are rebuilt from the prepared branches; wait queues are volatile.
+    /// The locks by account. On recovery, holders are rebuilt from the prepared branches, and wait queues are lost.
     locks: SortedMap<u32, Lock>,
-    /// Volatile: the account that each part waits for.
+    /// Volatile: the account whose lock each queued branch waits for.
     waiting: SortedMap<Key, u32>,
     /// Sum of all balances.
     total: i64,
@@ -267,27 +267,27 @@ impl Participant {
                 .is_none_or(|lock| lock.holder == branch.holder()),
             "a branch never votes while another transaction locks its account"
         );
-        let promised = self.prepared.get(&key).map(|prepared| prepared.ready);
+        let prior_vote = self.prepared.get(&key).map(|prepared| prepared.ready);
         // A yes vote cannot be withdrawn, even by a crash: the coordinator may already have committed on it.
-        if promised.is_some() || willing && self.covers(branch.command) {
+        if prior_vote.is_some() || willing && self.has_funds_for(branch.command) {
             // Persist again for a duplicate, because the first record may not be durable yet.
-            let turn = Turn::promised(promised.unwrap_or_default());
+            let turn = Turn::promised(prior_vote.unwrap_or_default());
             self.persist(branch, turn, out);
             out.push(answer(coordinator, Answer::Yes(key)));
         } else {
             return out.push(answer(coordinator, Answer::No(key)));
         }
-        if promised.is_none() {
+        if prior_vote.is_none() {
             self.wait(key, out);
         }
     }
 
     /// True if the account exists, and its balance covers this command and all prepared debits.
-    fn covers(&self, command: Command) -> bool {
+    fn has_funds_for(&self, command: Command) -> bool {
         let (account, change) = command.change();
         let lock = self.locks.get(&account);
-        let promised = lock.into_iter().flat_map(|lock| &lock.promised);
-        let debits = promised.filter_map(|key| {
+        let prepared_keys = lock.into_iter().flat_map(|lock| &lock.promised);
+        let debits = prepared_keys.filter_map(|key| {
             let prepared = self.prepared.get(key)?;
             Some(prepared.branch.command.change().1.min(0))
         });
@@ -297,8 +297,8 @@ impl Participant {
     }
 
     fn commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
-        let promised = self.prepared.get(&key).map(|prepared| prepared.branch);
-        let Some(branch) = promised.or_else(|| self.done.get(&key).copied()) else {
+        let prepared_branch = self.prepared.get(&key).map(|prepared| prepared.branch);
+        let Some(branch) = prepared_branch.or_else(|| self.done.get(&key).copied()) else {
             // The participants may have aborted without the coordinator.
             if self.aborted.contains(&key) {
                 out.push(answer(from, Answer::No(key)));
@@ -337,22 +337,22 @@ impl Participant {
     }
 
     /// Passes a finished branch's account lock to the next waiting transaction, if the lock is now free.
-    fn pass_lock_on(&mut self, finished: Branch, out: &mut Vec<ParticipantOutput>) {
-        let (account, _) = finished.command.change();
+    fn pass_lock_on(&mut self, finished_branch: Branch, out: &mut Vec<ParticipantOutput>) {
+        let (account, _) = finished_branch.command.change();
         while let Some(lock) = self.locks.get_mut(&account)
             && lock.promised.is_empty()
         {
-            let Some(next) = lock.waiting.front().map(|(next, _)| next.holder()) else {
+            let Some(next_holder) = lock.waiting.front().map(|(next, _)| next.holder()) else {
                 self.locks.remove(&account);
                 return;
             };
-            lock.holder = next;
-            let waiting = std::mem::take(&mut lock.waiting);
-            let (granted, others) = waiting
+            lock.holder = next_holder;
+            let queue = std::mem::take(&mut lock.waiting);
+            let (granted_branches, still_waiting) = queue
                 .into_iter()
-                .partition::<VecDeque<_>, _>(|(branch, _)| branch.holder() == next);
-            lock.waiting = others;
-            for (branch, willing) in granted {
+                .partition::<VecDeque<_>, _>(|(branch, _)| branch.holder() == next_holder);
+            lock.waiting = still_waiting;
+            for (branch, willing) in granted_branches {
                 self.waiting.remove(&branch.key);
                 self.vote(branch, willing, out);
             }
@@ -407,7 +407,7 @@ impl Participant {
     }
 }
 
-/// An answer to a coordinator.
+/// Builds the output that sends `answer` to the coordinator `to`.
 fn answer(to: u32, answer: Answer) -> ParticipantOutput {
     machine::Output::Send {
         to,

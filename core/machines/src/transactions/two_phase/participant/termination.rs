@@ -61,7 +61,7 @@ pub(super) type BackupBallot = (u32, Reverse<u32>);
 /// The action that a participant takes when the decision times out.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum TimeoutAction {
-    /// Polls for the decision. Counts the attempts so far.
+    /// Polls for the decision. The number counts the polls sent so far.
     Ask(u32),
     /// Becomes the backup coordinator.
     TakeOver,
@@ -79,12 +79,12 @@ impl TimeoutAction {
         }
     }
 
-    /// The timeout range.
-    pub(super) fn wait(&self, patience: Patience) -> (Span, Span) {
+    /// The minimum and maximum time to wait before this action is taken.
+    pub(super) fn wait(&self, timeouts: Patience) -> (Span, Span) {
         match self {
-            Self::Ask(asked) => patience.wait(asked + 1),
-            Self::TakeOver => patience.outlast(),
-            Self::Lead(_) => patience.wait(1),
+            Self::Ask(polls) => timeouts.wait(polls + 1),
+            Self::TakeOver => timeouts.takeover_timeout(),
+            Self::Lead(_) => timeouts.wait(1),
         }
     }
 }
@@ -118,11 +118,11 @@ impl Participant {
         let Some(prepared) = self.prepared.get_mut(&key) else {
             return;
         };
-        let asked = match prepared.on_timeout {
-            TimeoutAction::Ask(asked) => asked,
+        let polls = match prepared.on_timeout {
+            TimeoutAction::Ask(count) => count,
             TimeoutAction::TakeOver | TimeoutAction::Lead(_) => 0,
         };
-        prepared.on_timeout = TimeoutAction::Ask(asked + 1);
+        prepared.on_timeout = TimeoutAction::Ask(polls + 1);
         out.push(answer(prepared.branch.coordinator, Answer::Ask(key)));
         broadcast(&prepared.branch, PeerWord::Asks, out);
         self.wait(key, out);
@@ -144,7 +144,7 @@ impl Participant {
 
     /// Reports the state of a branch to the coordinator.
     pub(super) fn report_state(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
-        let says = match self.decision(key) {
+        let reply = match self.decision(key) {
             Some(Decision::Committed) => Answer::Done(key),
             Some(Decision::Aborted) => Answer::No(key),
             None => match self.prepared.get(&key).map(|prepared| &prepared.on_timeout) {
@@ -158,7 +158,7 @@ impl Participant {
                 }
             },
         };
-        out.push(answer(from, says));
+        out.push(answer(from, reply));
     }
 
     /// Handles a message from another participant.
@@ -170,7 +170,7 @@ impl Participant {
         let PeerMessage { key, from, word } = message;
         match word {
             PeerWord::Follow { round, ready } => {
-                self.follow(key, (round, Reverse(from)), ready, out);
+                self.adopt_backup_state(key, (round, Reverse(from)), ready, out);
             }
             PeerWord::Follows => self.count_follower(key, from, out),
             PeerWord::Decided(decision) => self.apply_decision(key, decision, out),
@@ -189,22 +189,22 @@ impl Participant {
         };
         let round = prepared.ballot.0 + 1;
         prepared.ballot = (round, Reverse(key.part));
-        prepared.on_timeout = TimeoutAction::Lead(others(&prepared.branch).collect());
+        prepared.on_timeout = TimeoutAction::Lead(other_branches(&prepared.branch).collect());
         let ready = prepared.ready;
         broadcast(&prepared.branch, PeerWord::Follow { round, ready }, out);
         self.wait(key, out);
     }
 
     /// Adopts the state of a backup coordinator with a higher ballot.
-    fn follow(
+    fn adopt_backup_state(
         &mut self,
         key: Key,
         ballot: BackupBallot,
-        ready: bool,
+        is_pre_committed: bool,
         out: &mut Vec<ParticipantOutput>,
     ) {
         let (_, Reverse(from)) = ballot;
-        let says = if let Some(decision) = self.decision(key) {
+        let reply = if let Some(decision) = self.decision(key) {
             PeerWord::Decided(decision)
         } else if let Some(prepared) = self.prepared.get_mut(&key) {
             if ballot <= prepared.ballot {
@@ -215,7 +215,7 @@ impl Participant {
                 prepared.on_timeout = TimeoutAction::TakeOver;
             }
             let branch = prepared.branch;
-            self.persist(branch, Turn::promised(ready), out);
+            self.persist(branch, Turn::promised(is_pre_committed), out);
             self.wait(key, out);
             PeerWord::Follows
         } else {
@@ -223,15 +223,15 @@ impl Participant {
             self.abort(key, out);
             PeerWord::Follows
         };
-        out.push(send_to_peer(key, from, says));
+        out.push(send_to_peer(key, from, reply));
     }
 
     fn count_follower(&mut self, key: Key, from: u32, out: &mut Vec<ParticipantOutput>) {
         if let Some(prepared) = self.prepared.get_mut(&key)
-            && let TimeoutAction::Lead(missing) = &mut prepared.on_timeout
+            && let TimeoutAction::Lead(pending_peers) = &mut prepared.on_timeout
         {
-            missing.remove(&from);
-            if missing.is_empty() {
+            pending_peers.remove(&from);
+            if pending_peers.is_empty() {
                 self.decide(key, out);
             }
         }
@@ -252,25 +252,25 @@ impl Participant {
             return;
         };
         let branch = prepared.branch;
-        let leads = matches!(prepared.on_timeout, TimeoutAction::Lead(_));
+        let is_backup = matches!(prepared.on_timeout, TimeoutAction::Lead(_));
         match decision {
             Decision::Committed => self.commit(branch.coordinator, key, out),
             Decision::Aborted => self.abort(key, out),
         }
-        if leads {
+        if is_backup {
             broadcast(&branch, PeerWord::Decided(decision), out);
         }
     }
 }
 
 /// The indices of the other branches; empty without a termination protocol.
-fn others(branch: &Branch) -> impl Iterator<Item = u32> + use<> {
+fn other_branches(branch: &Branch) -> impl Iterator<Item = u32> + use<> {
     let local_part = branch.key.part;
     (0..branch.peers.map_or(0, |peers| peers.parts)).filter(move |part| *part != local_part)
 }
 
-fn broadcast(branch: &Branch, word: PeerWord, out: &mut Vec<ParticipantOutput>) {
-    out.extend(others(branch).map(|part| send_to_peer(branch.key, part, word)));
+fn broadcast(branch: &Branch, payload: PeerWord, out: &mut Vec<ParticipantOutput>) {
+    out.extend(other_branches(branch).map(|part| send_to_peer(branch.key, part, payload)));
 }
 
 fn send_to_peer(sender: Key, to: u32, word: PeerWord) -> ParticipantOutput {

@@ -1,5 +1,5 @@
-//! Every run of a coordinator and two participants, breadth first: messages arrive in any order, never, or repeatedly; disks lag;
-//! any process crashes at any moment.
+//! Explores every run of a coordinator and two participants breadth first, with message reordering, loss and duplication, slow disks, and crashes of
+//! any process at any moment.
 //!
 //! A sent message stays available, so that it may arrive at any time. Crashes and timeouts are bounded, so that runs end.
 
@@ -14,19 +14,19 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
 /// A process with this many unsynced records takes no input until one is durable.
-const WRITES: usize = 2;
+const MAX_UNSYNCED: usize = 2;
 
 /// Maximum number of states to visit.
-const LIMIT: usize = 100_000;
+const MAX_STATES: usize = 100_000;
 
 /// An unsynced record, and the outputs that wait for it.
-type Write<M, P, T, R, V> = (P, Vec<Output<M, P, T, R, V>>);
+type PendingWrite<M, P, T, R, V> = (P, Vec<Output<M, P, T, R, V>>);
 
 /// A log, and its unsynced records with the outputs that wait for them.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Disk<M, P, T, R, V> {
     log: Vec<P>,
-    writes: VecDeque<Write<M, P, T, R, V>>,
+    writes: VecDeque<PendingWrite<M, P, T, R, V>>,
 }
 
 impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
@@ -37,47 +37,47 @@ impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
         }
     }
 
-    /// Takes the outputs of a step. Returns the messages that need no sync.
+    /// Queues a step's records, and returns the messages that need not wait for a sync.
     fn take(&mut self, out: Vec<Output<M, P, T, R, V>>) -> Vec<(u32, M)> {
-        let (mut now, mut waits) = (Vec::new(), false);
+        let (mut ready_messages, mut awaits_sync) = (Vec::new(), false);
         for output in out {
             match output {
                 Output::Persist(record) => {
                     self.writes.push_back((record, Vec::new()));
-                    waits = true;
+                    awaits_sync = true;
                 }
-                Output::Send { to, message } if !waits => now.push((to, message)),
+                Output::Send { to, message } if !awaits_sync => ready_messages.push((to, message)),
                 Output::Send { .. } => {
-                    if let Some((_, waiting)) = self.writes.back_mut() {
-                        waiting.push(output);
+                    if let Some((_, deferred)) = self.writes.back_mut() {
+                        deferred.push(output);
                     }
                 }
                 Output::Reply { .. } | Output::SetTimer { .. } | Output::CancelTimer(_) => {}
             }
         }
-        now
+        ready_messages
     }
 
     /// Syncs the oldest record, and returns the messages that waited for it.
     /// Only the latest of duplicate records is kept, so that the state space is finite.
-    fn sync(&mut self, same: impl Fn(&P, &P) -> bool) -> Vec<(u32, M)> {
-        let Some((record, waiting)) = self.writes.pop_front() else {
+    fn sync(&mut self, has_same_subject: impl Fn(&P, &P) -> bool) -> Vec<(u32, M)> {
+        let Some((record, deferred)) = self.writes.pop_front() else {
             return Vec::new();
         };
-        let mut known = self.log.iter().rev();
-        if known.find(|other| same(other, &record)) != Some(&record) {
+        let mut newest_first = self.log.iter().rev();
+        if newest_first.find(|other| has_same_subject(other, &record)) != Some(&record) {
             self.log.retain(|other| *other != record);
             self.log.push(record);
         }
-        self.take(waiting)
+        self.take(deferred)
     }
 
-    fn is_free(&self) -> bool {
-        self.writes.len() < WRITES
+    fn has_capacity(&self) -> bool {
+        self.writes.len() < MAX_UNSYNCED
     }
 }
 
-/// The transaction that a record of the coordinator is about.
+/// The ID of the transaction that a coordinator record belongs to.
 fn transaction(record: &CoordinatorRecord<Command>) -> u64 {
     match record {
         CoordinatorRecord::Committed { transaction, .. }
@@ -91,7 +91,7 @@ type ParticipantDisk = Disk<ParticipantMessage, BranchRecord, Key, (), ()>;
 
 /// A message in flight to or from a participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Sent {
+enum Envelope {
     Order { to: u32, order: Order<Command> },
     Answer { from: u32, answer: Answer },
 }
@@ -101,8 +101,8 @@ struct World {
     coordinator: Coordinator<Command, u32>,
     log: CoordinatorDisk,
     participants: Vec<(Participant, ParticipantDisk)>,
-    /// Messages with their hashes, by which they are ordered.
-    sent: Vec<(u64, Sent)>,
+    /// The sent messages, each with its hash, sorted by hash.
+    sent: Vec<(u64, Envelope)>,
     begun: u64,
     life: u32,
     crashes: u32,
@@ -137,20 +137,20 @@ fn hash(value: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-fn opened(account: u32) -> [(u32, i64); 1] {
+fn initial_balances(account: u32) -> [(u32, i64); 1] {
     [(account, 100)]
 }
 
 impl World {
     fn new() -> Self {
-        let patience = Patience::default();
+        let timeouts = Patience::default();
         let participant = |account| {
             let participant =
-                Participant::recover(patience, &opened(account), &[], &mut Vec::new());
+                Participant::recover(timeouts, &initial_balances(account), &[], &mut Vec::new());
             (participant, Disk::empty())
         };
         Self {
-            coordinator: Coordinator::recover(patience, 0, &[], &mut Vec::new()),
+            coordinator: Coordinator::recover(timeouts, 0, &[], &mut Vec::new()),
             log: Disk::empty(),
             participants: (0..2).map(participant).collect(),
             sent: Vec::new(),
@@ -162,11 +162,11 @@ impl World {
     }
 
     fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let sent = (0..self.sent.len()).filter(|index| match self.sent[*index].1 {
-            Sent::Order { to, .. } => self.participants[to as usize].1.is_free(),
-            Sent::Answer { .. } => self.log.is_free(),
+        let deliverable = (0..self.sent.len()).filter(|index| match self.sent[*index].1 {
+            Envelope::Order { to, .. } => self.participants[to as usize].1.has_capacity(),
+            Envelope::Answer { .. } => self.log.has_capacity(),
         });
-        let mut actions: Vec<_> = sent.map(Action::Deliver).collect();
+        let mut actions: Vec<_> = deliverable.map(Action::Deliver).collect();
         if self.begun < bounds.transactions {
             actions.push(Action::Begin);
         }
@@ -206,8 +206,8 @@ impl World {
                 });
             }
             Action::Deliver(index) => match self.sent[index].1 {
-                Sent::Order { to, order } => self.order(to, order),
-                Sent::Answer { from, answer } => {
+                Envelope::Order { to, order } => self.deliver_request(to, order),
+                Envelope::Answer { from, answer } => {
                     self.step_coordinator(CoordinatorInput::Received { from, answer });
                 }
             },
@@ -220,16 +220,16 @@ impl World {
                 self.step(process, ParticipantInput::TimedOut(key));
             }
             Action::SyncCoordinator => {
-                let sent = self
+                let messages = self
                     .log
                     .sync(|left, right| transaction(left) == transaction(right));
-                self.send_orders(sent);
+                self.send_orders(messages);
             }
             Action::Sync(process) => {
-                let sent = self.participants[process as usize]
+                let messages = self.participants[process as usize]
                     .1
                     .sync(|left, right| left.branch.key == right.branch.key);
-                self.send_answers(process, sent);
+                self.send_answers(process, messages);
             }
             Action::CrashCoordinator => self.crash_coordinator(),
             Action::Crash(process) => self.crash(process),
@@ -238,23 +238,23 @@ impl World {
 
     /// Makes the oldest record of every disk durable. Returns false if there was none.
     fn sync_all(&mut self) -> bool {
-        let mut lags = !self.log.writes.is_empty();
+        let mut had_unsynced = !self.log.writes.is_empty();
         self.act(Action::SyncCoordinator);
         for process in 0..self.participants.len() as u32 {
-            lags |= !self.participants[process as usize].1.writes.is_empty();
+            had_unsynced |= !self.participants[process as usize].1.writes.is_empty();
             self.act(Action::Sync(process));
         }
-        lags
+        had_unsynced
     }
 
     fn step_coordinator(&mut self, input: CoordinatorInput<Command, u32>) {
         let mut out = Vec::new();
         self.coordinator.step(input, &mut out);
-        let sent = self.log.take(out);
-        self.send_orders(sent);
+        let messages = self.log.take(out);
+        self.send_orders(messages);
     }
 
-    fn order(&mut self, to: u32, order: Order<Command>) {
+    fn deliver_request(&mut self, to: u32, order: Order<Command>) {
         let input = ParticipantInput::Received {
             from: 0,
             order,
@@ -267,18 +267,18 @@ impl World {
         let (participant, disk) = &mut self.participants[process as usize];
         let mut out = Vec::new();
         participant.step(input, &mut out);
-        let sent = disk.take(out);
-        self.send_answers(process, sent);
+        let messages = disk.take(out);
+        self.send_answers(process, messages);
     }
 
     fn crash_coordinator(&mut self) {
         (self.crashes, self.life) = (self.crashes + 1, self.life + 1);
         self.log.writes.clear();
         let mut out = Vec::new();
-        let (patience, log) = (Patience::default(), &self.log.log);
-        self.coordinator = Coordinator::recover(patience, self.life, log, &mut out);
-        let sent = self.log.take(out);
-        self.send_orders(sent);
+        let (timeouts, log) = (Patience::default(), &self.log.log);
+        self.coordinator = Coordinator::recover(timeouts, self.life, log, &mut out);
+        let messages = self.log.take(out);
+        self.send_orders(messages);
     }
 
     fn crash(&mut self, process: u32) {
@@ -286,28 +286,29 @@ impl World {
         let (participant, disk) = &mut self.participants[process as usize];
         disk.writes.clear();
         let mut out = Vec::new();
-        let patience = Patience::default();
-        *participant = Participant::recover(patience, &opened(process), &disk.log, &mut out);
-        let sent = disk.take(out);
-        self.send_answers(process, sent);
+        let timeouts = Patience::default();
+        *participant =
+            Participant::recover(timeouts, &initial_balances(process), &disk.log, &mut out);
+        let messages = disk.take(out);
+        self.send_answers(process, messages);
     }
 
-    fn send_orders(&mut self, sent: Vec<(u32, Order<Command>)>) {
-        for (to, order) in sent {
-            self.send(Sent::Order { to, order });
+    fn send_orders(&mut self, messages: Vec<(u32, Order<Command>)>) {
+        for (to, order) in messages {
+            self.send(Envelope::Order { to, order });
         }
     }
 
-    fn send_answers(&mut self, from: u32, sent: Vec<(u32, ParticipantMessage)>) {
-        for (_, message) in sent {
+    fn send_answers(&mut self, from: u32, messages: Vec<(u32, ParticipantMessage)>) {
+        for (_, message) in messages {
             // In 2PC, participants do not message each other.
             if let ParticipantMessage::Answer(answer) = message {
-                self.send(Sent::Answer { from, answer });
+                self.send(Envelope::Answer { from, answer });
             }
         }
     }
 
-    fn send(&mut self, message: Sent) {
+    fn send(&mut self, message: Envelope) {
         let message_hash = hash(&message);
         if let Err(index) = self
             .sent
@@ -318,7 +319,7 @@ impl World {
     }
 
     /// Checks atomicity: a branch commits only if the other branch has committed or is prepared.
-    fn check(&self, after: Action) {
+    fn check(&self, last_action: Action) {
         for transaction in 0..self.begun {
             for life in 0..=self.life {
                 let key = |part| Key {
@@ -329,14 +330,14 @@ impl World {
                 let [(payer, _), (payee, _)] = &self.participants[..] else {
                     panic!("there are two");
                 };
-                let done = [payer.is_done(key(0)), payee.is_done(key(1))];
-                let promised = [(payer, key(0)), (payee, key(1))]
+                let is_committed = [payer.is_done(key(0)), payee.is_done(key(1))];
+                let is_prepared = [(payer, key(0)), (payee, key(1))]
                     .map(|(participant, key)| participant.in_doubt().any(|other| other == key));
-                let parted =
-                    done[0] && !(done[1] || promised[1]) || done[1] && !(done[0] || promised[0]);
+                let violates_atomicity = is_committed[0] && !(is_committed[1] || is_prepared[1])
+                    || is_committed[1] && !(is_committed[0] || is_prepared[0]);
                 assert!(
-                    !parted,
-                    "after {after:?}: done {done:?}, promised {promised:?}"
+                    !violates_atomicity,
+                    "after {last_action:?}: done {is_committed:?}, promised {is_prepared:?}"
                 );
             }
         }
@@ -376,33 +377,33 @@ impl World {
 
 /// Breadth-first search of the states within the bounds. Returns the number of states, and of those in which money has moved.
 fn search(bounds: Bounds) -> (usize, usize) {
-    let first = World::new();
-    let mut seen = BTreeSet::from([hash(&first)]);
-    let mut next = VecDeque::from([first]);
-    let mut moved = 0;
-    let allowed = specification::steps(2);
-    while let Some(world) = next.pop_front() {
-        moved += usize::from(world.is_done());
+    let initial_world = World::new();
+    let mut seen = BTreeSet::from([hash(&initial_world)]);
+    let mut frontier = VecDeque::from([initial_world]);
+    let mut transfer_states = 0;
+    let allowed_steps = specification::steps(2);
+    while let Some(world) = frontier.pop_front() {
+        transfer_states += usize::from(world.is_done());
         for action in world.actions(bounds) {
-            let mut after = world.clone();
-            after.act(action);
-            while bounds.fast_disks && after.sync_all() {}
-            after.check(action);
-            let step = (world.stages(), after.stages());
+            let mut successor = world.clone();
+            successor.act(action);
+            while bounds.fast_disks && successor.sync_all() {}
+            successor.check(action);
+            let step = (world.stages(), successor.stages());
             assert!(
-                step.0 == step.1 || allowed.contains(&step),
+                step.0 == step.1 || allowed_steps.contains(&step),
                 "{action:?}: {step:?}"
             );
-            if seen.len() < LIMIT && seen.insert(hash(&after)) {
-                next.push_back(after);
+            if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
+                frontier.push_back(successor);
             }
         }
     }
     println!(
-        "{bounds:?}: {} worlds, {moved} with money moved",
+        "{bounds:?}: {} worlds, {transfer_states} with money moved",
         seen.len()
     );
-    (seen.len(), moved)
+    (seen.len(), transfer_states)
 }
 
 fn bounds([transactions, crashes, timeouts]: [u32; 3], fast_disks: bool) -> Bounds {
@@ -417,16 +418,19 @@ fn bounds([transactions, crashes, timeouts]: [u32; 3], fast_disks: bool) -> Boun
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_run_of_one_transaction_is_atomic() {
-    for (size, fast_disks) in [([1, 0, 0], true), ([1, 2, 2], true), ([1, 1, 1], false)] {
-        let (worlds, moved) = search(bounds(size, fast_disks));
-        assert!(worlds < LIMIT && moved > 0, "{size:?}: {worlds} worlds");
+    for (limits, fast_disks) in [([1, 0, 0], true), ([1, 2, 2], true), ([1, 1, 1], false)] {
+        let (state_count, transfer_states) = search(bounds(limits, fast_disks));
+        assert!(
+            state_count < MAX_STATES && transfer_states > 0,
+            "{limits:?}: {state_count} worlds"
+        );
     }
 }
 
-/// The state space is too large to exhaust.
+/// The state space is too large to exhaust, so this test covers only the shortest runs.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_shortest_runs_of_two_transactions_are_atomic() {
-    let (worlds, _) = search(bounds([2, 2, 1], false));
-    assert_eq!(worlds, LIMIT);
+    let (state_count, _) = search(bounds([2, 2, 1], false));
+    assert_eq!(state_count, MAX_STATES);
 }

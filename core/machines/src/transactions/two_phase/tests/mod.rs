@@ -18,7 +18,7 @@ const fn key(part: u32) -> Key {
     }
 }
 
-/// A transfer of 100 dollars from account 0 to account 1. Each account is at the participant with its number.
+/// A transfer of 100 dollars from account 0 at participant 0 to account 1 at participant 1.
 fn transfer() -> Arc<[(u32, Command)]> {
     Arc::new([(0, debit(0, 100)), (1, credit(1, 100))])
 }
@@ -43,11 +43,11 @@ fn begin(request: char) -> CoordinatorInput<Command, char> {
 }
 
 fn coordinator(
-    life: u32,
+    incarnation: u32,
     log: &[CoordinatorRecord<Command>],
 ) -> (Coordinator<Command, char>, Vec<TestOutput>) {
     let mut out = Vec::new();
-    let coordinator = Coordinator::recover(Patience::default(), life, log, &mut out);
+    let coordinator = Coordinator::recover(Patience::default(), incarnation, log, &mut out);
     (coordinator, out)
 }
 
@@ -60,7 +60,7 @@ fn step_coordinator(
     out
 }
 
-fn hear(answer: Answer) -> CoordinatorInput<Command, char> {
+fn receive(answer: Answer) -> CoordinatorInput<Command, char> {
     let from = answer.key().part;
     CoordinatorInput::Received { from, answer }
 }
@@ -79,7 +79,7 @@ fn reply(request: char, answer: Decision) -> TestOutput {
     machine::Output::Reply { request, answer }
 }
 
-fn committed() -> CoordinatorRecord<Command> {
+fn commit_record() -> CoordinatorRecord<Command> {
     CoordinatorRecord::Committed {
         transaction: 7,
         life: 0,
@@ -99,37 +99,40 @@ fn prepare(part: u32) -> Order<Command> {
 #[test]
 fn a_unanimous_yes_vote_commits_every_branch() {
     let (mut coordinator, _) = coordinator(0, &[]);
-    let asked = [send(prepare(0)), send(prepare(1)), timer(1)];
-    assert_eq!(step_coordinator(&mut coordinator, begin('a')), asked);
+    let prepare_outputs = [send(prepare(0)), send(prepare(1)), timer(1)];
     assert_eq!(
-        step_coordinator(&mut coordinator, hear(Answer::Yes(key(1)))),
+        step_coordinator(&mut coordinator, begin('a')),
+        prepare_outputs
+    );
+    assert_eq!(
+        step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))),
         []
     );
     assert_eq!(
-        step_coordinator(&mut coordinator, hear(Answer::Yes(key(1)))),
+        step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))),
         [],
         "twice"
     );
-    let decided = [
-        machine::Output::Persist(committed()),
+    let commit_outputs = [
+        machine::Output::Persist(commit_record()),
         reply('a', Decision::Committed),
         send(Order::Commit(key(0))),
         send(Order::Commit(key(1))),
         timer(1),
     ];
     assert_eq!(
-        step_coordinator(&mut coordinator, hear(Answer::Yes(key(0)))),
-        decided
+        step_coordinator(&mut coordinator, receive(Answer::Yes(key(0)))),
+        commit_outputs
     );
     assert_eq!(
-        step_coordinator(&mut coordinator, hear(Answer::Done(key(0)))),
+        step_coordinator(&mut coordinator, receive(Answer::Done(key(0)))),
         []
     );
-    let ended = machine::Output::Persist(CoordinatorRecord::Ended { transaction: 7 });
-    let last = [machine::Output::CancelTimer(7), ended];
+    let end_record = machine::Output::Persist(CoordinatorRecord::Ended { transaction: 7 });
+    let final_outputs = [machine::Output::CancelTimer(7), end_record];
     assert_eq!(
-        step_coordinator(&mut coordinator, hear(Answer::Done(key(1)))),
-        last
+        step_coordinator(&mut coordinator, receive(Answer::Done(key(1)))),
+        final_outputs
     );
     assert_eq!(
         step_coordinator(&mut coordinator, begin('b')),
@@ -141,19 +144,19 @@ fn a_unanimous_yes_vote_commits_every_branch() {
 fn one_no_vote_aborts_without_a_log_record() {
     let (mut coordinator, _) = coordinator(0, &[]);
     step_coordinator(&mut coordinator, begin('a'));
-    step_coordinator(&mut coordinator, hear(Answer::Yes(key(0))));
-    let aborted = [
+    step_coordinator(&mut coordinator, receive(Answer::Yes(key(0))));
+    let abort_outputs = [
         machine::Output::CancelTimer(7),
         send(Order::Abort(key(0))),
         send(Order::Abort(key(1))),
         reply('a', Decision::Aborted),
     ];
     assert_eq!(
-        step_coordinator(&mut coordinator, hear(Answer::No(key(1)))),
-        aborted
+        step_coordinator(&mut coordinator, receive(Answer::No(key(1)))),
+        abort_outputs
     );
-    let late = step_coordinator(&mut coordinator, hear(Answer::Yes(key(0))));
-    assert_eq!(late, [send(Order::Abort(key(0)))]);
+    let late_vote_outputs = step_coordinator(&mut coordinator, receive(Answer::Yes(key(0))));
+    assert_eq!(late_vote_outputs, [send(Order::Abort(key(0)))]);
 }
 
 #[test]
@@ -168,20 +171,20 @@ fn a_vote_timeout_aborts_the_transaction() {
 fn a_transaction_missing_from_the_log_is_presumed_aborted() {
     let (mut undecided, out) = coordinator(1, &[]);
     assert_eq!(out, []);
-    let ask = || hear(Answer::Ask(key(0)));
+    let inquiry = || receive(Answer::Ask(key(0)));
     assert_eq!(
-        step_coordinator(&mut undecided, ask()),
+        step_coordinator(&mut undecided, inquiry()),
         [send(Order::Abort(key(0)))]
     );
-    let (mut decided, out) = coordinator(1, &[committed()]);
-    let again = [
+    let (mut decided, out) = coordinator(1, &[commit_record()]);
+    let resent_commits = [
         send(Order::Commit(key(0))),
         send(Order::Commit(key(1))),
         timer(1),
     ];
-    assert_eq!(out, again, "it tells them by itself");
-    let told = step_coordinator(&mut decided, ask());
-    assert_eq!(told.last(), Some(&send(Order::Commit(key(0)))));
+    assert_eq!(out, resent_commits, "it tells them by itself");
+    let responses = step_coordinator(&mut decided, inquiry());
+    assert_eq!(responses.last(), Some(&send(Order::Commit(key(0)))));
 }
 
 /// A participant with a hundred dollars on account 0.
@@ -204,7 +207,7 @@ fn order(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
 }
 
 fn answers_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
-    let sent = out.into_iter().filter_map(|output| match output {
+    let answers = out.into_iter().filter_map(|output| match output {
         machine::Output::Send {
             message: ParticipantMessage::Answer(answer),
             ..
@@ -215,10 +218,10 @@ fn answers_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
         | machine::Output::CancelTimer(_)
         | machine::Output::Reply { .. } => None,
     });
-    sent.collect()
+    answers.collect()
 }
 
-fn of_transaction(transaction: u64, command: Command) -> (Key, Order<Command>) {
+fn prepare_for(transaction: u64, command: Command) -> (Key, Order<Command>) {
     let key = Key {
         transaction,
         ..key(0)
@@ -239,7 +242,7 @@ fn a_branch_waits_for_a_locked_account_until_the_decision() {
         (first, prepare_first),
         (second, prepare_second),
         (third, prepare_third),
-    ] = [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
+    ] = [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
     assert_eq!(order(&mut participant, prepare_first), [Answer::Yes(first)]);
     assert_eq!(order(&mut participant, prepare_second), []);
     assert_eq!(order(&mut participant, prepare_third), []);
@@ -261,7 +264,7 @@ fn an_abort_frees_the_account_and_those_that_wait_for_it() {
         (first, prepare_first),
         (second, prepare_second),
         (third, prepare_third),
-    ] = [1, 2, 3].map(|transaction| of_transaction(transaction, debit(0, 60)));
+    ] = [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
     for prepare in [prepare_first, prepare_second, prepare_third] {
         order(&mut participant, prepare);
     }
@@ -276,8 +279,8 @@ fn an_abort_frees_the_account_and_those_that_wait_for_it() {
 #[test]
 fn both_parts_of_one_transaction_may_need_the_same_account() {
     let (mut participant, _) = participant(&[]);
-    let (other, before) = of_transaction(1, debit(0, 10));
-    order(&mut participant, before);
+    let (other_key, other_prepare) = prepare_for(1, debit(0, 10));
+    order(&mut participant, other_prepare);
     for part in [0, 1] {
         let prepare = Order::Prepare {
             key: key(part),
@@ -287,18 +290,18 @@ fn both_parts_of_one_transaction_may_need_the_same_account() {
         assert_eq!(order(&mut participant, prepare), []);
     }
     let answers = [
-        Answer::Done(other),
+        Answer::Done(other_key),
         Answer::Yes(key(0)),
         Answer::Yes(key(1)),
     ];
-    assert_eq!(order(&mut participant, Order::Commit(other)), answers);
-    let more = Order::Prepare {
+    assert_eq!(order(&mut participant, Order::Commit(other_key)), answers);
+    let overdraft = Order::Prepare {
         key: key(2),
         command: debit(0, 1),
         peers: None,
     };
     assert_eq!(
-        order(&mut participant, more),
+        order(&mut participant, overdraft),
         [Answer::No(key(2))],
         "no cover"
     );
@@ -306,15 +309,15 @@ fn both_parts_of_one_transaction_may_need_the_same_account() {
 
 #[test]
 fn a_prepared_branch_and_its_lock_survive_a_crash() {
-    let (key, prepare) = of_transaction(1, debit(0, 60));
+    let (key, prepare) = prepare_for(1, debit(0, 60));
     let mut out = Vec::new();
-    let (mut before, _) = participant(&[]);
+    let (mut before_crash, _) = participant(&[]);
     let input = ParticipantInput::Received {
         from: 9,
         order: prepare,
         willing: true,
     };
-    before.step(input, &mut out);
+    before_crash.step(input, &mut out);
     let log = out.iter().filter_map(|output| match output {
         machine::Output::Persist(record) => Some(*record),
         machine::Output::Send { .. }
@@ -322,17 +325,17 @@ fn a_prepared_branch_and_its_lock_survive_a_crash() {
         | machine::Output::CancelTimer(_)
         | machine::Output::Reply { .. } => None,
     });
-    let (mut after, out) = participant(&log.collect::<Vec<_>>());
+    let (mut after_crash, out) = participant(&log.collect::<Vec<_>>());
     assert_eq!(answers_in(out), [Answer::Ask(key)]);
-    let (_, other) = of_transaction(2, credit(0, 1));
-    assert_eq!(order(&mut after, other), [], "it is locked");
-    assert_eq!(after.in_doubt().collect::<Vec<_>>(), [key]);
+    let (_, other_prepare) = prepare_for(2, credit(0, 1));
+    assert_eq!(order(&mut after_crash, other_prepare), [], "it is locked");
+    assert_eq!(after_crash.in_doubt().collect::<Vec<_>>(), [key]);
 }
 
 #[test]
 fn a_branch_that_votes_no_takes_no_lock() {
     let (mut participant, _) = participant(&[]);
-    let (key, prepare) = of_transaction(1, debit(0, 60));
+    let (key, prepare) = prepare_for(1, debit(0, 60));
     let mut out = Vec::new();
     let input = ParticipantInput::Received {
         from: 9,

@@ -1,10 +1,11 @@
-//! The TLA+ specification `TwoPhase`, whose state counts are published. `exhaustive` checks that every step of the machines refines it.
+//! A model of the TLA+ specification `TwoPhase`, whose state counts are published. The `exhaustive` module checks that every step of the
+//! implementation refines this model.
 //!
 //! Source: Gray and Lamport 2006, "Consensus on transaction commit", appendix A.2.
 
 use std::collections::BTreeSet;
 
-/// State of a participant or of the coordinator, which is never prepared.
+/// The state of a participant or of the coordinator. The coordinator is never `Prepared`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Stage {
     Working,
@@ -29,35 +30,43 @@ struct State {
 impl State {
     fn next(&self) -> Vec<Self> {
         let (coordinator, participants) = &self.stages;
-        let mut all = Vec::new();
+        let mut successors = Vec::new();
         let mut rule = |is_enabled: bool, act: &dyn Fn(&mut Self)| {
             if is_enabled {
                 let mut next = self.clone();
                 act(&mut next);
-                all.push(next);
+                successors.push(next);
             }
         };
-        let is_open = *coordinator == Stage::Working;
-        let has_all = self.heard.count_ones() as usize == participants.len();
-        rule(is_open && has_all, &|next| next.stages.0 = Stage::Committed);
-        rule(is_open, &|next| next.stages.0 = Stage::Aborted);
+        let is_undecided = *coordinator == Stage::Working;
+        let has_all_votes = self.heard.count_ones() as usize == participants.len();
+        rule(is_undecided && has_all_votes, &|next| {
+            next.stages.0 = Stage::Committed
+        });
+        rule(is_undecided, &|next| next.stages.0 = Stage::Aborted);
         for (participant, stage) in participants.iter().enumerate() {
-            let (bit, works) = (1 << participant, *stage == Stage::Working);
-            rule(is_open && self.said & bit != 0, &|next| next.heard |= bit);
-            rule(works, &|next| {
+            let (bit, is_working) = (1 << participant, *stage == Stage::Working);
+            rule(is_undecided && self.said & bit != 0, &|next| {
+                next.heard |= bit
+            });
+            rule(is_working, &|next| {
                 next.stages.1[participant] = Stage::Prepared;
                 next.said |= bit;
             });
-            rule(works, &|next| next.stages.1[participant] = Stage::Aborted);
-            rule(!is_open, &|next| next.stages.1[participant] = *coordinator);
+            rule(is_working, &|next| {
+                next.stages.1[participant] = Stage::Aborted
+            });
+            rule(!is_undecided, &|next| {
+                next.stages.1[participant] = *coordinator
+            });
         }
-        all
+        successors
     }
 }
 
 fn states(participants: usize) -> BTreeSet<State> {
     let stages = (Stage::Working, vec![Stage::Working; participants]);
-    let (mut seen, mut next) = (
+    let (mut seen, mut frontier) = (
         BTreeSet::new(),
         vec![State {
             stages,
@@ -65,9 +74,9 @@ fn states(participants: usize) -> BTreeSet<State> {
             heard: 0,
         }],
     );
-    while let Some(state) = next.pop() {
+    while let Some(state) = frontier.pop() {
         if seen.insert(state.clone()) {
-            next.extend(state.next());
+            frontier.extend(state.next());
         }
     }
     seen

@@ -13,14 +13,14 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
-const PATIENCE: Patience = Patience {
+const TIMEOUTS: Patience = Patience {
     timeout: Span::from_millis(1_000),
     longest: Span::from_millis(2_000),
     attempts: 1,
 };
 
 /// Maximum number of states to visit, shortest runs first.
-const LIMIT: usize = 2_000;
+const MAX_STATES: usize = 2_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Payload {
@@ -30,7 +30,7 @@ enum Payload {
 
 /// A message in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Sent {
+struct Envelope {
     from: u32,
     to: u32,
     word: Payload,
@@ -39,17 +39,17 @@ struct Sent {
 /// A transaction with one participant per branch. The coordinator is numbered after the participants.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct World {
-    /// `None` while the coordinator is down.
+    /// The coordinator; `None` while it is down.
     coordinator: Option<Coordinator<Command, ()>>,
     decisions: Vec<CoordinatorRecord<Command>>,
     participants: Vec<Option<Participant>>,
     logs: Vec<Vec<BranchRecord>>,
-    /// In the order of their hashes.
-    sent: Vec<Sent>,
-    /// The shortest and the longest time of each process's timer.
+    /// The messages in flight, sorted by hash.
+    sent: Vec<Envelope>,
+    /// The minimum and maximum delay of each process's timer.
     timers: BTreeMap<u32, (Span, Span)>,
     told: Option<Decision>,
-    /// Crashes of each process.
+    /// How many times each process has crashed.
     crashes: Vec<u32>,
     timeouts: u32,
 }
@@ -115,7 +115,7 @@ impl World {
         world
     }
 
-    fn leader(&self) -> u32 {
+    fn coordinator_id(&self) -> u32 {
         self.participants.len() as u32
     }
 
@@ -125,20 +125,20 @@ impl World {
     }
 
     fn actions(&self, bounds: Bounds) -> Vec<Action> {
-        let places = 0..self.sent.len();
-        let lost = places
+        let message_indexes = 0..self.sent.len();
+        let losable = message_indexes
             .clone()
             .filter(|index| !self.is_up(self.sent[*index].from));
-        let mut actions: Vec<_> = lost
+        let mut actions: Vec<_> = losable
             .map(Action::Lose)
-            .chain(places.map(Action::Deliver))
+            .chain(message_indexes.map(Action::Deliver))
             .collect();
         if self.timeouts < bounds.timeouts {
             let timers = self.timers.keys().copied();
             let timers = timers.filter(|timer| !bounds.timely || self.may_expire(*timer));
             actions.extend(timers.map(Action::TimeOut));
         }
-        for process in 0..=self.leader() {
+        for process in 0..=self.coordinator_id() {
             if !self.is_up(process) {
                 actions.push(Action::Restart(process));
             } else if self.crashes.iter().sum::<u32>() < bounds.crashes {
@@ -149,19 +149,19 @@ impl World {
     }
 
     fn may_expire(&self, timer: u32) -> bool {
-        let (shortest, _) = self.timers[&timer];
+        let (min_delay, _) = self.timers[&timer];
         self.sent.is_empty()
             && self
                 .timers
                 .values()
-                .all(|(_, longest)| shortest <= *longest)
+                .all(|(_, max_delay)| min_delay <= *max_delay)
     }
 
     fn act(&mut self, action: Action) {
         match action {
             Action::Deliver(index) => {
-                let sent = self.sent.remove(index);
-                self.deliver(sent);
+                let envelope = self.sent.remove(index);
+                self.deliver(envelope);
             }
             Action::Lose(index) => {
                 self.sent.remove(index);
@@ -169,7 +169,7 @@ impl World {
             Action::TimeOut(process) => {
                 self.timeouts += 1;
                 self.timers.remove(&process);
-                if process == self.leader() {
+                if process == self.coordinator_id() {
                     self.step_coordinator(CoordinatorInput::TimedOut(7));
                 } else {
                     self.step(process, ParticipantInput::TimedOut(key(process)));
@@ -188,7 +188,7 @@ impl World {
     }
 
     /// Delivers a message, unless its receiver is down.
-    fn deliver(&mut self, Sent { from, to, word }: Sent) {
+    fn deliver(&mut self, Envelope { from, to, word }: Envelope) {
         if !self.is_up(to) {
             return;
         }
@@ -217,13 +217,14 @@ impl World {
         if let Some(participant) = self.participants.get_mut(process as usize) {
             let mut out = Vec::new();
             let log = &self.logs[process as usize];
-            let opened = [(process, 100)];
-            *participant = Some(Participant::recover(PATIENCE, &opened, log, &mut out));
+            let balances = [(process, 100)];
+            *participant = Some(Participant::recover(TIMEOUTS, &balances, log, &mut out));
             self.perform_participant(process, out);
         } else {
             let mut out = Vec::new();
-            let life = self.crashes[process as usize];
-            let coordinator = Coordinator::recover(PATIENCE, life, &self.decisions, &mut out);
+            let incarnation = self.crashes[process as usize];
+            let coordinator =
+                Coordinator::recover(TIMEOUTS, incarnation, &self.decisions, &mut out);
             self.coordinator = Some(coordinator);
             self.perform_coordinator(out);
         }
@@ -246,7 +247,7 @@ impl World {
     }
 
     fn perform_coordinator(&mut self, out: Vec<CoordinatorOutput<Command, ()>>) {
-        let from = self.leader();
+        let from = self.coordinator_id();
         for output in out {
             match output {
                 Output::Persist(record) => self.decisions.push(record),
@@ -285,33 +286,36 @@ impl World {
     }
 
     fn send(&mut self, from: u32, to: u32, word: Payload) {
-        let sent = Sent { from, to, word };
-        let index = self.sent.partition_point(|other| hash(other) < hash(&sent));
-        self.sent.insert(index, sent);
+        let envelope = Envelope { from, to, word };
+        let index = self
+            .sent
+            .partition_point(|other| hash(other) < hash(&envelope));
+        self.sent.insert(index, envelope);
     }
 
-    /// The final decisions of all processes. More than one violates atomicity.
+    /// The distinct final decisions of all processes. More than one decision violates atomicity.
     fn outcomes(&self) -> BTreeSet<Decision> {
-        let last = self.logs.iter().filter_map(|log| log.last());
-        let settled = last.filter_map(|record| match record.turn {
+        let last_records = self.logs.iter().filter_map(|log| log.last());
+        let decisions = last_records.filter_map(|record| match record.turn {
             Turn::Committed => Some(Decision::Committed),
             Turn::Aborted => Some(Decision::Aborted),
             Turn::Prepared | Turn::PreCommitted => None,
         });
-        settled.chain(self.told).collect()
+        decisions.chain(self.told).collect()
     }
 
     /// Runs without further faults. Returns the running participants that are still in doubt.
     fn wait(mut self) -> Vec<u32> {
-        let mut waited = vec![1_u64; self.crashes.len()];
+        let mut expiry_counts = vec![1_u64; self.crashes.len()];
         for _ in 0..200 {
             let timers = self.timers.iter();
-            let next =
-                timers.min_by_key(|(process, (_, longest))| *longest * waited[**process as usize]);
-            match (self.sent.is_empty(), next) {
+            let next_timer = timers.min_by_key(|(process, (_, max_delay))| {
+                *max_delay * expiry_counts[**process as usize]
+            });
+            match (self.sent.is_empty(), next_timer) {
                 (false, _) => self.act(Action::Deliver(0)),
                 (true, Some((&process, _))) => {
-                    waited[process as usize] += 1;
+                    expiry_counts[process as usize] += 1;
                     self.act(Action::TimeOut(process));
                 }
                 (true, None) => break,
@@ -327,39 +331,42 @@ impl World {
     }
 
     /// Checks that no participant blocks on a crashed process, and that all learn the outcome after recovery.
-    fn check_ends(&self) {
+    fn check_termination(&self) {
         for process in self.clone().wait() {
-            let missed = self.crashes[process as usize] > 0;
-            assert!(missed, "{process} has not crashed, and does not decide");
+            let has_crashed = self.crashes[process as usize] > 0;
+            assert!(
+                has_crashed,
+                "{process} has not crashed, and does not decide"
+            );
         }
-        let mut back = self.clone();
-        for process in 0..=self.leader() {
-            if !back.is_up(process) {
-                back.restart(process);
+        let mut recovered_world = self.clone();
+        for process in 0..=self.coordinator_id() {
+            if !recovered_world.is_up(process) {
+                recovered_world.restart(process);
             }
         }
-        assert_eq!(back.wait(), [0; 0], "all are back");
+        assert_eq!(recovered_world.wait(), [0; 0], "all are back");
     }
 }
 
 /// Breadth-first search of the states within the bounds. Returns the number of states, and the shortest path to an atomicity violation.
 fn search(bounds: Bounds) -> (usize, Option<Vec<Action>>) {
-    let first = World::new(bounds.participants);
-    let mut seen = BTreeSet::from([hash(&first)]);
-    let mut next = VecDeque::from([(first, Vec::new())]);
-    while let Some((world, way)) = next.pop_front() {
+    let initial_world = World::new(bounds.participants);
+    let mut seen = BTreeSet::from([hash(&initial_world)]);
+    let mut frontier = VecDeque::from([(initial_world, Vec::new())]);
+    while let Some((world, path)) = frontier.pop_front() {
         if world.outcomes().len() > 1 {
-            return (seen.len(), Some(way));
+            return (seen.len(), Some(path));
         }
-        if let (true, Some(Action::Crash(_))) = (bounds.timely, way.last()) {
-            world.check_ends();
+        if let (true, Some(Action::Crash(_))) = (bounds.timely, path.last()) {
+            world.check_termination();
         }
         for action in world.actions(bounds) {
-            let mut after = world.clone();
-            after.act(action);
-            if seen.len() < LIMIT && seen.insert(hash(&after)) {
-                let way = way.iter().copied().chain([action]).collect();
-                next.push_back((after, way));
+            let mut successor = world.clone();
+            successor.act(action);
+            if seen.len() < MAX_STATES && seen.insert(hash(&successor)) {
+                let longer_path = path.iter().copied().chain([action]).collect();
+                frontier.push_back((successor, longer_path));
             }
         }
     }
@@ -370,24 +377,24 @@ fn search(bounds: Bounds) -> (usize, Option<Vec<Action>>) {
 #[test]
 fn crashes_neither_violate_atomicity_nor_block() {
     for (participants, crashes, timeouts) in [(2, 1, 2), (2, 2, 3), (3, 1, 2)] {
-        let (worlds, torn) = search(Bounds {
+        let (state_count, counterexample) = search(Bounds {
             participants,
             crashes,
             timeouts,
             timely: true,
         });
-        assert!(worlds > 1_000, "{worlds} worlds");
-        assert!(torn.is_none(), "{torn:?}");
+        assert!(state_count > 1_000, "{state_count} worlds");
+        assert!(counterexample.is_none(), "{counterexample:?}");
     }
 }
 
 #[test]
 fn late_messages_violate_atomicity() {
-    let (_, torn) = search(Bounds {
+    let (_, counterexample) = search(Bounds {
         participants: 2,
         crashes: 0,
         timeouts: 2,
         timely: false,
     });
-    assert!(torn.is_some());
+    assert!(counterexample.is_some());
 }

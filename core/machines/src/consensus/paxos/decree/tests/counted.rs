@@ -8,11 +8,11 @@ use super::super::{Accepted, Ballot, Decree};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-const COUNTS: &str = "counts/stateright.csv";
+const STATE_COUNTS_FILE: &str = "counts/stateright.csv";
 const SERVERS: u32 = 3;
 const QUORUM: u32 = 2;
 
-/// Messages. A value is the id of the client that proposes it.
+/// A message of the model. A proposed value is the ID of the client that proposes it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 enum ModelMessage {
     Put,
@@ -41,7 +41,7 @@ struct Client {
     done: u32,
     /// Number of operations that each client had completed when this client's read began.
     before: Vec<u32>,
-    /// The value that it has read.
+    /// The value that the client's read returned.
     read: Option<u32>,
 }
 
@@ -49,7 +49,7 @@ struct Client {
 struct World {
     servers: Vec<Server>,
     clients: Vec<Client>,
-    /// Messages by sender and receiver, and how many there are of each. Clients come after servers.
+    /// The number of in-flight copies of each `(sender, receiver, message)`. Client IDs follow server IDs.
     sent: BTreeMap<(u32, u32, ModelMessage), u32>,
 }
 
@@ -72,27 +72,27 @@ impl World {
         others.for_each(|to| self.send(me, to, *payload));
     }
 
-    /// The state after a message is delivered; `None` if it is unchanged.
+    /// Returns the state after `message` is delivered, or `None` if the message has no effect.
     fn after(&self, message: &(u32, u32, ModelMessage)) -> Option<Self> {
-        let mut after = self.clone();
+        let mut successor = self.clone();
         let (from, to, payload) = *message;
-        if let Some(count) = after.sent.get_mut(message) {
+        if let Some(count) = successor.sent.get_mut(message) {
             *count -= 1;
         }
-        after.sent.retain(|_, count| *count > 0);
-        let changes = match to.checked_sub(SERVERS) {
-            Some(client) => after.answer(client, &payload),
-            None => after.serve(to, from, payload),
+        successor.sent.retain(|_, count| *count > 0);
+        let has_effect = match to.checked_sub(SERVERS) {
+            Some(client) => successor.answer(client, &payload),
+            None => successor.serve(to, from, payload),
         };
-        changes.then_some(after)
+        has_effect.then_some(successor)
     }
 
     fn answer(&mut self, client: u32, payload: &ModelMessage) -> bool {
-        let done: Vec<_> = self.clients.iter().map(|client| client.done).collect();
+        let completed_counts: Vec<_> = self.clients.iter().map(|client| client.done).collect();
         let client_state = &mut self.clients[client as usize];
         match (payload, client_state.done) {
             (ModelMessage::PutOk, 0) => {
-                (client_state.done, client_state.before) = (1, done);
+                (client_state.done, client_state.before) = (1, completed_counts);
                 client_state.before[client as usize] = 0;
                 self.send(SERVERS + client, (client + 1) % SERVERS, ModelMessage::Get);
             }
@@ -111,11 +111,11 @@ impl World {
             let answer = value
                 .filter(|_| payload == ModelMessage::Get)
                 .map(ModelMessage::GetOk);
-            let answers = answer.is_some();
+            let has_reply = answer.is_some();
             if let Some(payload) = answer {
                 self.send(me, from, payload);
             }
-            return answers;
+            return has_reply;
         }
         match payload {
             ModelMessage::Put if server.asked.is_none() => self.stand(me, from - SERVERS),
@@ -127,7 +127,7 @@ impl World {
                 self.send(me, from, ModelMessage::Promise(ballot, accepted));
             }
             ModelMessage::Promise(ballot, accepted) => {
-                return self.promised(me, from, ballot, accepted);
+                return self.handle_promise(me, from, ballot, accepted);
             }
             ModelMessage::Accept(ballot, value) => {
                 if server.decree.accept(ballot, value).is_err() {
@@ -155,14 +155,14 @@ impl World {
         server.asked = Some(client);
         let ballot = server.decree.stand(me, Ballot::default());
         let accepted = server.decree.accepted.clone();
-        let new = || client;
+        let new_value = || client;
         server
             .decree
-            .count_promise(me, ballot, accepted, QUORUM, new);
+            .count_promise(me, ballot, accepted, QUORUM, new_value);
         self.broadcast(me, &ModelMessage::Prepare(ballot));
     }
 
-    fn promised(
+    fn handle_promise(
         &mut self,
         me: u32,
         from: u32,
@@ -175,10 +175,10 @@ impl World {
         }
         let accepted = accepted.map(|(ballot, value)| Accepted { ballot, value });
         let requester = server.asked.expect("it has asked for promises");
-        let proposed = server
+        let proposal = server
             .decree
             .count_promise(from, ballot, accepted, QUORUM, || requester);
-        if let Some(value) = proposed {
+        if let Some(value) = proposal {
             server.decree.accept(ballot, value).expect("it is its own");
             server.decree.count_accept(me, ballot, QUORUM);
             self.broadcast(me, &ModelMessage::Accept(ballot, value));
@@ -201,10 +201,13 @@ impl World {
 
     /// Checks that all learners agree on the chosen value, and that no client has read another.
     fn check(&self) {
-        let decided = self.servers.iter().filter(|server| server.decided);
-        let known = decided.filter_map(|server| server.decree.accepted.as_ref());
-        let read = self.clients.iter().filter_map(|client| client.read);
-        let values: BTreeSet<_> = known.map(|last| last.value).chain(read).collect();
+        let decided_servers = self.servers.iter().filter(|server| server.decided);
+        let learned_values = decided_servers.filter_map(|server| server.decree.accepted.as_ref());
+        let read_values = self.clients.iter().filter_map(|client| client.read);
+        let values: BTreeSet<_> = learned_values
+            .map(|last| last.value)
+            .chain(read_values)
+            .collect();
         assert!(values.len() <= 1, "{values:?} were chosen");
     }
 }
@@ -217,29 +220,29 @@ fn hash(world: &World) -> u64 {
 
 /// Returns the numbers of distinct states and of generated states, including the initial one.
 fn search(clients: u32) -> (u64, u64) {
-    let first = World::new(clients);
-    let mut seen = BTreeSet::from([hash(&first)]);
-    let (mut next, mut made) = (VecDeque::from([first]), 1);
-    while let Some(world) = next.pop_front() {
+    let initial_world = World::new(clients);
+    let mut seen = BTreeSet::from([hash(&initial_world)]);
+    let (mut frontier, mut generated_count) = (VecDeque::from([initial_world]), 1);
+    while let Some(world) = frontier.pop_front() {
         world.check();
-        for after in world.sent.keys().filter_map(|message| world.after(message)) {
-            made += 1;
-            if seen.insert(hash(&after)) {
-                next.push_back(after);
+        for successor in world.sent.keys().filter_map(|message| world.after(message)) {
+            generated_count += 1;
+            if seen.insert(hash(&successor)) {
+                frontier.push_back(successor);
             }
         }
     }
-    (seen.len() as u64, made)
+    (seen.len() as u64, generated_count)
 }
 
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_state_counts_match_stateright() {
-    let text = std::fs::read_to_string(crate::shared_data::path(COUNTS)).unwrap();
+    let text = std::fs::read_to_string(crate::shared_data::path(STATE_COUNTS_FILE)).unwrap();
     let row = text
         .lines()
         .find_map(|line| line.strip_prefix("paxos,2 clients / 3 servers,"));
     let mut counts = row.expect("a row of two clients").split(',');
-    let mut count = || -> u64 { counts.next().unwrap().parse().unwrap() };
-    assert_eq!(search(2), (count(), count()));
+    let mut next_count = || -> u64 { counts.next().unwrap().parse().unwrap() };
+    assert_eq!(search(2), (next_count(), next_count()));
 }

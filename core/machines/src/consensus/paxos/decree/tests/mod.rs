@@ -1,4 +1,4 @@
-//! The rules of the paper, one test each.
+//! One test for each rule of single-decree Paxos.
 
 mod counted;
 
@@ -27,11 +27,11 @@ fn an_acceptor_promises_only_higher_ballots_and_reports_its_accepted_value() {
     assert_eq!(decree.prepare(ballot(2, 0)), Ok(None));
     assert_eq!(decree.prepare(ballot(1, 1)), Err(ballot(2, 0)));
     assert_eq!(decree.accept(ballot(2, 0), 'a'), Ok(()));
-    let last = Accepted {
+    let last_accepted = Accepted {
         ballot: ballot(2, 0),
         value: 'a',
     };
-    assert_eq!(decree.prepare(ballot(3, 1)), Ok(Some(last)));
+    assert_eq!(decree.prepare(ballot(3, 1)), Ok(Some(last_accepted)));
 }
 
 #[test]
@@ -45,40 +45,43 @@ fn an_acceptor_accepts_nothing_below_its_promise() {
 
 #[test]
 fn a_proposer_takes_over_the_value_of_the_highest_ballot() {
-    for (others, expected) in [
+    for (promises, expected) in [
         ([None, None], 'n'),
         ([None, Some(accepted(1, 'a'))], 'a'),
         ([Some(accepted(2, 'b')), Some(accepted(1, 'a'))], 'b'),
     ] {
         let mut decree = Decree::default();
-        let current = decree.stand(0, ballot(7, 1));
-        assert_eq!(current, ballot(8, 0));
-        let [first, second] = others;
-        let counted = decree.count_promise(1, current, first, QUORUM, || 'n');
-        assert_eq!(counted, None, "one is no quorum");
-        let counted = decree.count_promise(2, current, second, QUORUM, || 'n');
-        assert_eq!(counted, Some(expected));
+        let current_ballot = decree.stand(0, ballot(7, 1));
+        assert_eq!(current_ballot, ballot(8, 0));
+        let [first_promise, second_promise] = promises;
+        let proposal = decree.count_promise(1, current_ballot, first_promise, QUORUM, || 'n');
+        assert_eq!(proposal, None, "one is no quorum");
+        let proposal = decree.count_promise(2, current_ballot, second_promise, QUORUM, || 'n');
+        assert_eq!(proposal, Some(expected));
     }
 }
 
 #[test]
 fn a_value_is_chosen_once_by_a_quorum_in_the_current_ballot() {
     let mut decree = Decree::default();
-    let old = decree.stand(0, Ballot::default());
-    let current = decree.stand(0, Ballot::default());
+    let old_ballot = decree.stand(0, Ballot::default());
+    let current_ballot = decree.stand(0, Ballot::default());
     for from in [1, 2] {
-        assert_eq!(decree.count_promise(from, old, None, QUORUM, || 'o'), None);
+        assert_eq!(
+            decree.count_promise(from, old_ballot, None, QUORUM, || 'o'),
+            None
+        );
     }
     assert_eq!(
-        decree.count_accept(1, current, QUORUM),
+        decree.count_accept(1, current_ballot, QUORUM),
         None,
         "not proposed"
     );
     let mut decree = Decree::default();
-    let current = decree.stand(0, Ballot::default());
+    let current_ballot = decree.stand(0, Ballot::default());
     for from in [1, 1, 2] {
-        decree.count_promise(from, current, None, QUORUM, || 'n');
+        decree.count_promise(from, current_ballot, None, QUORUM, || 'n');
     }
-    let chosen = [1, 1, 2, 0].map(|from| decree.count_accept(from, current, QUORUM));
+    let chosen = [1, 1, 2, 0].map(|from| decree.count_accept(from, current_ballot, QUORUM));
     assert_eq!(chosen, [None, None, Some('n'), None]);
 }
