@@ -10,8 +10,8 @@
 //! | [`input`] | text decoding and YAML, for all readers |
 //! | [`products`] | the default call policies and node settings of products |
 //!
-//! Converters take and return text, and report the settings that they cannot translate. This crate does not know files, the network
-//! or any user interface.
+//! Converters take and return text, and report the settings that they cannot translate. This crate does not access files, the network or any user
+//! interface.
 //!
 //! # Example
 //!

@@ -1,5 +1,5 @@
-//! The defaults of products: call policies in `products.json`, and node settings in `node-defaults.json`. Each has the product's
-//! version, and lists what is not modelled.
+//! The default settings of third-party products: call policies in `products.json`, and node settings in `node-defaults.json`. Each entry states the
+//! product's version and lists what is not modelled.
 
 use netsplit_base::params::{Field, Issues, Path, declare};
 use netsplit_model::internal::WholeCall;
@@ -73,7 +73,7 @@ pub fn apply_settings(
     change(document, &settings)
 }
 
-/// One setting for each field, if a setting applies a product's default to a group.
+/// Splits a setting that assigns a product's defaults to an object into one setting per field. Returns `None` for any other setting.
 fn field_settings(
     document: &Document,
     (path, text): &(String, String),
@@ -83,18 +83,20 @@ fn field_settings(
     let path = canonical_path(document.value(), path);
     let (node, part) = path.strip_prefix("nodes.")?.split_once('.')?;
     let node = &document.value()["nodes"][node];
-    // With one or two keys, a match could be a coincidence.
-    let is_adjusted = |listed: &Value| {
-        let keys = listed.as_object().zip(value.as_object());
-        keys.is_some_and(|(listed, given)| given.len() > 2 && listed.keys().eq(given.keys()))
+    // Require at least three matching keys, because one or two could match by coincidence.
+    let has_same_keys = |default_value: &Value| {
+        let keys = default_value.as_object().zip(value.as_object());
+        keys.is_some_and(|(default_fields, given_fields)| {
+            given_fields.len() > 2 && default_fields.keys().eq(given_fields.keys())
+        })
     };
-    let is_listed = |default: &NodeDefault| {
-        (default.value == value || is_adjusted(&default.value))
+    let matches_default = |default: &NodeDefault| {
+        (default.value == value || has_same_keys(&default.value))
             && default.paths(node).iter().any(|path| path == part)
     };
-    // The mode decides which other fields exist.
+    // Set `mode` first, because it determines which other fields exist.
     fields.sort_by_key(|(key, _)| *key != "mode");
-    let setting = |(key, value): (&String, &Value)| {
+    let to_setting = |(key, value): (&String, &Value)| {
         let text = match value {
             Value::Null => "none".to_owned(),
             Value::String(text) => text.clone(),
@@ -104,8 +106,8 @@ fn field_settings(
     };
     node_defaults()
         .iter()
-        .any(is_listed)
-        .then(|| fields.into_iter().map(setting).collect())
+        .any(matches_default)
+        .then(|| fields.into_iter().map(to_setting).collect())
 }
 
 const POLICIES: &[u8] = include_bytes!("../products.json");
@@ -139,14 +141,14 @@ impl Policy {
         let call = groups.fold(self.value.clone(), |value, name| {
             Value::Object(Map::from_iter([(name.to_owned(), value)]))
         });
-        let full =
+        let full_call =
             WholeCall::read(&call, &mut Issues::default()).map_or(Value::Null, |call| call.write());
         let mut names = self.part.split('.');
-        let completed = names.try_fold(&full, |here, name| here.get(name));
-        let completed = completed.unwrap_or(&self.value);
-        completed
+        let full_policy = names.try_fold(&full_call, |parent, name| parent.get(name));
+        let full_policy = full_policy.unwrap_or(&self.value);
+        full_policy
             .as_str()
-            .map_or_else(|| completed.to_string(), str::to_owned)
+            .map_or_else(|| full_policy.to_string(), str::to_owned)
     }
 }
 
@@ -159,7 +161,7 @@ mod tests {
 
     use super::*;
 
-    /// The page recognises a default by comparing its fields with the shown value, so they must be spelled alike.
+    /// The web app recognises a product default by comparing its fields with the displayed value, so both must be formatted identically.
     #[test]
     fn each_node_default_runs_and_is_shown_as_written() {
         let scenario = json!({
@@ -182,20 +184,20 @@ mod tests {
             );
             let text = default.value.as_str().map(str::to_owned);
             let text = text.unwrap_or_else(|| default.value.to_string());
-            let mut by_field = document.clone();
-            apply_settings(&mut by_field, &[(path.clone(), text.clone())]).unwrap();
+            let mut merged_document = document.clone();
+            apply_settings(&mut merged_document, &[(path.clone(), text.clone())]).unwrap();
             apply(&mut document, &path, &text).unwrap_or_else(|issue| panic!("{path}: {issue}"));
-            assert_eq!(by_field.scenario(), document.scenario(), "{path}");
+            assert_eq!(merged_document.scenario(), document.scenario(), "{path}");
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
-            let shown = parameters(&document, &document, &node);
-            let shown = shown.into_iter().find(|state| state.name == path).unwrap();
+            let states = parameters(&document, &document, &node);
+            let parameter = states.into_iter().find(|state| state.name == path).unwrap();
             let Some(fields) = default.value.as_object() else {
-                assert_eq!(shown.text, text, "{path}");
+                assert_eq!(parameter.text, text, "{path}");
                 continue;
             };
-            let shown: Value = serde_json::from_str(&shown.text).unwrap();
+            let shown_value: Value = serde_json::from_str(&parameter.text).unwrap();
             for (key, value) in fields {
-                assert_eq!(&shown[key], value, "{path}.{key}");
+                assert_eq!(&shown_value[key], value, "{path}.{key}");
             }
         }
     }
@@ -213,10 +215,10 @@ mod tests {
             apply(&mut document, &path, &policy.text())
                 .unwrap_or_else(|issue| panic!("{name}: {issue}"));
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{name}: {issues}"));
-            let shown = parameters(&document, &document, "calls.lb->app");
-            let shown = shown.into_iter().find(|state| state.name == path);
+            let states = parameters(&document, &document, "calls.lb->app");
+            let parameter = states.into_iter().find(|state| state.name == path);
             assert_eq!(
-                shown.map(|state| state.text),
+                parameter.map(|state| state.text),
                 Some(policy.text()),
                 "{name}: it is known again"
             );

@@ -1,4 +1,4 @@
-//! Keeps the guesses of an import out of an export, where they would overwrite the real system's settings.
+//! Omits the values that an importer assumed from an export, where they would overwrite the real system's settings.
 
 use netsplit_base::params::{Issues, listed};
 use netsplit_model::scenario::Document;
@@ -6,33 +6,34 @@ use serde_json::{Map, Value};
 
 const ASSUMED_DEFAULTS_NOTE: &str = "This scenario was imported, so its default policies are assumed and are not exported. Merge this output with your existing configuration.";
 
-/// The scenario without the policies that contain an assumed value, and remarks on those of the selected calls.
+/// Removes each policy of the selected calls that contains an assumed value. Returns the remaining scenario and remarks that list the removed
+/// policies.
 pub(super) fn remove(
     document: &Document,
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<(Document, Vec<String>), Issues> {
-    let mut known = document.clone();
+    let mut exportable_document = document.clone();
     let mut remarks = Vec::from_iter(
         document
             .has_provenance()
             .then(|| ASSUMED_DEFAULTS_NOTE.to_owned()),
     );
-    let keys = |path: &str| {
+    let keys_at = |path: &str| {
         document
             .get(path)
             .and_then(Value::as_object)
             .into_iter()
             .flat_map(Map::keys)
     };
-    for call in keys("calls").filter(|call| is_selected(call)) {
+    for call in keys_at("calls").filter(|call| is_selected(call)) {
         let path = format!("calls.{call}");
-        for policy in keys(&path) {
+        for policy in keys_at(&path) {
             let policy_path = format!("{path}.{policy}");
-            let assumed = document.assumed_values(&policy_path);
-            if !assumed.is_empty() {
-                known.set(&policy_path, Value::Null)?;
+            let assumed_values = document.assumed_values(&policy_path);
+            if !assumed_values.is_empty() {
+                exportable_document.set(&policy_path, Value::Null)?;
                 let names = listed(
-                    assumed
+                    assumed_values
                         .iter()
                         .map(|(assumed_path, _)| &assumed_path[path.len() + 1..]),
                 );
@@ -42,5 +43,5 @@ pub(super) fn remove(
             }
         }
     }
-    Ok((known, remarks))
+    Ok((exportable_document, remarks))
 }

@@ -1,4 +1,4 @@
-//! Envoy: a whole file, with a listener for each caller and a cluster for each call.
+//! Exports a complete Envoy configuration file, with a listener for each caller and a cluster for each call.
 
 use netsplit_base::params::Share;
 use netsplit_base::time::Span;
@@ -32,7 +32,7 @@ pub(super) const PRODUCT: Product = Product {
     write,
 };
 
-/// Differences that Envoy and Istio share.
+/// Differences from the simulation that apply to both Envoy and Istio.
 pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
     (
         |call| call.connections.is_some(),
@@ -120,8 +120,8 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| {
-            let retried = STATUS_503.map(|failed| retries_on(call, failed));
-            retried.contains(&true) && retried.contains(&false)
+            let retry_flags = STATUS_503.map(|failed| retries_on(call, failed));
+            retry_flags.contains(&true) && retry_flags.contains(&false)
         },
         "retry.on: the outcomes rejected, not leader, deposed, unavailable and service unavailable all map to HTTP 503, so retrying any of them retries all of them",
     ),
@@ -136,8 +136,8 @@ const STATUS_503: [Failed; 5] = [
     Failed::ServiceUnavailable,
 ];
 
-fn retries_on(call: &Call, failed: Failed) -> bool {
-    is_retried(call) && call.retry.on.contains(&failed)
+fn retries_on(call: &Call, failure: Failed) -> bool {
+    is_retried(call) && call.retry.on.contains(&failure)
 }
 
 pub(super) fn has_extension(call: &Call, path: &str) -> bool {
@@ -145,7 +145,7 @@ pub(super) fn has_extension(call: &Call, path: &str) -> bool {
         || path == "retry.after_reset" && !retries_on(call, Failed::Timeout)
 }
 
-/// The connect timeout and its source. Unless the call sets one, it is `limit`, the time limit of the call.
+/// The connect timeout and the policy that it comes from. Defaults to `limit`, the call's overall time limit.
 pub(super) fn connect_timeout(
     policies: &Policies,
     limit: Option<Span>,
@@ -246,12 +246,12 @@ fn write(calls: &[Policies]) -> Export {
 
 fn cluster(policies: &Policies) -> Map {
     let Policies { name, call, .. } = policies;
-    let (time, _) = if call.hedge.is_some() {
+    let (call_timeout, _) = if call.hedge.is_some() {
         total_timeout(call)
     } else {
         single_attempt_timeout(call)
     };
-    let (time, why) = connect_timeout(policies, time);
+    let (timeout, comment) = connect_timeout(policies, call_timeout);
     Map::default()
         .with("name", name.as_str())
         .with("type", "STRICT_DNS")
@@ -261,7 +261,7 @@ fn cluster(policies: &Policies) -> Map {
             policies.knows("balance").then(|| balance(call)),
             "balance",
         )
-        .with_comment("connect_timeout", time.map(seconds), why)
+        .with_comment("connect_timeout", timeout.map(seconds), comment)
         .with(
             "circuit_breakers",
             thresholds(call, policies.knows("bulkhead")),
@@ -288,7 +288,7 @@ pub(super) fn balance(call: &Call) -> &'static str {
     }
 }
 
-fn thresholds(call: &Call, lifts_limits: bool) -> Map {
+fn thresholds(call: &Call, overrides_defaults: bool) -> Map {
     let bulkhead = call.bulkhead.as_ref();
     let limits = [
         (
@@ -303,13 +303,13 @@ fn thresholds(call: &Call, lifts_limits: bool) -> Map {
     ];
     let thresholds = limits
         .into_iter()
-        .filter(|(_, limit)| lifts_limits || limit.is_some())
+        .filter(|(_, limit)| overrides_defaults || limit.is_some())
         .fold(Map::default(), |map, (key, limit)| {
-            let (limit, why) = limit.unwrap_or((u32::MAX, "no limit; Envoy's default is 1024"));
-            map.with_comment(key, limit, why)
+            let (limit, comment) = limit.unwrap_or((u32::MAX, "no limit; Envoy's default is 1024"));
+            map.with_comment(key, limit, comment)
         });
     let budget = retry_budget(call);
-    let (max_retries, why) = match call.retry.tokens {
+    let (max_retries, comment) = match call.retry.tokens {
         Some(_) => (
             3,
             "Envoy's default limit, used because `retry.tokens` is not exported",
@@ -320,7 +320,7 @@ fn thresholds(call: &Call, lifts_limits: bool) -> Map {
     let thresholds =
         thresholds
             .with("retry_budget", budget)
-            .with_comment("max_retries", max_retries, why);
+            .with_comment("max_retries", max_retries, comment);
     singleton_list("thresholds", thresholds)
 }
 
@@ -343,7 +343,7 @@ pub(super) fn min_retry_concurrency(call: &Call) -> (u32, &'static str) {
     })
 }
 
-/// `key` with `map` as its only list item; empty if `map` is empty.
+/// Builds `{ key: [map] }`, or an empty map if `map` is empty.
 fn singleton_list(key: &str, map: Map) -> Map {
     let maps = Some(map).filter(|map| !map.is_empty()).into_iter();
     Map::default().with(key, maps.collect::<Yaml>())
@@ -356,7 +356,7 @@ fn limits_retries(call: &Call) -> bool {
 
 fn retry_budget(call: &Call) -> Map {
     let retry = &call.retry;
-    let (share, why) = match (&retry.active, &retry.budget, &call.hedge) {
+    let (ratio, comment) = match (&retry.active, &retry.budget, &call.hedge) {
         (Some(active), _, _) => (active.share, "retry.active.share"),
         (None, Some(budget), _) => (budget.ratio, "retry.budget.ratio"),
         (None, None, Some(hedge)) if retry.tokens.is_none() => (
@@ -367,7 +367,11 @@ fn retry_budget(call: &Call) -> Map {
     };
     let (minimum, source) = min_retry_concurrency(call);
     Map::default()
-        .with_comment("budget_percent", json!({ "value": percent(share) }), why)
+        .with_comment(
+            "budget_percent",
+            json!({ "value": percent(ratio) }),
+            comment,
+        )
         .with_comment("min_retry_concurrency", minimum, source)
 }
 
@@ -405,10 +409,10 @@ fn filters(calls: &[Policies]) -> Value {
         "name": "envoy.filters.http.local_ratelimit",
         "typed_config": { "@type": RATE_LIMIT_FILTER, "stat_prefix": "limit" }
     });
-    let is_limited = calls
+    let has_rate_limit = calls
         .iter()
         .any(|policies| bucket(&policies.call).is_some());
-    is_limited
+    has_rate_limit
         .then_some(limiter)
         .into_iter()
         .chain([router])
@@ -428,30 +432,30 @@ fn virtual_host(policies: &Policies) -> Map {
 
 fn route(policies: &Policies) -> Map {
     let Policies { name, call, .. } = policies;
-    let (time, why) = match total_timeout(call) {
+    let (timeout, comment) = match total_timeout(call) {
         (None, _) => (
             policies.knows("deadline").then_some(Span::ZERO),
             "no limit; Envoy's default is 15 s",
         ),
-        limited => limited,
+        timeout_and_comment => timeout_and_comment,
     };
     let hedge = call.hedge.as_ref();
     let hedge = hedge.map(|_| json!({ "hedge_on_per_try_timeout": true }));
     Map::default()
         .with("cluster", name.as_str())
-        .with_comment("timeout", time.map(seconds), why)
+        .with_comment("timeout", timeout.map(seconds), comment)
         .with("retry_policy", retries(call))
         .with_comment("hedge_policy", hedge, "hedge")
 }
 
 /// The retry policy. Envoy treats hedged requests as retries.
 fn retries(call: &Call) -> Map {
-    let Some((retries, why)) = retry_count(call) else {
+    let Some((retries, comment)) = retry_count(call) else {
         return Map::default();
     };
-    let on = conditions(call).join(",");
+    let retry_on = conditions(call).join(",");
     let statuses = is_retried(call).then(|| statuses(call));
-    let (time, waits_for) = match &call.hedge {
+    let (per_try_timeout, timeout_source) = match &call.hedge {
         Some(hedge) => (Some(hedge.after), "hedge.after"),
         None => (call.timeout, "timeout"),
     };
@@ -459,18 +463,25 @@ fn retries(call: &Call) -> Map {
         "name": "envoy.retry_host_predicates.previous_hosts",
         "typed_config": { "@type": PREVIOUS_HOSTS }
     }]);
-    let avoids = avoids_failed_host(call);
+    let avoids_tried_hosts = avoids_failed_host(call);
     Map::default()
-        .with_comment("num_retries", retries, why)
-        .with_comment("retry_on", on, "retry.on")
+        .with_comment("num_retries", retries, comment)
+        .with_comment("retry_on", retry_on, "retry.on")
         .with("retriable_status_codes", statuses)
-        .with_comment("per_try_timeout", time.map(seconds), waits_for)
+        .with_comment(
+            "per_try_timeout",
+            per_try_timeout.map(seconds),
+            timeout_source,
+        )
         .with_comment(
             "retry_host_predicate",
-            avoids.then_some(previous_hosts),
+            avoids_tried_hosts.then_some(previous_hosts),
             "retry.host: each new attempt avoids the instances already tried",
         )
-        .with("host_selection_retry_max_attempts", avoids.then_some(10))
+        .with(
+            "host_selection_retry_max_attempts",
+            avoids_tried_hosts.then_some(10),
+        )
         .with("retry_back_off", backoff(call))
         .with("rate_limited_retry_back_off", retry_after(call))
         .with_comment(
@@ -500,16 +511,17 @@ fn retry_count(call: &Call) -> Option<(u32, &'static str)> {
 
 /// The `retry_on` conditions. HTTP statuses are listed separately.
 pub(super) fn conditions(call: &Call) -> Vec<&'static str> {
-    let on = |failed| retries_on(call, failed);
-    let connection = on(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
-    let reset = on(Failed::Timeout).then_some("reset");
-    let conditions = connection.into_iter().flatten().chain(reset);
+    let is_retryable = |failure| retries_on(call, failure);
+    let connection_conditions =
+        is_retryable(Failed::Refused).then_some(["connect-failure", "refused-stream"]);
+    let reset = is_retryable(Failed::Timeout).then_some("reset");
+    let conditions = connection_conditions.into_iter().flatten().chain(reset);
     conditions.chain(["retriable-status-codes"]).collect()
 }
 
 fn backoff(call: &Call) -> Map {
     let (base, cap) = (call.retry.base.min(call.retry.cap), call.retry.cap);
-    let (base, cap, why) = match (is_retried(call), backs_off(call)) {
+    let (base, cap, comment) = match (is_retried(call), backs_off(call)) {
         (false, _) => return Map::default(),
         (true, true) if call.retry.factor == 1.0 => (
             base,
@@ -524,7 +536,7 @@ fn backoff(call: &Call) -> Map {
         ),
     };
     Map::default()
-        .with_comment("base_interval", seconds(base), why)
+        .with_comment("base_interval", seconds(base), comment)
         .with_comment("max_interval", seconds(cap), "retry.cap")
 }
 
@@ -536,9 +548,9 @@ fn retry_after(call: &Call) -> Map {
 
 /// The header matchers that restrict retries to reads; `None` if every request may be retried.
 fn read_only_headers(call: &Call) -> Option<Value> {
-    let is_read = |method| json!({ "name": ":method", "string_match": { "exact": method } });
-    let only_reads = is_retried(call) && call.retry.idempotent_only;
-    only_reads.then(|| ["GET", "HEAD"].map(is_read).into_iter().collect())
+    let method_matcher = |method| json!({ "name": ":method", "string_match": { "exact": method } });
+    let retries_only_reads = is_retried(call) && call.retry.idempotent_only;
+    retries_only_reads.then(|| ["GET", "HEAD"].map(method_matcher).into_iter().collect())
 }
 
 fn limit(call: &Call) -> Map {
@@ -549,12 +561,12 @@ fn limit(call: &Call) -> Map {
         .with_comment("max_tokens", bucket.capacity, "limit")
         .with("tokens_per_fill", bucket.tokens)
         .with("fill_interval", seconds(bucket.interval));
-    let always = json!({ "default_value": { "numerator": 100 } });
+    let all_requests = json!({ "default_value": { "numerator": 100 } });
     let limit = Map::default()
         .with("@type", RATE_LIMIT_FILTER)
         .with("stat_prefix", "limit")
         .with("token_bucket", tokens)
-        .with("filter_enabled", always.clone())
-        .with("filter_enforced", always);
+        .with("filter_enabled", all_requests.clone())
+        .with("filter_enforced", all_requests);
     Map::default().with("envoy.filters.http.local_ratelimit", limit)
 }

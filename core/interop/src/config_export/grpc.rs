@@ -1,4 +1,4 @@
-//! gRPC: a service config for each channel. JSON has no comments, so the comments become notes.
+//! Exports a gRPC service config for each channel. JSON has no comments, so explanations are returned as separate notes.
 
 use std::collections::BTreeSet;
 
@@ -32,7 +32,7 @@ const DIFFERENCES: &[Difference] = &[
         |call| {
             total_timeout(call)
                 .0
-                .is_some_and(|time| time <= Span::from_millis(1000))
+                .is_some_and(|timeout| timeout <= Span::from_millis(1000))
         },
         "timeout, deadline: Python's grpcio fails every call if the service config's timeout is 1 s or less (grpc/grpc#34547); pass the timeout to each call instead",
     ),
@@ -40,7 +40,7 @@ const DIFFERENCES: &[Difference] = &[
         |call| {
             total_timeout(call)
                 .0
-                .is_some_and(|time| time > Span::from_millis(1000))
+                .is_some_and(|timeout| timeout > Span::from_millis(1000))
         },
         "timeout, deadline: Python's grpcio ends calls up to 1 s before the service config's timeout (grpc/grpc#34547)",
     ),
@@ -167,7 +167,7 @@ fn channel(policies: &Policies) -> Map {
             policies.knows("balance").then(|| balancers(call)),
             "balance",
         )
-        .with("methodConfig", Yaml::List(vec![method(call)]))
+        .with("methodConfig", Yaml::List(vec![method_config(call)]))
         .with("retryThrottling", throttling(call))
 }
 
@@ -182,21 +182,21 @@ fn throttling(call: &Call) -> Map {
 
 /// Load-balancing policies in order of preference. A client uses the first that it supports.
 fn balancers(call: &Call) -> Value {
-    let turns = json!({ "round_robin": {} });
+    let round_robin = json!({ "round_robin": {} });
     match call.balance {
         Balance::Random
         | Balance::RoundRobin
         | Balance::Nearest
         | Balance::Weighted
-        | Balance::ConsistentHash => json!([turns]),
+        | Balance::ConsistentHash => json!([round_robin]),
         Balance::TwoChoices | Balance::LeastOutstanding => {
-            json!([{ "least_request_experimental": { "choiceCount": 2 } }, turns])
+            json!([{ "least_request_experimental": { "choiceCount": 2 } }, round_robin])
         }
     }
 }
 
-fn method(call: &Call) -> Map {
-    let (time, why) = total_timeout(call);
+fn method_config(call: &Call) -> Map {
+    let (timeout, comment) = total_timeout(call);
     let (hedging, retries) = match &call.hedge {
         Some(hedge) => (hedging(hedge), Map::default()),
         None => (Map::default(), retries(call)),
@@ -204,17 +204,17 @@ fn method(call: &Call) -> Map {
     // A name without a service matches every method.
     Map::default()
         .with("name", json!([{}]))
-        .with_comment("timeout", time.map(seconds), why)
+        .with_comment("timeout", timeout.map(seconds), comment)
         .with("hedgingPolicy", hedging)
         .with("retryPolicy", retries)
 }
 
 /// The timeout for all attempts together, and the policies that it comes from.
 fn total_timeout(call: &Call) -> (Option<Span>, &'static str) {
-    let for_all_attempts = |timeout| timeout * u64::from(call.retry.attempts);
+    let multiply_by_attempts = |timeout| timeout * u64::from(call.retry.attempts);
     match call.deadline {
         None if is_retried(call) => (
-            call.timeout.map(for_all_attempts),
+            call.timeout.map(multiply_by_attempts),
             "total timeout for all retry.attempts",
         ),
         Some(deadline) if is_retried(call) => (Some(deadline), "deadline"),
@@ -243,9 +243,9 @@ fn retries(call: &Call) -> Map {
 fn backoff(call: &Call) -> Map {
     let retry = &call.retry;
     if !backs_off(call) {
-        let why = "retry.backoff: the shortest backoff that gRPC allows";
+        let comment = "retry.backoff: the shortest backoff that gRPC allows";
         return Map::default()
-            .with_comment("initialBackoff", "0.001s", why)
+            .with_comment("initialBackoff", "0.001s", comment)
             .with("maxBackoff", "0.001s")
             .with("backoffMultiplier", 1);
     }
@@ -258,12 +258,18 @@ fn backoff(call: &Call) -> Map {
 
 /// The retryable status codes.
 fn retryable_codes(call: &Call) -> Vec<&'static str> {
-    let codes: BTreeSet<_> = call.retry.on.iter().copied().filter_map(code).collect();
+    let codes: BTreeSet<_> = call
+        .retry
+        .on
+        .iter()
+        .copied()
+        .filter_map(status_code)
+        .collect();
     codes.into_iter().collect()
 }
 
-fn code(failed: Failed) -> Option<&'static str> {
-    match failed {
+fn status_code(failure: Failed) -> Option<&'static str> {
+    match failure {
         Failed::Error => Some("INTERNAL"),
         Failed::Rejected
         | Failed::Refused

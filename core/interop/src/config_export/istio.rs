@@ -1,4 +1,4 @@
-//! Istio: a `DestinationRule` for each call and a `VirtualService` for each callee.
+//! Exports Istio resources: a `DestinationRule` for each call and a `VirtualService` for each callee.
 
 use std::collections::BTreeMap;
 
@@ -84,15 +84,18 @@ fn trips_on_failure_rate(call: &Call) -> bool {
         .is_some_and(|breaker| breaker.rate.is_some())
 }
 
-fn write(all: &[Policies]) -> Export {
+fn write(all_calls: &[Policies]) -> Export {
     let mut callees: BTreeMap<&str, Vec<&Policies>> = BTreeMap::new();
-    for policies in all {
+    for policies in all_calls {
         callees.entry(&policies.callee).or_default().push(policies);
     }
     let services = callees
         .iter()
         .map(|(callee, calls)| virtual_service(callee, calls));
-    let resources = all.iter().filter_map(destination_rule).chain(services);
+    let resources = all_calls
+        .iter()
+        .filter_map(destination_rule)
+        .chain(services);
     let texts: Vec<_> = resources.map(|resource| resource.text()).collect();
     Export {
         text: texts.join("---\n"),
@@ -115,66 +118,67 @@ fn duration(span: Span) -> String {
 
 fn destination_rule(policies: &Policies) -> Option<Map> {
     let call = &policies.call;
-    let simple = Map::default().with_comment(
+    let load_balancer = Map::default().with_comment(
         "simple",
         policies.knows("balance").then(|| balance(call)),
         "balance",
     );
     let policy = Map::default()
-        .with("loadBalancer", simple)
-        .with("connectionPool", pool(policies))
+        .with("loadBalancer", load_balancer)
+        .with("connectionPool", connection_pool(policies))
         .with("outlierDetection", outliers(policies))
         .with("retryBudget", retry_budget(call));
     if policy.is_empty() {
         return None;
     }
-    let caller = json!({ "matchLabels": { "app": policies.caller } });
+    let caller_selector = json!({ "matchLabels": { "app": policies.caller } });
     let spec = Map::default()
         .with("host", policies.callee.as_str())
-        .with("workloadSelector", caller)
+        .with("workloadSelector", caller_selector)
         .with("trafficPolicy", policy);
     Some(resource("DestinationRule", &policies.name, spec))
 }
 
-fn pool(policies: &Policies) -> Map {
+fn connection_pool(policies: &Policies) -> Map {
     let call = &policies.call;
     let bulkhead = call.bulkhead.as_ref();
     let permits = bulkhead.map(|bulkhead| bulkhead.permits);
     let (connections, source) = max_connections(call).unzip();
-    let (queue, why) = match bulkhead {
+    let (queue, queue_comment) = match bulkhead {
         Some(bulkhead) => (Some(bulkhead.queue.max(1)), QUEUE_COMMENT),
         None => (connections.map(|_| u32::MAX / 2), "no limit"),
     };
-    let (connect, reason) = connect_timeout(policies, single_attempt_timeout(call).0);
+    let (timeout, timeout_comment) = connect_timeout(policies, single_attempt_timeout(call).0);
     let tcp = Map::default()
-        .with_comment("connectTimeout", connect.map(duration), reason)
+        .with_comment("connectTimeout", timeout.map(duration), timeout_comment)
         .with_comment("maxConnections", connections, source.unwrap_or_default());
     let http = Map::default()
         .with_comment("http2MaxRequests", permits, "bulkhead.permits")
-        .with_comment("http1MaxPendingRequests", queue, why);
+        .with_comment("http1MaxPendingRequests", queue, queue_comment);
     Map::default().with("http", http).with("tcp", tcp)
 }
 
-/// Istio never sets Envoy's `always_eject_one_host`, so the percentage must cover one instance. Zero would mean the default.
+/// Istio never sets Envoy's `always_eject_one_host`, so the percentage must be large enough to eject one instance. The minimum is 1, because Istio
+/// replaces 0 with its default.
 fn max_ejection_percent(eject: &Eject, replicas: Option<u64>) -> (u64, &'static str) {
-    let configured = (percent(eject.most) as u64).max(1);
+    let configured_percent = (percent(eject.most) as u64).max(1);
     match replicas
         .filter(|count| *count > 1 && eject.always_one)
         .map(|count| 100_u64.div_ceil(count))
     {
-        Some(per_instance) if per_instance > configured => (
+        Some(per_instance) if per_instance > configured_percent => (
             per_instance,
             "eject.most, raised so that one instance can be ejected",
         ),
-        _ => (configured, "eject.most"),
+        _ => (configured_percent, "eject.most"),
     }
 }
 
 fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
     if let Some(eject) = &call.eject {
-        let (max_percent, why) = max_ejection_percent(eject, *replicas);
+        let (max_percent, comment) = max_ejection_percent(eject, *replicas);
         let (interval, interval_source) = sweep_interval(eject);
-        let (panic, panic_source) = panic_threshold(eject);
+        let (panic_percent, panic_source) = panic_threshold(eject);
         let threshold = if counts_errors(eject) {
             Map::default().with_comment("consecutive5xxErrors", eject.failures, "eject.failures")
         } else {
@@ -185,8 +189,8 @@ fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
         return threshold
             .with_comment("baseEjectionTime", duration(eject.lasts), "eject.lasts")
             .with_comment("interval", duration(interval), interval_source)
-            .with_comment("minHealthPercent", panic as u32, panic_source)
-            .with_comment("maxEjectionPercent", max_percent, why);
+            .with_comment("minHealthPercent", panic_percent as u32, panic_source)
+            .with_comment("maxEjectionPercent", max_percent, comment);
     }
     let Some(breaker) = call
         .breaker
@@ -208,7 +212,7 @@ fn outliers(Policies { call, replicas, .. }: &Policies) -> Map {
 
 fn retry_budget(call: &Call) -> Map {
     let retry = &call.retry;
-    let (share, why) = match (&retry.active, &retry.budget) {
+    let (ratio, comment) = match (&retry.active, &retry.budget) {
         (Some(active), _) => (active.share, "retry.active.share"),
         (None, Some(budget)) => (budget.ratio, "retry.budget.ratio"),
         (None, None) => return Map::default(),
@@ -221,20 +225,20 @@ fn retry_budget(call: &Call) -> Map {
         other => other,
     };
     Map::default()
-        .with_comment("percent", percent(share), why)
+        .with_comment("percent", percent(ratio), comment)
         .with_comment("minRetryConcurrency", minimum, source)
 }
 
 fn virtual_service(callee: &str, calls: &[&Policies]) -> Map {
-    let others = Map::default().with_comment(
+    let default_route = Map::default().with_comment(
         "route",
         destination(callee),
         "default route for callers without policies",
     );
     let is_imported = calls.iter().any(|policies| policies.unknown.is_some());
-    let others = others.with("retries", retries(&Call::default(), !is_imported));
+    let default_route = default_route.with("retries", retries(&Call::default(), !is_imported));
     let routes = calls.iter().map(|policies| route(policies));
-    let routes: Yaml = routes.chain([others]).collect();
+    let routes: Yaml = routes.chain([default_route]).collect();
     let spec = Map::default()
         .with("hosts", json!([callee]))
         .with("http", routes);
@@ -247,21 +251,21 @@ fn destination(callee: &str) -> Value {
 
 fn route(policies: &Policies) -> Map {
     let call = &policies.call;
-    let (whole, why) = total_timeout(call);
-    let caller = json!([{ "sourceLabels": { "app": policies.caller } }]);
+    let (timeout, comment) = total_timeout(call);
+    let caller_match = json!([{ "sourceLabels": { "app": policies.caller } }]);
     Map::default()
         .with("name", policies.name.as_str())
-        .with("match", caller)
+        .with("match", caller_match)
         .with("route", destination(&policies.callee))
-        .with_comment("timeout", whole.map(duration), why)
+        .with_comment("timeout", timeout.map(duration), comment)
         .with("retries", retries(call, policies.knows("retry")))
 }
 
-fn retries(call: &Call, is_known: bool) -> Map {
+fn retries(call: &Call, overrides_default: bool) -> Map {
     if !is_retried(call) {
         return Map::default().with_comment(
             "attempts",
-            is_known.then_some(0),
+            overrides_default.then_some(0),
             "no retries; Istio's default is 2",
         );
     }

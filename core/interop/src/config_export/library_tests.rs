@@ -1,4 +1,4 @@
-//! Exports for resilience4j and Polly keep a policy or state the difference, and import without notes.
+//! Tests that resilience4j and Polly exports either preserve each policy or report the difference, and can be imported again without notes.
 
 use netsplit_base::params::{Field, Issues, Path};
 use netsplit_model::presets;
@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use super::{Format, export, export_call};
 use crate::config_import::import;
 
-fn exported(call: &Value, format: Format) -> String {
+fn export_text(call: &Value, format: Format) -> String {
     let call = Call::read(call, &Path::root(), &mut Issues::default()).unwrap();
     export_call("a->b", &call, format).text
 }
 
 fn round_trip(call: &Value, format: Format) -> Value {
-    let import = import(&exported(call, format), format).unwrap();
+    let import = import(&export_text(call, format), format).unwrap();
     assert!(import.notes.is_empty(), "{:?}", import.notes);
     import.policies.into_values().next().unwrap()
 }
@@ -39,13 +39,13 @@ fn a_count_window_is_kept_or_reported() {
     });
     let call = json!({ "breaker": breaker });
     assert_eq!(round_trip(&call, Format::Resilience4j), call);
-    assert!(exported(&call, Format::Polly).contains("- breaker.rate.calls: no equivalent"));
+    assert!(export_text(&call, Format::Polly).contains("- breaker.rate.calls: no equivalent"));
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn exported_labs_import_without_notes() {
-    let mut imported = 0;
+    let mut import_count = 0;
     for preset in presets::all() {
         for (format, marker) in [
             (Format::Resilience4j, "instances:"),
@@ -55,9 +55,9 @@ fn exported_labs_import_without_notes() {
             if text.contains(marker) {
                 let notes = import(&text, format).unwrap().notes;
                 assert!(notes.is_empty(), "{} {format:?}: {notes:?}", preset.id);
-                imported += 1;
+                import_count += 1;
             }
         }
     }
-    assert!(imported > 20);
+    assert!(import_count > 20);
 }

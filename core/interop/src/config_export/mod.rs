@@ -1,7 +1,7 @@
 //! Exports call policies as product configuration, so that a simulated design can be tried on a real system.
 //!
-//! Each value names the policy that it comes from. Policies that a product lacks or interprets differently are reported in comments, or
-//! in separate notes if the format has no comments.
+//! Each exported value has a comment that names the policy it comes from. Policies that a product lacks or interprets differently are reported in
+//! comments, or in separate notes if the format has no comments.
 
 mod assumed;
 mod envoy;
@@ -80,7 +80,7 @@ const TIED_HEDGING: Difference = (
 );
 
 /// Differences that apply to every product.
-const ALL_PRODUCTS: &[Difference] = &[
+const COMMON_DIFFERENCES: &[Difference] = &[
     (
         |call| {
             let breaker = call.breaker.as_ref();
@@ -130,7 +130,7 @@ const IN_PROCESS_DIFFERENCES: &[Difference] = &[
     ),
 ];
 
-/// For libraries that wrap a call without picking the instance.
+/// Differences of libraries that wrap a call but do not choose the callee's instance.
 const LIBRARY_DIFFERENCES: &[Difference] = &[(
     |call| call.retry.host != RetryHost::Other,
     "retry.host: no equivalent; the client's load balancer picks the instance",
@@ -144,14 +144,14 @@ struct Product {
     about: &'static [&'static str],
     /// The product's differences from the simulation.
     differences: &'static [&'static [Difference]],
-    /// Whether the export of a call has the effect of the extension key at a path.
+    /// Returns whether the exported configuration of a call reproduces the extension key at the given path.
     has_extension: fn(&Call, &str) -> bool,
     /// Writes the policies of all calls.
     write: fn(&[Policies]) -> Export,
 }
 
-/// The policies whose defaults an export writes out, because a product has other defaults.
-const OVERRIDES: [&str; 4] = ["balance", "bulkhead", "deadline", "retry"];
+/// Policies that are exported even at their default values, because the products' defaults differ from Netsplit's.
+const ALWAYS_EXPORTED_POLICIES: [&str; 4] = ["balance", "bulkhead", "deadline", "retry"];
 
 const NO_POLICIES_NOTE: &str = "This scenario has no policies on its calls (timeouts, retries, limits or circuit breakers), so there is nothing to export.";
 
@@ -174,24 +174,32 @@ pub fn export_selected(
     format: Format,
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<Export, Issues> {
-    let (known, omitted) = assumed::remove(document, is_selected)?;
-    let mut calls = policies::of(&*known.scenario()?);
+    let (exportable_document, omission_remarks) = assumed::remove(document, is_selected)?;
+    let mut calls = policies::of(&*exportable_document.scenario()?);
     calls.retain(|policies| is_selected(&policies.called));
-    for policies in calls.iter_mut().filter(|_| known.has_provenance()) {
+    for policies in calls
+        .iter_mut()
+        .filter(|_| exportable_document.has_provenance())
+    {
         let is_unknown = |key: &&str| {
             let path = format!("calls.{}.{key}", policies.called);
-            known.get(&path).is_none() && known.is_assumed(&path)
+            exportable_document.get(&path).is_none() && exportable_document.is_assumed(&path)
         };
-        policies.unknown = Some(OVERRIDES.into_iter().filter(is_unknown).collect());
+        policies.unknown = Some(
+            ALWAYS_EXPORTED_POLICIES
+                .into_iter()
+                .filter(is_unknown)
+                .collect(),
+        );
     }
-    Ok(format.product().export(&calls, omitted))
+    Ok(format.product().export(&calls, omission_remarks))
 }
 
 /// Exports the policies (timeouts, retries and so on) of one call in `format`.
-pub fn export_call(called: &str, call: &Call, format: Format) -> Export {
+pub fn export_call(call_name: &str, call: &Call, format: Format) -> Export {
     format
         .product()
-        .export(&policies::of_call(called, call), Vec::new())
+        .export(&policies::of_call(call_name, call), Vec::new())
 }
 
 impl Format {
@@ -236,19 +244,19 @@ impl FromStr for Format {
 
 impl Product {
     /// Exports the policies. Remarks become header comments, or notes if the format has no comments.
-    fn export(&self, calls: &[Policies], omitted: Vec<String>) -> Export {
+    fn export(&self, calls: &[Policies], omission_remarks: Vec<String>) -> Export {
         let mut remarks = self.remarks(calls);
-        remarks.extend(omitted);
+        remarks.extend(omission_remarks);
         let Export { text, notes } = (self.write)(calls);
-        let Some(mark) = self.comment else {
+        let Some(comment_prefix) = self.comment else {
             remarks.extend(notes);
             return Export {
                 text,
                 notes: remarks,
             };
         };
-        let comment = |line: &String| format!("{mark} {line}\n");
-        let text = remarks.iter().map(comment).collect::<String>() + &text;
+        let to_comment = |line: &String| format!("{comment_prefix} {line}\n");
+        let text = remarks.iter().map(to_comment).collect::<String>() + &text;
         Export { text, notes }
     }
 
@@ -259,8 +267,8 @@ impl Product {
         }
         let mut remarks: Vec<_> = self.about.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
-        let differences = differences.chain(ALL_PRODUCTS);
-        let extensions = calls.iter().filter_map(|policies| {
+        let differences = differences.chain(COMMON_DIFFERENCES);
+        let extension_remarks = calls.iter().filter_map(|policies| {
             let mut paths = policies.extensions.clone();
             paths.retain(|path| !(self.has_extension)(&policies.call, path));
             (!paths.is_empty())
@@ -268,7 +276,7 @@ impl Product {
         });
         let mut sentences = differences
             .filter_map(|difference| describe_difference(difference, calls))
-            .chain(extensions)
+            .chain(extension_remarks)
             .peekable();
         if sentences.peek().is_some() {
             remarks.push("Differences from the simulation:".to_owned());

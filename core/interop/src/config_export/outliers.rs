@@ -1,4 +1,4 @@
-//! Outlier detection and health checks of Envoy, with the parts that Istio shares.
+//! Exports Envoy's outlier detection and health checks. The Istio exporter shares some of these functions.
 
 use netsplit_base::params::Share;
 use netsplit_base::time::Span;
@@ -39,15 +39,15 @@ const GATEWAY_FAILURES: [Failed; 8] = [
 ];
 
 fn counts_other_failures(eject: &Eject) -> bool {
-    let is_known =
+    let is_supported =
         |failure: &Failed| GATEWAY_FAILURES.contains(failure) || *failure == Failed::Error;
-    !eject.on.iter().all(is_known)
+    !eject.on.iter().all(is_supported)
         || !GATEWAY_FAILURES
             .iter()
             .all(|failure| eject.on.contains(failure))
 }
 
-/// Whether HTTP 500 counts, and not only gateway errors.
+/// Whether outlier detection counts HTTP 500 as a failure, in addition to gateway errors.
 pub(super) fn counts_errors(eject: &Eject) -> bool {
     eject.on.contains(&Failed::Error)
 }
@@ -60,7 +60,7 @@ pub(super) fn panic_threshold(eject: &Eject) -> (f64, &'static str) {
     }
 }
 
-/// The interval between sweeps, and its source.
+/// The interval between outlier detection sweeps, and the policy that it comes from.
 pub(super) fn sweep_interval(eject: &Eject) -> (Span, &'static str) {
     match eject.interval {
         Some(interval) => (interval, "eject.interval"),
@@ -73,7 +73,7 @@ pub(super) fn sweep_interval(eject: &Eject) -> (Span, &'static str) {
 
 /// By default, Envoy ignores ejections once half of the hosts are ejected, and applies each ejection up to 1 s late.
 pub(super) fn common_lb_config(call: &Call) -> Map {
-    let (panic, why) = match (&call.eject, &call.breaker, &call.health_check) {
+    let (panic_percent, comment) = match (&call.eject, &call.breaker, &call.health_check) {
         (Some(eject), ..) => panic_threshold(eject),
         (None, Some(_), _) => (
             0.0,
@@ -83,7 +83,11 @@ pub(super) fn common_lb_config(call: &Call) -> Map {
         (None, None, None) => return Map::default(),
     };
     Map::default()
-        .with_comment("healthy_panic_threshold", json!({ "value": panic }), why)
+        .with_comment(
+            "healthy_panic_threshold",
+            json!({ "value": panic_percent }),
+            comment,
+        )
         .with_comment(
             "update_merge_window",
             "0s",
@@ -91,12 +95,12 @@ pub(super) fn common_lb_config(call: &Call) -> Map {
         )
 }
 
-/// Whether the health check needs another panic threshold than outlier detection.
+/// Whether the health check and outlier detection have different panic thresholds.
 pub(super) fn has_two_panic_thresholds(call: &Call) -> bool {
-    let of_eject = call.eject.as_ref().map(|eject| eject.panic);
-    let exported = of_eject.or(call.breaker.as_ref().map(|_| Some(Share(0.0))));
-    let mut both = call.health_check.iter().zip(exported);
-    both.any(|(check, exported)| exported != Some(check.panic))
+    let ejection_threshold = call.eject.as_ref().map(|eject| eject.panic);
+    let exported_threshold = ejection_threshold.or(call.breaker.as_ref().map(|_| Some(Share(0.0))));
+    let mut pairs = call.health_check.iter().zip(exported_threshold);
+    pairs.any(|(check, threshold)| threshold != Some(check.panic))
 }
 
 pub(super) fn health_checks(call: &Call) -> Yaml {
@@ -131,9 +135,9 @@ fn ejection(eject: &Eject) -> Map {
             .with_comment("enforcing_consecutive_gateway_failure", 100, "eject.on")
             .with("enforcing_consecutive_5xx", 0)
     };
-    // Envoy rejects a base above the maximum.
+    // Envoy rejects a base ejection time above the maximum ejection time.
     let base = eject.lasts.min(eject.longest);
-    let (interval, why) = sweep_interval(eject);
+    let (interval, comment) = sweep_interval(eject);
     threshold
         .with_comment("base_ejection_time", seconds(base), "eject.lasts")
         .with_comment("max_ejection_time", seconds(eject.longest), "eject.longest")
@@ -147,7 +151,7 @@ fn ejection(eject: &Eject) -> Map {
             eject.always_one,
             "eject.always_one",
         )
-        .with_comment("interval", seconds(interval), why)
+        .with_comment("interval", seconds(interval), comment)
 }
 
 pub(super) fn outliers(call: &Call) -> Map {
@@ -162,10 +166,10 @@ pub(super) fn outliers(call: &Call) -> Map {
     let Some(breaker) = &call.breaker else {
         return Map::default();
     };
-    let open = seconds(breaker.open);
+    let open_duration = seconds(breaker.open);
     trip_condition(call)
-        .with_comment("base_ejection_time", open.as_str(), "breaker.open")
-        .with_comment("max_ejection_time", open, "constant ejection time")
+        .with_comment("base_ejection_time", open_duration.as_str(), "breaker.open")
+        .with_comment("max_ejection_time", open_duration, "constant ejection time")
         .with("max_ejection_percent", 100)
         .and(no_success_rate)
 }
@@ -181,7 +185,7 @@ fn trip_condition(call: &Call) -> Map {
             .with_comment("consecutive_5xx", breaker.failures, "breaker.failures")
             .with_comment("interval", interval, EXPIRY_COMMENT);
     };
-    let share = percent(rate.failures).max(1.0) as u32;
+    let failure_percent = percent(rate.failures).max(1.0) as u32;
     let min_requests = rate.minimum;
     Map::default()
         .with("enforcing_consecutive_5xx", 0)
@@ -189,7 +193,7 @@ fn trip_condition(call: &Call) -> Map {
         .with("failure_percentage_minimum_hosts", 1)
         .with_comment(
             "failure_percentage_threshold",
-            share,
+            failure_percent,
             "breaker.rate.failures",
         )
         .with_comment(
@@ -200,10 +204,10 @@ fn trip_condition(call: &Call) -> Map {
         .with_comment("interval", seconds(rate.window), "breaker.rate.window")
 }
 
-/// The comment on an [`expiry_interval`].
+/// The comment exported next to an [`expiry_interval`].
 pub(super) const EXPIRY_COMMENT: &str = "how often ejections are checked for expiry";
 
 /// The interval between checks for expired ejections.
-pub(super) fn expiry_interval(open: Span) -> Span {
-    open.scaled(0.1).max(Span::from_millis(10))
+pub(super) fn expiry_interval(ejection_time: Span) -> Span {
+    ejection_time.scaled(0.1).max(Span::from_millis(10))
 }

@@ -1,4 +1,4 @@
-//! Policies of a call, read from the scenario once for all products.
+//! Reads each call's policies from the scenario, in a form that all exporters share.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
@@ -45,21 +45,21 @@ pub(super) fn of(scenario: &Scenario) -> Vec<Policies> {
     let calls = scenario.calls.iter();
     let mut named_calls =
         named_policies(&nodes, calls.map(|(called, call)| (called.as_str(), call)));
-    let written = scenario.write();
+    let scenario_json = scenario.write();
     for policies in &mut named_calls {
         let (_, callee) = policies.called.split_once("->").unwrap_or_default();
-        policies.replicas = written["nodes"][callee]["replicas"].as_u64();
-        let whole = WholeCall::of(scenario, &policies.called);
-        policies.extensions = whole.extension_paths();
-        policies.connect_timeout = whole.keys.connections.connect_timeout;
+        policies.replicas = scenario_json["nodes"][callee]["replicas"].as_u64();
+        let whole_call = WholeCall::of(scenario, &policies.called);
+        policies.extensions = whole_call.extension_paths();
+        policies.connect_timeout = whole_call.keys.connections.connect_timeout;
     }
     named_calls
 }
 
-/// One call, if it has policies.
-pub(super) fn of_call(called: &str, call: &Call) -> Vec<Policies> {
-    let nodes: Vec<_> = called.split("->").collect();
-    named_policies(&nodes, iter::once((called, call)))
+/// The policies of a single call; empty if the call has none.
+pub(super) fn of_call(call_name: &str, call: &Call) -> Vec<Policies> {
+    let nodes: Vec<_> = call_name.split("->").collect();
+    named_policies(&nodes, iter::once((call_name, call)))
 }
 
 fn named_policies<'a>(
@@ -67,14 +67,14 @@ fn named_policies<'a>(
     calls: impl Iterator<Item = (&'a str, &'a Call)>,
 ) -> Vec<Policies> {
     let hosts = hosts(nodes);
-    let mut taken = BTreeSet::new();
+    let mut used_names = BTreeSet::new();
     let policies = calls.filter_map(|(called, call)| {
         let (caller, callee) = called.split_once("->")?;
         let (caller, callee) = (hosts.get(caller)?.clone(), hosts.get(callee)?.clone());
-        let call = Some(effective(call)).filter(|call| *call != Call::default())?;
+        let call = Some(effective_policies(call)).filter(|call| *call != Call::default())?;
         Some(Policies {
             called: called.to_owned(),
-            name: unique_name(&format!("{caller}-to-{callee}"), &mut taken),
+            name: unique_name(&format!("{caller}-to-{callee}"), &mut used_names),
             caller,
             callee,
             replicas: None,
@@ -88,7 +88,7 @@ fn named_policies<'a>(
 }
 
 /// The call without disabled policies and without message sizes, which are not policies.
-fn effective(call: &Call) -> Call {
+fn effective_policies(call: &Call) -> Call {
     let Call {
         request_size,
         response_size,
@@ -107,24 +107,31 @@ fn effective(call: &Call) -> Call {
     }
 }
 
-/// A host for each node: letters, digits and hyphens, with no hyphen at either end.
+/// Assigns each node a unique host name of letters, digits and hyphens, with no hyphen at either end.
 fn hosts<'a>(names: &[&'a str]) -> BTreeMap<&'a str, String> {
-    let mut taken = BTreeSet::new();
-    let host = |name: &str| {
-        let plain = name.replace('_', "-");
-        let plain = plain.trim_matches('-');
-        unique_name(if plain.is_empty() { "node" } else { plain }, &mut taken)
+    let mut used_names = BTreeSet::new();
+    let to_host_name = |name: &str| {
+        let host_name = name.replace('_', "-");
+        let host_name = host_name.trim_matches('-');
+        unique_name(
+            if host_name.is_empty() {
+                "node"
+            } else {
+                host_name
+            },
+            &mut used_names,
+        )
     };
-    let hosts: Vec<_> = names.iter().copied().map(host).collect();
+    let hosts: Vec<_> = names.iter().copied().map(to_host_name).collect();
     names.iter().copied().zip(hosts).collect()
 }
 
 /// Appends a number to the name if it is already taken.
-fn unique_name(name: &str, taken: &mut BTreeSet<String>) -> String {
-    let numbered = (2..).map(|number: u32| format!("{name}-{number}"));
-    let mut names = iter::once(name.to_owned()).chain(numbered);
-    let free = names.find(|name| taken.insert(name.clone()));
-    free.unwrap_or_default()
+fn unique_name(name: &str, used_names: &mut BTreeSet<String>) -> String {
+    let numbered_names = (2..).map(|number: u32| format!("{name}-{number}"));
+    let mut names = iter::once(name.to_owned()).chain(numbered_names);
+    let unused_name = names.find(|name| used_names.insert(name.clone()));
+    unused_name.unwrap_or_default()
 }
 
 /// True if failed attempts are retried.
@@ -147,7 +154,7 @@ pub(super) fn retries_local_rejections(call: &Call) -> bool {
     is_retried(call)
         && local_rejections
             .iter()
-            .any(|failed| call.retry.on.contains(failed))
+            .any(|failure| call.retry.on.contains(failure))
 }
 
 /// True if a retry honours the `Retry-After` of a rate-limited response.
@@ -212,8 +219,8 @@ pub(super) fn statuses(call: &Call) -> Vec<u16> {
 }
 
 /// The HTTP status of a failure; `None` if there is no response.
-fn status(failed: Failed) -> Option<u16> {
-    match failed {
+fn status(failure: Failed) -> Option<u16> {
+    match failure {
         Failed::BadRequest => Some(400),
         Failed::Unauthorized => Some(401),
         Failed::Forbidden => Some(403),
@@ -270,16 +277,16 @@ pub(super) fn bucket(call: &Call) -> Option<Bucket> {
 /// A bucket that gains `tokens` every `seconds`. The refill interval is scaled up to the minimum, and to whole milliseconds if possible.
 fn token_bucket(capacity: u32, tokens: u32, seconds: f64, queue: u32) -> Bucket {
     let min_multiple = (MIN_REFILL_SECONDS / seconds).ceil().max(1.0) as u32;
-    let interval = |times: u32| Span::from_secs(seconds * f64::from(times));
-    let is_round = |times: &u32| interval(*times).0.is_multiple_of(1_000_000);
-    let times = (min_multiple..min_multiple * 4)
-        .find(is_round)
+    let interval = |multiple: u32| Span::from_secs(seconds * f64::from(multiple));
+    let is_whole_millis = |multiple: &u32| interval(*multiple).0.is_multiple_of(1_000_000);
+    let multiple = (min_multiple..min_multiple * 4)
+        .find(is_whole_millis)
         .unwrap_or(min_multiple);
-    let tokens = tokens.saturating_mul(times);
+    let tokens = tokens.saturating_mul(multiple);
     Bucket {
         capacity: capacity.max(tokens),
         tokens,
-        interval: interval(times),
+        interval: interval(multiple),
         queue,
     }
 }

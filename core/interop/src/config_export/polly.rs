@@ -1,4 +1,4 @@
-//! Polly: C# that registers a pipeline for each call. Code, since Polly itself reads no configuration.
+//! Exports C# code that registers a Polly pipeline for each call. The output is code because Polly reads no configuration files.
 
 use std::fmt::Display;
 
@@ -121,19 +121,19 @@ const DIFFERENCES: &[Difference] = &[
     ),
 ];
 
-/// Whether a value is below the range that Polly accepts.
+/// Whether any timeout or circuit breaker setting of the call is below Polly's minimum.
 fn is_below_minimum(call: &Call) -> bool {
     let mut timeouts = call.timeout.into_iter().chain(call.deadline);
-    timeouts.any(|time| time < MIN_TIMEOUT)
+    timeouts.any(|timeout| timeout < MIN_TIMEOUT)
         || call.breaker.as_ref().is_some_and(|breaker| {
             let rate = breaker.rate.as_ref();
-            breaker.open < MIN_BREAK
-                || rate.is_some_and(|rate| rate.window < MIN_BREAK || rate.minimum < 2)
+            breaker.open < MIN_BREAKER_DURATION
+                || rate.is_some_and(|rate| rate.window < MIN_BREAKER_DURATION || rate.minimum < 2)
         })
 }
 
 const MIN_TIMEOUT: Span = Span::from_millis(10);
-const MIN_BREAK: Span = Span::from_millis(500);
+const MIN_BREAKER_DURATION: Span = Span::from_millis(500);
 
 const PREAMBLE: &str = "\
 using System;
@@ -161,13 +161,13 @@ var pipelines = new ResiliencePipelineRegistry<string>();
 const RETRY_AFTER: &str =
     "args => new ValueTask<TimeSpan?>(args.Outcome.Result?.Headers.RetryAfter?.Delta)";
 
-/// Properties of an object, each with the policy that it comes from.
+/// The lines of a C# object initializer. Each property has a comment that names the policy it comes from.
 #[derive(Default)]
 struct Properties(String);
 
 impl Properties {
-    fn with(self, name: &str, value: impl Display, why: &str) -> Self {
-        Self(self.0 + &format!("        {name} = {value}, // {why}\n"))
+    fn with(self, name: &str, value: impl Display, comment: &str) -> Self {
+        Self(self.0 + &format!("        {name} = {value}, // {comment}\n"))
     }
 
     /// The builder call that adds a strategy with these properties.
@@ -177,16 +177,16 @@ impl Properties {
     }
 }
 
-/// The strategies, outermost first. Those after the retry apply to each attempt.
+/// The Polly strategies, outermost first. Strategies listed after `retry` apply to each attempt.
 const STRATEGIES: [fn(&Call) -> Option<String>; 8] = [
     fallback, deadline, retry, hedging, limiter, bulkhead, breaker, timeout,
 ];
 
 fn write(calls: &[Policies]) -> Export {
     let pipelines: String = calls.iter().filter_map(pipeline).collect();
-    let beginning = if pipelines.is_empty() { "" } else { PREAMBLE };
+    let preamble = if pipelines.is_empty() { "" } else { PREAMBLE };
     Export {
-        text: format!("{beginning}{pipelines}"),
+        text: format!("{preamble}{pipelines}"),
         notes: Vec::new(),
     }
 }
@@ -196,10 +196,10 @@ fn pipeline(Policies { called, call, .. }: &Policies) -> Option<String> {
         .iter()
         .filter_map(|strategy| strategy(call))
         .collect();
-    let begins = format!(
+    let registration = format!(
         "\npipelines.TryAddBuilder<HttpResponseMessage>(\"{called}\", (builder, _) => builder\n"
     );
-    (!strategies.is_empty()).then(|| format!("{begins}{strategies});\n"))
+    (!strategies.is_empty()).then(|| format!("{registration}{strategies});\n"))
 }
 
 fn time(span: Span) -> String {
@@ -207,9 +207,9 @@ fn time(span: Span) -> String {
 }
 
 /// A timeout strategy. Polly rejects timeouts below 10 ms.
-fn timeout_strategy(span: Option<Span>, why: &str) -> Option<String> {
+fn timeout_strategy(span: Option<Span>, comment: &str) -> Option<String> {
     let time = time(span?.max(MIN_TIMEOUT));
-    Some(format!("    .AddTimeout({time}) // {why}\n"))
+    Some(format!("    .AddTimeout({time}) // {comment}\n"))
 }
 
 fn deadline(call: &Call) -> Option<String> {
@@ -221,12 +221,13 @@ fn timeout(call: &Call) -> Option<String> {
 }
 
 fn fallback(call: &Call) -> Option<String> {
-    let answer = "_ => Outcome.FromResultAsValueTask(new HttpResponseMessage(HttpStatusCode.OK))";
+    let fallback_action =
+        "_ => Outcome.FromResultAsValueTask(new HttpResponseMessage(HttpStatusCode.OK))";
     let options = Properties::default()
         .with("ShouldHandle", "failed", "any failure")
         .with(
             "FallbackAction",
-            answer,
+            fallback_action,
             "fallback: replace with your own response",
         );
     (call.fallback != Fallback::None).then(|| options.strategy("Fallback"))
@@ -248,8 +249,8 @@ fn retry(call: &Call) -> Option<String> {
 fn with_backoff(options: Properties, call: &Call) -> Properties {
     let retry = &call.retry;
     let options = if backs_off(call) {
-        let is_spread = retry.jitter != Jitter::None;
-        let growth = if retry.factor == 1.0 {
+        let has_jitter = retry.jitter != Jitter::None;
+        let backoff_type = if retry.factor == 1.0 {
             "Constant"
         } else {
             "Exponential"
@@ -257,12 +258,12 @@ fn with_backoff(options: Properties, call: &Call) -> Properties {
         options
             .with(
                 "BackoffType",
-                format!("DelayBackoffType.{growth}"),
+                format!("DelayBackoffType.{backoff_type}"),
                 "retry.backoff, retry.factor",
             )
             .with("Delay", time(retry.base), "retry.base")
             .with("MaxDelay", time(retry.cap), "retry.cap")
-            .with("UseJitter", is_spread, "retry.jitter")
+            .with("UseJitter", has_jitter, "retry.jitter")
     } else {
         options.with("Delay", "TimeSpan.Zero", "retry.backoff: none")
     };
@@ -283,17 +284,17 @@ const EXCEPTIONS: [(Failed, &str); 4] = [
 
 /// The C# predicate that selects the retryable failures.
 fn retry_predicate(call: &Call) -> String {
-    let caught = EXCEPTIONS
+    let exceptions = EXCEPTIONS
         .iter()
-        .filter(|(failed, _)| call.retry.on.contains(failed));
-    let handle = |(_, name): &(Failed, &str)| format!(".Handle<{name}>()");
-    let caught: String = caught.map(handle).collect();
+        .filter(|(failure, _)| call.retry.on.contains(failure));
+    let handle_clause = |(_, name): &(Failed, &str)| format!(".Handle<{name}>()");
+    let exception_clauses: String = exceptions.map(handle_clause).collect();
     let statuses: Vec<_> = statuses(call).iter().map(u16::to_string).collect();
-    let answers = match statuses.join(" or ") {
-        none if none.is_empty() => none,
-        any => format!(".HandleResult(answer => (int)answer.StatusCode is {any})"),
+    let status_clause = match statuses.join(" or ") {
+        empty if empty.is_empty() => empty,
+        pattern => format!(".HandleResult(answer => (int)answer.StatusCode is {pattern})"),
     };
-    format!("new PredicateBuilder<HttpResponseMessage>(){caught}{answers}")
+    format!("new PredicateBuilder<HttpResponseMessage>(){exception_clauses}{status_clause}")
 }
 
 fn hedging(call: &Call) -> Option<String> {
@@ -329,7 +330,7 @@ fn bulkhead(call: &Call) -> Option<String> {
 fn breaker(call: &Call) -> Option<String> {
     let breaker = call.breaker.as_ref()?;
     // Polly rejects durations below 500 ms, and a minimum throughput of one call.
-    let time = |span: Span| time(span.max(MIN_BREAK));
+    let time = |span: Span| time(span.max(MIN_BREAKER_DURATION));
     let options = Properties::default()
         .with("ShouldHandle", "failed", "any failure")
         .with("BreakDuration", time(breaker.open), "breaker.open");

@@ -1,4 +1,4 @@
-//! resilience4j: properties of Spring Boot, with an instance of each module for each call.
+//! Exports Spring Boot properties for resilience4j. Each call gets its own named instance of each module that it needs.
 
 use netsplit_base::params::Share;
 use netsplit_base::time::{SECOND, Span};
@@ -86,7 +86,7 @@ const DIFFERENCES: &[Difference] = &[
         "breaker.rate.window: rounded up to whole seconds",
     ),
     (
-        |call| failure_rate(call).is_some_and(|(_, lowest)| lowest < 0.01),
+        |call| failure_rate(call).is_some_and(|(_, min_threshold)| min_threshold < 0.01),
         "breaker.rate.failures, breaker.rate.slow: raised to the minimum threshold of 1 %",
     ),
     (
@@ -116,17 +116,17 @@ const DIFFERENCES: &[Difference] = &[
     ),
 ];
 
-/// For a breaker with a failure rate: its window, unless it counts calls, and its lowest threshold.
+/// The time window (`None` if the window is count-based) and the lowest threshold of a breaker that trips on a failure rate.
 fn failure_rate(call: &Call) -> Option<(Option<Span>, f64)> {
     let rate = call.breaker.as_ref()?.rate.as_ref()?;
-    let lowest = rate.failures.0.min(rate.slow.map_or(1.0, |slow| slow.0));
-    Some((rate.calls.is_none().then_some(rate.window), lowest))
+    let min_threshold = rate.failures.0.min(rate.slow.map_or(1.0, |slow| slow.0));
+    Some((rate.calls.is_none().then_some(rate.window), min_threshold))
 }
 
-/// Writes the settings of a module for a call; none if it has no such policy.
-type Module = fn(&Call) -> Map;
+/// Writes one resilience4j module's settings for a call. The map is empty if the call has no matching policy.
+type ModuleWriter = fn(&Call) -> Map;
 
-const MODULES: [(&str, Module); 5] = [
+const MODULES: [(&str, ModuleWriter); 5] = [
     ("circuitbreaker", breaker),
     ("retry", retry),
     ("ratelimiter", limiter),
@@ -135,9 +135,10 @@ const MODULES: [(&str, Module); 5] = [
 ];
 
 fn write(calls: &[Policies]) -> Export {
-    let instances = |module: Module| {
-        let add = |map: Map, policies: &Policies| map.with(&policies.name, module(&policies.call));
-        Map::default().with("instances", calls.iter().fold(Map::default(), add))
+    let instances = |module: ModuleWriter| {
+        let add_instance =
+            |map: Map, policies: &Policies| map.with(&policies.name, module(&policies.call));
+        Map::default().with("instances", calls.iter().fold(Map::default(), add_instance))
     };
     let modules = MODULES
         .iter()
@@ -153,9 +154,9 @@ fn write(calls: &[Policies]) -> Export {
 /// Formats a Spring duration: a whole number and a unit.
 fn spring_duration(span: Span) -> String {
     let units = [("s", SECOND), ("ms", 1_000_000), ("us", 1000), ("ns", 1)];
-    let fitting = |(_, size): &&(&str, u64)| span.0.is_multiple_of(*size);
-    let (name, size) = units.iter().find(fitting).unwrap_or(&("ns", 1));
-    format!("{}{name}", span.0 / size)
+    let divides_evenly = |(_, unit_nanos): &&(&str, u64)| span.0.is_multiple_of(*unit_nanos);
+    let (unit, unit_nanos) = units.iter().find(divides_evenly).unwrap_or(&("ns", 1));
+    format!("{}{unit}", span.0 / unit_nanos)
 }
 
 /// Formats a duration in whole milliseconds, at least 1 ms.
@@ -173,16 +174,16 @@ fn breaker(call: &Call) -> Map {
         return Map::default();
     };
     let rate = breaker.rate.as_ref();
-    let slow = rate.map_or(Share(1.0), |rate| rate.slow.unwrap_or(rate.failures));
-    let slow = breaker.slow.map(|_| threshold(slow));
-    let longest = breaker.slow.map(spring_duration);
+    let slow_ratio = rate.map_or(Share(1.0), |rate| rate.slow.unwrap_or(rate.failures));
+    let slow_percent = breaker.slow.map(|_| threshold(slow_ratio));
+    let slow_duration = breaker.slow.map(spring_duration);
     let probes = breaker.successes + breaker.failed_probes - 1;
     let growth = Some(breaker.growth).filter(|growth| *growth > 1.0);
     trip_condition(call)
-        .with_comment("slowCallDurationThreshold", longest, "breaker.slow")
+        .with_comment("slowCallDurationThreshold", slow_duration, "breaker.slow")
         .with_comment(
             "slowCallRateThreshold",
-            slow,
+            slow_percent,
             "breaker.rate.slow, or 100 % if unset",
         )
         .with_comment(
@@ -214,17 +215,21 @@ fn trip_condition(call: &Call) -> Map {
     let Some(rate) = breaker.and_then(|breaker| breaker.rate.as_ref()) else {
         return consecutive_failures(breaker.map_or(1, |breaker| breaker.failures));
     };
-    let share = threshold(rate.failures);
+    let failure_percent = threshold(rate.failures);
     let seconds = rate.window.as_secs().ceil() as u32;
-    let (kind, size, why) = match rate.calls {
+    let (window_type, size, comment) = match rate.calls {
         Some(calls) => ("COUNT_BASED", calls, "breaker.rate.calls"),
         None => ("TIME_BASED", seconds, "breaker.rate.window, in seconds"),
     };
     Map::default()
-        .with("slidingWindowType", kind)
-        .with_comment("slidingWindowSize", size, why)
+        .with("slidingWindowType", window_type)
+        .with_comment("slidingWindowSize", size, comment)
         .with_comment("minimumNumberOfCalls", rate.minimum, "breaker.rate.minimum")
-        .with_comment("failureRateThreshold", share, "breaker.rate.failures")
+        .with_comment(
+            "failureRateThreshold",
+            failure_percent,
+            "breaker.rate.failures",
+        )
 }
 
 /// Expresses consecutive failures as a count-based window of that size in which every call must fail.
@@ -245,24 +250,24 @@ fn retry(call: &Call) -> Map {
         return Map::default();
     }
     let attempts = call.retry.attempts;
-    let attempts = Map::default().with_comment("maxAttempts", attempts, "retry.attempts");
+    let settings = Map::default().with_comment("maxAttempts", attempts, "retry.attempts");
     if backs_off(call) {
-        attempts.and(backoff(&call.retry))
+        settings.and(backoff(&call.retry))
     } else {
-        attempts.with_comment("waitDuration", "0s", "retry.backoff: none")
+        settings.with_comment("waitDuration", "0s", "retry.backoff: none")
     }
 }
 
 fn backoff(retry: &Retry) -> Map {
-    let (middle, spread) = spread(retry.jitter);
-    let first = millis(retry.base.min(retry.cap).scaled(middle));
+    let (mean_ratio, spread) = spread(retry.jitter);
+    let first_delay = millis(retry.base.min(retry.cap).scaled(mean_ratio));
     let factor = Some(retry.factor).filter(|factor| *factor > 1.0);
     let cap = factor.map(|_| millis(retry.cap));
     let spread = Some(spread).filter(|spread| *spread > 0.0);
     Map::default()
         .with_comment(
             "waitDuration",
-            first,
+            first_delay,
             "the mean first backoff, from retry.base and retry.jitter",
         )
         .with_comment(
@@ -297,22 +302,26 @@ fn limiter(call: &Call) -> Map {
         return Map::default();
     };
     let seconds_per_token = bucket.interval.as_secs() / f64::from(bucket.tokens);
-    let time = |calls: u32| Span::from_secs(seconds_per_token * f64::from(calls));
+    let refill_time = |calls: u32| Span::from_secs(seconds_per_token * f64::from(calls));
     Map::default()
         .with_comment("limitForPeriod", bucket.capacity, "limit")
-        .with_comment("limitRefreshPeriod", millis(time(bucket.capacity)), "limit")
+        .with_comment(
+            "limitRefreshPeriod",
+            millis(refill_time(bucket.capacity)),
+            "limit",
+        )
         .with_comment(
             "timeoutDuration",
-            spring_duration(time(bucket.queue)),
+            spring_duration(refill_time(bucket.queue)),
             "limit",
         )
 }
 
 fn time_limiter(call: &Call) -> Map {
-    let (time, why) = per_attempt_timeout(call);
-    let cancel = time.map(|_| call.cancel);
+    let (timeout, comment) = per_attempt_timeout(call);
+    let cancel = timeout.map(|_| call.cancel);
     Map::default()
-        .with_comment("timeoutDuration", time.map(spring_duration), why)
+        .with_comment("timeoutDuration", timeout.map(spring_duration), comment)
         .with_comment("cancelRunningFuture", cancel, "cancel")
 }
 

@@ -1,4 +1,4 @@
-//! Exports are read by real parsers and compared with independently derived values.
+//! Tests that parse the exports with real parsers and compare them with independently derived values.
 
 use std::collections::BTreeSet;
 
@@ -60,12 +60,12 @@ fn document(calls: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn exported(calls: &Value, format: Format) -> Export {
+fn export_calls(calls: &Value, format: Format) -> Export {
     export(&document(calls), format).unwrap()
 }
 
 /// Parses YAML documents into JSON values.
-fn read(text: &str) -> Vec<Value> {
+fn parse_yaml(text: &str) -> Vec<Value> {
     let documents =
         YamlLoader::load_from_str(text).unwrap_or_else(|error| panic!("{error}: {text}"));
     documents.iter().map(value).collect()
@@ -79,9 +79,9 @@ fn value(yaml: &Yaml) -> Value {
         Yaml::Boolean(flag) => json!(flag),
         Yaml::Array(items) => items.iter().map(value).collect(),
         Yaml::Hash(entries) => {
-            let entry =
+            let convert_entry =
                 |(key, child): (&Yaml, &Yaml)| (key.as_str().unwrap().to_owned(), value(child));
-            Value::Object(entries.iter().map(entry).collect())
+            Value::Object(entries.iter().map(convert_entry).collect())
         }
         Yaml::Null | Yaml::BadValue | Yaml::Alias(_) => Value::Null,
     }
@@ -98,8 +98,8 @@ fn assert_values(actual: &Value, expected: &[(&str, Value)]) {
     }
 }
 
-/// The item of a list with that name.
-fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
+/// Finds the item of `list` whose `name` field equals `name`.
+fn find_by_name<'a>(list: &'a Value, name: &str) -> &'a Value {
     let mut items = list.as_array().unwrap().iter();
     items.find(|item| item["name"] == name).unwrap()
 }
@@ -113,7 +113,7 @@ fn every_lab_exports_with_valid_syntax() {
         for format in [Format::Envoy, Format::Istio, Format::Resilience4j] {
             let text = export_as(format).text;
             let has_values = text.lines().any(|line| !line.starts_with('#'));
-            assert_eq!(read(&text).is_empty(), !has_values, "{}", preset.id);
+            assert_eq!(parse_yaml(&text).is_empty(), !has_values, "{}", preset.id);
             assert!(text.starts_with("# "), "{text}");
         }
         let grpc = export_as(Format::Grpc);
@@ -126,10 +126,10 @@ fn every_lab_exports_with_valid_syntax() {
         let polly = export_as(Format::Polly).text;
         for (opening, closing) in [('(', ')'), ('{', '}')] {
             let code = polly.lines().filter_map(|line| line.split("//").next());
-            let count = |wanted| {
+            let count = |bracket| {
                 code.clone()
                     .flat_map(str::chars)
-                    .filter(|character| *character == wanted)
+                    .filter(|character| *character == bracket)
                     .count()
             };
             assert_eq!(count(opening), count(closing), "{polly}");
@@ -139,10 +139,10 @@ fn every_lab_exports_with_valid_syntax() {
 
 #[test]
 fn envoy_has_clusters() {
-    let config = &read(&exported(&calls(), Format::Envoy).text)[0];
+    let config = &parse_yaml(&export_calls(&calls(), Format::Envoy).text)[0];
     let clusters = &config["static_resources"]["clusters"];
     assert_values(
-        named(clusters, "web-to-shop"),
+        find_by_name(clusters, "web-to-shop"),
         &[
             ("/lb_policy", json!("RANDOM")),
             ("/connect_timeout", json!("0.25s")),
@@ -161,7 +161,7 @@ fn envoy_has_clusters() {
         ],
     );
     assert_values(
-        named(clusters, "web-to-mail-box"),
+        find_by_name(clusters, "web-to-mail-box"),
         &[
             (
                 "/circuit_breakers/thresholds/0/retry_budget/budget_percent/value",
@@ -179,17 +179,17 @@ fn envoy_has_clusters() {
 
 #[test]
 fn envoy_has_routes() {
-    let config = &read(&exported(&calls(), Format::Envoy).text)[0];
-    let manager = "/static_resources/listeners/0/filter_chains/0/filters/0/typed_config";
-    let hosts = &config.pointer(manager).unwrap()["route_config"]["virtual_hosts"];
-    let bucket = "/typed_per_filter_config/envoy.filters.http.local_ratelimit/token_bucket";
-    let route = |name| &named(hosts, name)["routes"][0];
-    let on = "connect-failure,refused-stream,reset,retriable-status-codes";
+    let config = &parse_yaml(&export_calls(&calls(), Format::Envoy).text)[0];
+    let manager_pointer = "/static_resources/listeners/0/filter_chains/0/filters/0/typed_config";
+    let hosts = &config.pointer(manager_pointer).unwrap()["route_config"]["virtual_hosts"];
+    let bucket_pointer = "/typed_per_filter_config/envoy.filters.http.local_ratelimit/token_bucket";
+    let route = |name| &find_by_name(hosts, name)["routes"][0];
+    let retry_on = "connect-failure,refused-stream,reset,retriable-status-codes";
     assert_values(
         route("web-to-shop"),
         &[
             ("/route/timeout", json!("2s")),
-            ("/route/retry_policy/retry_on", json!(on)),
+            ("/route/retry_policy/retry_on", json!(retry_on)),
             (
                 "/route/retry_policy/retriable_status_codes",
                 json!([429, 503]),
@@ -205,7 +205,7 @@ fn envoy_has_routes() {
                 json!("0.4s"),
             ),
             (
-                bucket,
+                bucket_pointer,
                 json!({ "max_tokens": 400, "tokens_per_fill": 9, "fill_interval": "0.1s" }),
             ),
         ],
@@ -218,7 +218,7 @@ fn envoy_has_routes() {
             ("/route/retry_policy/num_retries", json!(1)),
             ("/route/retry_policy/per_try_timeout", json!("0.02s")),
             (
-                bucket,
+                bucket_pointer,
                 json!({ "max_tokens": 30, "tokens_per_fill": 30, "fill_interval": "1s" }),
             ),
         ],
@@ -228,11 +228,11 @@ fn envoy_has_routes() {
 
 #[test]
 fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
-    let resources = read(&exported(&calls(), Format::Istio).text);
+    let resources = parse_yaml(&export_calls(&calls(), Format::Istio).text);
     let find = |kind: &str, name: &str| {
-        let is_wanted =
+        let is_match =
             |resource: &&Value| resource["kind"] == kind && resource["metadata"]["name"] == name;
-        resources.iter().find(is_wanted).unwrap()
+        resources.iter().find(is_match).unwrap()
     };
     assert_eq!(resources.len(), 8);
     assert_values(
@@ -260,7 +260,7 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
             ("/spec/trafficPolicy/retryBudget/percent", json!(10.0)),
         ],
     );
-    let on = "connect-failure,refused-stream,reset,retriable-status-codes,429,503";
+    let retry_on = "connect-failure,refused-stream,reset,retriable-status-codes,429,503";
     assert_values(
         find("VirtualService", "shop"),
         &[
@@ -268,7 +268,7 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
             ("/spec/http/0/timeout", json!("2s")),
             ("/spec/http/0/retries/attempts", json!(3)),
             ("/spec/http/0/retries/perTryTimeout", json!("0.25s")),
-            ("/spec/http/0/retries/retryOn", json!(on)),
+            ("/spec/http/0/retries/retryOn", json!(retry_on)),
             ("/spec/http/1/route/0/destination/host", json!("shop")),
         ],
     );
@@ -278,7 +278,7 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
 
 #[test]
 fn grpc_has_a_service_config_for_each_channel() {
-    let output = exported(&calls(), Format::Grpc);
+    let output = export_calls(&calls(), Format::Grpc);
     let channels: Value = serde_json::from_str(&output.text).unwrap();
     let retries = json!({
         "maxAttempts": 4, "initialBackoff": "0.05s", "maxBackoff": "0.4s", "backoffMultiplier": 3.0,
@@ -312,7 +312,7 @@ fn grpc_has_a_service_config_for_each_channel() {
 
 #[test]
 fn resilience4j_has_an_instance_of_each_module() {
-    let config = &read(&exported(&calls(), Format::Resilience4j).text)[0]["resilience4j"];
+    let config = &parse_yaml(&export_calls(&calls(), Format::Resilience4j).text)[0]["resilience4j"];
     assert_values(
         config,
         &[
@@ -383,7 +383,7 @@ fn resilience4j_has_an_instance_of_each_module() {
 
 #[test]
 fn polly_has_a_pipeline_for_each_call() {
-    let text = exported(&calls(), Format::Polly).text;
+    let text = export_calls(&calls(), Format::Polly).text;
     for line in [
         "pipelines.TryAddBuilder<HttpResponseMessage>(\"web->shop\", (builder, _) => builder",
         "    .AddTimeout(TimeSpan.FromMilliseconds(2000)) // deadline",
@@ -399,7 +399,7 @@ fn polly_has_a_pipeline_for_each_call() {
 }
 
 /// Collects the path and value of every leaf below `value`.
-fn leaves(path: &str, value: &Value, into: &mut Vec<(String, Value)>) {
+fn collect_leaves(path: &str, value: &Value, output: &mut Vec<(String, Value)>) {
     match value {
         Value::Object(map) => {
             for (name, value) in map {
@@ -408,20 +408,20 @@ fn leaves(path: &str, value: &Value, into: &mut Vec<(String, Value)>) {
                 } else {
                     format!("{path}.{name}")
                 };
-                leaves(&path, value, into);
+                collect_leaves(&path, value, output);
             }
         }
-        _ => into.push((path.to_owned(), value.clone())),
+        _ => output.push((path.to_owned(), value.clone())),
     }
 }
 
 /// The paths at which a call differs from the defaults.
 fn non_default_paths(call: &Value) -> Vec<String> {
     let (mut defaults, mut actual) = (Vec::new(), Vec::new());
-    leaves("", &Call::default().write(), &mut defaults);
-    leaves("", call, &mut actual);
-    let changed = actual.into_iter().filter(|leaf| !defaults.contains(leaf));
-    changed.map(|(path, _)| path).collect()
+    collect_leaves("", &Call::default().write(), &mut defaults);
+    collect_leaves("", call, &mut actual);
+    let changed_leaves = actual.into_iter().filter(|leaf| !defaults.contains(leaf));
+    changed_leaves.map(|(path, _)| path).collect()
 }
 
 /// All comments and notes of an export.
@@ -435,23 +435,25 @@ fn remarks(output: &Export) -> Vec<String> {
 
 /// True if a remark names the policy, or says that its group has no equivalent. All kinds of limit count as one policy.
 fn is_reported(path: &str, remarks: &[String]) -> bool {
-    let groups = path.match_indices('.').map(|(at, _)| &path[..at]);
+    let groups = path
+        .match_indices('.')
+        .map(|(dot_index, _)| &path[..dot_index]);
     let groups: BTreeSet<_> = groups.collect();
     remarks.iter().any(|remark| {
         let words = remark.split([' ', ',', ':', ';']);
-        let is_gap = remark.contains("no equivalent") || groups.contains("limit");
+        let covers_group = remark.contains("no equivalent") || groups.contains("limit");
         words
             .into_iter()
-            .any(|word| word == path || is_gap && groups.contains(word))
+            .any(|word| word == path || covers_group && groups.contains(word))
     })
 }
 
 #[test]
 fn no_policy_is_dropped_silently() {
     for (name, call) in calls().as_object().unwrap() {
-        let only = Value::Object(Map::from_iter([(name.clone(), call.clone())]));
+        let single_call = Value::Object(Map::from_iter([(name.clone(), call.clone())]));
         for (product, format) in Format::ALL {
-            let remarks = remarks(&exported(&only, format));
+            let remarks = remarks(&export_calls(&single_call, format));
             for path in non_default_paths(call) {
                 assert!(
                     is_reported(&path, &remarks),
@@ -477,7 +479,7 @@ fn exported_names_are_valid_and_unique() {
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
     let output = export(&Document::from_value(value).unwrap(), Format::Envoy).unwrap();
-    let clusters = &read(&output.text)[0]["static_resources"]["clusters"];
+    let clusters = &parse_yaml(&output.text)[0]["static_resources"]["clusters"];
     let names: Vec<_> = clusters
         .as_array()
         .unwrap()
@@ -489,9 +491,10 @@ fn exported_names_are_valid_and_unique() {
 
 #[test]
 fn an_export_without_policies_has_a_note() {
-    let sizes = json!({ "web->shop": { "request_size": "5KB", "breaker": { "enabled": false } } });
+    let calls_without_policies =
+        json!({ "web->shop": { "request_size": "5KB", "breaker": { "enabled": false } } });
     for (_, format) in Format::ALL {
-        let output = exported(&sizes, format);
+        let output = export_calls(&calls_without_policies, format);
         let notes = remarks(&output);
         assert!(notes.len() == 1 && notes[0].starts_with("This scenario has no policies"));
         assert!(format != Format::Grpc || output.text == "{}\n");
@@ -500,6 +503,6 @@ fn an_export_without_policies_has_a_note() {
 
 #[test]
 fn an_invalid_scenario_is_refused() {
-    let unknown = json!({ "web->nobody": { "timeout": "1s" } });
-    assert!(export(&document(&unknown), Format::Envoy).is_err());
+    let unknown_callee = json!({ "web->nobody": { "timeout": "1s" } });
+    assert!(export(&document(&unknown_callee), Format::Envoy).is_err());
 }

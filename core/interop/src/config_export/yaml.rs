@@ -22,7 +22,7 @@ pub(super) struct Map(Vec<Entry>);
 struct Entry {
     key: String,
     value: Yaml,
-    /// Comment on the value; none if empty.
+    /// The comment on the value. An empty string means no comment.
     comment: String,
 }
 
@@ -73,7 +73,7 @@ impl Map {
 
     /// The comments, each with the path of its value.
     pub(super) fn comments(&self, path: &str) -> Vec<String> {
-        let below = |entry: &Entry| {
+        let entry_comments = |entry: &Entry| {
             let path = format!("{path}{}", entry.key);
             let comment = (!entry.comment.is_empty()).then(|| format!("{path}: {}", entry.comment));
             let maps = match &entry.value {
@@ -81,13 +81,13 @@ impl Map {
                 Yaml::List(maps) => maps.as_slice(),
                 Yaml::Map(map) => std::slice::from_ref(map),
             };
-            let inner = maps.iter().map(|map| map.comments(&format!("{path}.")));
+            let nested_comments = maps.iter().map(|map| map.comments(&format!("{path}.")));
             comment
                 .into_iter()
-                .chain(inner.flatten())
+                .chain(nested_comments.flatten())
                 .collect::<Vec<_>>()
         };
-        self.0.iter().flat_map(below).collect()
+        self.0.iter().flat_map(entry_comments).collect()
     }
 
     fn lines(&self) -> Vec<String> {
@@ -98,7 +98,7 @@ impl Map {
 impl Entry {
     fn lines(&self) -> Vec<String> {
         let key = inline_value(&Value::from(self.key.as_str()));
-        let (value, below) = match &self.value {
+        let (value, nested_lines) = match &self.value {
             Yaml::Plain(value) => (format!(" {}", inline_value(value)), Vec::new()),
             Yaml::List(maps) => (String::new(), maps.iter().flat_map(list_item).collect()),
             Yaml::Map(map) => (String::new(), indented(&map.lines(), "  ")),
@@ -108,7 +108,7 @@ impl Entry {
             comment => format!("  # {comment}"),
         };
         let mut lines = vec![format!("{key}:{value}{comment}")];
-        lines.extend(below);
+        lines.extend(nested_lines);
         lines
     }
 }
@@ -118,27 +118,28 @@ fn list_item(map: &Map) -> Vec<String> {
     indented(&map.lines(), "- ")
 }
 
-/// Prefixes the first line with `first`, and indents the others to match.
-fn indented(lines: &[String], first: &str) -> Vec<String> {
+/// Prefixes the first line with `first_prefix`, and indents the other lines by two spaces.
+fn indented(lines: &[String], first_prefix: &str) -> Vec<String> {
     let lines = lines.iter().enumerate();
-    let indent = |(place, line)| format!("{}{line}", if place == 0 { first } else { "  " });
+    let indent = |(index, line)| format!("{}{line}", if index == 0 { first_prefix } else { "  " });
     lines.map(indent).collect()
 }
 
-/// A value on one line, without quotes where it needs none.
+/// Formats a value on one line, and omits the quotes if YAML does not need them.
 fn inline_value(value: &Value) -> String {
     match value {
-        Value::String(text) if is_plain(text) => text.clone(),
+        Value::String(text) if is_safe_unquoted(text) => text.clone(),
         _ => value.to_string(),
     }
 }
 
 /// True if every YAML parser reads the text as a string without quotes: a word, or a duration such as `0.25s`.
-fn is_plain(text: &str) -> bool {
-    let is_harmless = |letter: char| letter.is_ascii_alphanumeric() || "-_./,".contains(letter);
+fn is_safe_unquoted(text: &str) -> bool {
+    let is_safe_char = |letter: char| letter.is_ascii_alphanumeric() || "-_./,".contains(letter);
     let is_word = text.starts_with(|letter: char| letter.is_ascii_alphabetic());
-    let is_time = text.starts_with(|letter: char| letter.is_ascii_digit()) && text.ends_with('s');
-    text.chars().all(is_harmless) && (is_time || is_word && !RESERVED_WORDS.contains(&text))
+    let is_duration =
+        text.starts_with(|letter: char| letter.is_ascii_digit()) && text.ends_with('s');
+    text.chars().all(is_safe_char) && (is_duration || is_word && !RESERVED_WORDS.contains(&text))
 }
 
 impl Yaml {

@@ -1,4 +1,4 @@
-//! The retry delays of a client library, as a backoff policy.
+//! Converts the retry delays of a client library into a backoff policy.
 
 use netsplit_base::time::Span;
 
@@ -7,7 +7,7 @@ use super::fields::CallJson;
 /// The longest delay that a scenario allows. It stands for "no limit".
 pub(super) const UNLIMITED: Span = Span::from_millis(3_600_000);
 
-/// Delays that grow by a factor.
+/// An exponential backoff as a client library configures it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Backoff {
     /// The mean of the first delay.
@@ -19,7 +19,7 @@ pub(super) struct Backoff {
 }
 
 impl Backoff {
-    /// The nearest jitter of the simulation: its name, its mean as a ratio of the delay, and its spread.
+    /// Finds the closest jitter type that the simulation supports. Returns its name, its mean as a ratio of the delay, and its spread.
     pub(super) fn jitter(self) -> (&'static str, f64, f64) {
         match self.spread {
             spread if spread <= 0.0 => ("none", 1.0, 0.0),
@@ -34,16 +34,16 @@ impl Backoff {
         if self.first == Span::ZERO {
             return call.set("retry.backoff", Some("none"));
         }
-        let (jitter, mean, _) = self.jitter();
-        let micros = (self.first.as_millis() * 1000.0 / mean).round();
+        let (jitter, mean_ratio, _) = self.jitter();
+        let micros = (self.first.as_millis() * 1000.0 / mean_ratio).round();
         let base = Span::nearest(micros * 1000.0);
-        let uncapped = if self.factor > 1.0 { UNLIMITED } else { base };
+        let default_cap = if self.factor > 1.0 { UNLIMITED } else { base };
         call.set("retry.backoff", Some("exponential"));
         call.set("retry.base", Some(base));
         call.set("retry.factor", Some(self.factor));
         call.set(
             "retry.cap",
-            Some(self.cap.unwrap_or(uncapped).min(UNLIMITED)),
+            Some(self.cap.unwrap_or(default_cap).min(UNLIMITED)),
         );
         call.set("retry.jitter", Some(jitter));
     }

@@ -1,4 +1,4 @@
-//! Directives, the statements of nginx and HAProxy files, and the notes on them.
+//! Represents directives (the statements of nginx and HAProxy files) and reports import notes about them.
 //!
 //! A list of names is one string with spaces between the names. A `*` at the start or end of a name matches any text, and a `+`
 //! matches a space.
@@ -23,7 +23,7 @@ pub(super) struct Position {
 }
 
 impl Position {
-    /// The refusal of a syntax error at this position.
+    /// Builds a syntax error at this position.
     pub(super) fn refuse(self, expected: &str, found: &str) -> Refusal {
         format!("{self}: expected {expected}, found {found}").into()
     }
@@ -35,7 +35,7 @@ impl fmt::Display for Position {
     }
 }
 
-/// A name with its arguments, and in nginx perhaps a block.
+/// A directive name with its arguments and, in nginx, an optional block.
 #[derive(Clone, Debug)]
 pub(super) struct Directive {
     pub(super) name: String,
@@ -54,13 +54,13 @@ impl Directive {
         }
     }
 
-    /// An argument, or the empty string.
+    /// The argument at `index`, or an empty string if it is missing.
     pub(super) fn arg(&self, index: usize) -> &str {
         self.args.get(index).map_or("", String::as_str)
     }
 }
 
-/// The notes on one file.
+/// Collects the import notes for one file.
 pub(super) struct Report<'a> {
     pub(super) notes: &'a Notes,
     /// The default unit of durations, in seconds.
@@ -80,7 +80,7 @@ impl Report<'_> {
     }
 }
 
-/// A directive in its section, which reads values and reports problems.
+/// A directive together with its section path. Its methods parse arguments and report problems at that location.
 #[derive(Clone, Copy)]
 pub(super) struct Located<'a> {
     pub(super) directive: &'a Directive,
@@ -101,7 +101,7 @@ impl Located<'_> {
         self.note(&format!("expected {expected}, found \"{found}\""));
     }
 
-    /// Reports an argument that the simulation does not have.
+    /// Reports an argument that the simulation does not model.
     pub(super) fn not_modelled(self, argument: &str) {
         self.note(&format!("{} is {NOT_MODELLED}", shorten(argument)));
     }
@@ -143,25 +143,25 @@ pub(super) fn child_path(parent: &str, child: &str) -> String {
     }
 }
 
-/// Whether a name is in a list.
+/// Whether `name` matches any pattern in the space-separated list `names`.
 pub(super) fn is_among(name: &str, names: &str) -> bool {
     let name = name.replace(' ', "+");
     names.split_whitespace().any(|pattern| {
-        (pattern.strip_suffix('*')).is_some_and(|start| name.starts_with(start))
-            || (pattern.strip_prefix('*')).is_some_and(|end| name.ends_with(end))
+        (pattern.strip_suffix('*')).is_some_and(|prefix| name.starts_with(prefix))
+            || (pattern.strip_prefix('*')).is_some_and(|suffix| name.ends_with(suffix))
             || name == pattern
     })
 }
 
-/// Whole numbers with units, such as `1m30s`.
+/// Parses a duration made of whole numbers with units, such as `1m30s`.
 fn parse_time(text: &str, default_unit: f64) -> Option<Span> {
     let (mut rest, mut seconds) = (text.trim(), 0.0);
     loop {
-        let digits = rest.find(|c: char| !c.is_ascii_digit());
-        let (count, after) = rest.split_at(digits.unwrap_or(rest.len()));
-        let letters = after.find(|c: char| c.is_ascii_digit());
-        let (unit, after) = after.split_at(letters.unwrap_or(after.len()));
-        let unit = match unit.trim_end() {
+        let digits_end = rest.find(|c: char| !c.is_ascii_digit());
+        let (count, after_digits) = rest.split_at(digits_end.unwrap_or(rest.len()));
+        let unit_end = after_digits.find(|c: char| c.is_ascii_digit());
+        let (unit, after_unit) = after_digits.split_at(unit_end.unwrap_or(after_digits.len()));
+        let unit_seconds = match unit.trim_end() {
             "" => default_unit,
             "us" => 1e-6,
             "ms" => 1e-3,
@@ -172,24 +172,26 @@ fn parse_time(text: &str, default_unit: f64) -> Option<Span> {
             "w" => 604_800.0,
             _ => return None,
         };
-        seconds += count.parse::<f64>().ok()? * unit;
-        if after.is_empty() {
+        seconds += count.parse::<f64>().ok()? * unit_seconds;
+        if after_unit.is_empty() {
             // The cap is far above every allowed value, and keeps multiples from overflowing.
             return Some(Span::nearest(seconds.min(1e8) * 1e9));
         }
-        rest = after;
+        rest = after_unit;
     }
 }
 
-/// The text itself or, if it holds Kubernetes `ConfigMap`s, their files that `is_match` accepts.
+/// Extracts the files that `is_match` accepts from Kubernetes `ConfigMap`s. Returns the text unchanged if it contains no such files.
 pub(super) fn unwrap_config_maps(text: &str, is_match: fn(&str) -> bool) -> Cow<'_, str> {
     let text = text.trim_start_matches('\u{feff}');
     let resources = text.contains("ConfigMap").then(|| documents(text));
     let resources = resources.and_then(Result::ok).unwrap_or_default();
-    let maps = resources
+    let config_maps = resources
         .iter()
         .filter(|document| document["kind"] == "ConfigMap");
-    let files = maps.filter_map(|map| map["data"].as_object()).flatten();
+    let files = config_maps
+        .filter_map(|map| map["data"].as_object())
+        .flatten();
     let files = files.filter_map(|(_, file)| file.as_str());
     let files: Vec<_> = files.filter(|file| is_match(file)).collect();
     if files.is_empty() {

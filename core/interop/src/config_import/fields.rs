@@ -1,4 +1,4 @@
-//! The fields of a configuration object, taken one by one, and the call policies built from them.
+//! Helpers that consume the fields of a configuration object one by one and build call policies from them.
 
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
@@ -33,28 +33,31 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
-        let index = self.left.iter().position(|(key, _)| is_same(key, name))?;
+        let index = self
+            .left
+            .iter()
+            .position(|(key, _)| is_same_key(key, name))?;
         Some(self.left.remove(index).1)
     }
 
-    /// Takes a field and parses it with `read`. An invalid value is reported, with `allowed` as the expected form.
+    /// Takes a field and parses it with `parse`. Reports an invalid value, using `expected` to describe the valid form.
     pub(super) fn value<T>(
         &mut self,
         name: &str,
-        allowed: &str,
-        read: impl Fn(&Value) -> Option<T>,
+        expected: &str,
+        parse: impl Fn(&Value) -> Option<T>,
     ) -> Option<T> {
         let value = self.take(name)?;
-        let read = read(value);
-        if read.is_none() {
-            self.refuse(name, value, allowed);
+        let parsed = parse(value);
+        if parsed.is_none() {
+            self.refuse(name, value, expected);
         }
-        read
+        parsed
     }
 
-    pub(super) fn refuse(&self, name: &str, value: &Value, allowed: &str) {
+    pub(super) fn refuse(&self, name: &str, value: &Value, expected: &str) {
         let found = shorten(&value.to_string());
-        self.note(name, &format!("expected {allowed}, found {found}"));
+        self.note(name, &format!("expected {expected}, found {found}"));
     }
 
     pub(super) fn flag(&mut self, name: &str) -> Option<bool> {
@@ -72,7 +75,7 @@ impl<'a> Fields<'a> {
     pub(super) fn percent(&mut self, name: &str) -> Option<Share> {
         self.value(name, "a percentage", |value| {
             let percent = match value.as_object() {
-                // Protocol Buffers omit a zero.
+                // Protocol Buffers omit fields whose value is zero.
                 Some(map) if map.is_empty() => 0.0,
                 _ => number(value.get("value").unwrap_or(value))?,
             };
@@ -82,20 +85,20 @@ impl<'a> Fields<'a> {
 }
 
 pub(super) fn number(value: &Value) -> Option<f64> {
-    let read = match value.as_str() {
+    let parsed = match value.as_str() {
         Some(text) => text.parse().ok(),
         None => value.as_f64(),
     };
-    read.filter(|number: &f64| number.is_finite() && *number >= 0.0)
+    parsed.filter(|number: &f64| number.is_finite() && *number >= 0.0)
 }
 
 /// Whether two keys are equal, ignoring case, hyphens and underscores.
-pub(super) fn is_same(key: &str, name: &str) -> bool {
-    fn plain(text: &str) -> impl Iterator<Item = u8> {
+pub(super) fn is_same_key(key: &str, name: &str) -> bool {
+    fn normalize(text: &str) -> impl Iterator<Item = u8> {
         let letters = text.bytes().filter(|c| !matches!(c, b'-' | b'_'));
         letters.map(|c| c.to_ascii_lowercase())
     }
-    plain(key).eq(plain(name))
+    normalize(key).eq(normalize(name))
 }
 
 /// A call's policies as scenario JSON.
@@ -138,24 +141,24 @@ macro_rules! written {
 written!(u32, f64, bool, &str, Value);
 
 impl CallJson {
-    /// Lets a backoff run into the deadline, for products that start it however little time is left.
+    /// Allows a backoff to outlast the deadline. This models products that start a backoff regardless of the time remaining.
     pub(super) fn wait_for_deadline(&mut self) {
         if self.0["deadline"].is_string() && self.0["retry"]["backoff"] == "exponential" {
             self.set("retry.wait_for_deadline", Some(true));
         }
     }
 
-    /// Sets a policy, if there is a value.
+    /// Sets the policy at the dotted `path`. Does nothing if `value` is `None`.
     pub(super) fn set(&mut self, path: &str, value: Option<impl ToScenarioJson>) {
         let Some(value) = value.map(ToScenarioJson::into_json) else {
             return;
         };
         let (groups, name) = path.rsplit_once('.').unwrap_or(("", path));
-        let mut here = &mut self.0;
+        let mut parent = &mut self.0;
         for group in groups.split('.').filter(|group| !group.is_empty()) {
-            here = &mut here[group];
+            parent = &mut parent[group];
         }
-        here[name] = value;
+        parent[name] = value;
     }
 
     /// Sets the retryable failures, deduplicated and in declaration order.
@@ -165,13 +168,13 @@ impl CallJson {
 
     /// Sets a list of failures, deduplicated and in declaration order.
     pub(super) fn failures(&mut self, path: &str, words: &[&str]) {
-        let known = Failed::WORDS.iter().filter(|word| words.contains(word));
-        let on: Value = known.map(|word| Value::from(*word)).collect();
-        self.set(path, Some(on));
+        let known_failures = Failed::WORDS.iter().filter(|word| words.contains(word));
+        let list: Value = known_failures.map(|word| Value::from(*word)).collect();
+        self.set(path, Some(list));
     }
 }
 
-/// Failures that products answer with status 503, or with `UNAVAILABLE`.
+/// The failures that products report as HTTP status 503 or gRPC status `UNAVAILABLE`.
 pub(super) const UNAVAILABLE: &[&str] = &[
     "rejected",
     "not leader",

@@ -21,9 +21,9 @@ pub enum ImportFormat {
 impl ImportFormat {
     /// Every format, with its command-line name.
     pub fn all() -> Vec<(&'static str, Self)> {
-        let exported = Format::ALL.map(|(word, format)| (word, format.into()));
-        let read_only = [("nginx", Self::Nginx), ("haproxy", Self::Haproxy)];
-        exported.into_iter().chain(read_only).collect()
+        let exportable = Format::ALL.map(|(name, format)| (name, format.into()));
+        let import_only = [("nginx", Self::Nginx), ("haproxy", Self::Haproxy)];
+        exportable.into_iter().chain(import_only).collect()
     }
 
     /// The product's display name.

@@ -1,4 +1,4 @@
-//! gRPC service configs: one by itself, several keyed by channel name, or a fragment. Retries and hedging follow gRFC A6.
+//! Imports gRPC service configs: a single config, several keyed by channel name, or a fragment. Retries and hedging follow gRFC A6.
 //!
 //! A policy is named after the path of its method: `/shop.Desk/Buy`, `/shop.Desk/*` for a whole service, or `/*` for every method.
 
@@ -27,8 +27,8 @@ const MAX_ATTEMPTS: u32 = 5;
 /// The name of the policy for all methods.
 const ANY_METHOD: &str = "/*";
 
-/// The status codes in the order of their numbers.
-const CODES: &str = "OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED \
+/// The gRPC status code names, in numeric order.
+const STATUS_CODES: &str = "OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED \
     RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED";
 
 /// Whether the text is a gRPC service config.
@@ -41,13 +41,13 @@ pub(super) fn is_match(text: &str) -> bool {
 }
 
 fn is_config(value: &Value) -> bool {
-    let retries = get(value, "retryPolicy");
+    let retry_policy = get(value, "retryPolicy");
     has_any(value, CONFIG_KEYS)
         || get(value, "loadBalancingPolicy").is_some_and(Value::is_string)
-        || retries.is_some_and(|policy| has_any(policy, "maxAttempts retryableStatusCodes"))
+        || retry_policy.is_some_and(|policy| has_any(policy, "maxAttempts retryableStatusCodes"))
 }
 
-/// The call policies by channel and method.
+/// Reads the call policies, keyed by channel and method.
 pub(super) fn read(
     text: &str,
     options: &ImportOptions,
@@ -61,17 +61,17 @@ pub(super) fn read(
             channels.entry(name).or_default().add(config)?;
         }
     }
-    let (mut by_name, mut offered) = (BTreeMap::new(), Vec::new());
+    let (mut by_name, mut available_methods) = (BTreeMap::new(), Vec::new());
     for (channel, config) in channels {
         let mut methods = config.policies();
-        let is_single = methods.len() == 1;
-        if let Some(wanted) = &options.method {
-            offered.extend(methods.keys().cloned());
-            methods = select(methods, wanted, notes);
+        let has_one_method = methods.len() == 1;
+        if let Some(requested_method) = &options.method {
+            available_methods.extend(methods.keys().cloned());
+            methods = select(methods, requested_method, notes);
         }
         for (method, call) in methods {
             let name = match channel {
-                _ if is_single => channel.to_owned(),
+                _ if has_one_method => channel.to_owned(),
                 "" => method.clone(),
                 _ => format!("{}:{method}", shorten(channel)),
             };
@@ -93,10 +93,10 @@ pub(super) fn read(
         notes.retain(|name| by_name.contains_key(name), None);
     }
     match &options.method {
-        Some(wanted) if by_name.is_empty() && !offered.is_empty() => {
-            let wanted = shorten(wanted);
-            let problem = format!("the gRPC service config has no method \"{wanted}\"");
-            Err(ambiguous(problem, "method", offered))
+        Some(method) if by_name.is_empty() && !available_methods.is_empty() => {
+            let method = shorten(method);
+            let problem = format!("the gRPC service config has no method \"{method}\"");
+            Err(ambiguous(problem, "method", available_methods))
         }
         _ => Ok(by_name),
     }
@@ -115,22 +115,25 @@ fn configs(document: &Value) -> Vec<(&str, &Value)> {
         .collect()
 }
 
-/// The policies that apply to a method, with gRPC's precedence: the method's own, its service's, the default.
+/// Selects the policies that apply to a method. As in gRPC, a method entry takes precedence over a service entry, and a service entry over the
+/// default.
 fn select(
     mut methods: BTreeMap<String, CallJson>,
-    wanted: &str,
+    requested_method: &str,
     notes: &Notes,
 ) -> BTreeMap<String, CallJson> {
-    let plain = wanted.trim_start_matches('/');
-    let (service, method) =
-        (plain.rsplit_once('/').or_else(|| plain.rsplit_once('.'))).unwrap_or(("", plain));
-    let exact = format!("/{service}/{method}");
+    let method_path = requested_method.trim_start_matches('/');
+    let (service, method) = (method_path
+        .rsplit_once('/')
+        .or_else(|| method_path.rsplit_once('.')))
+    .unwrap_or(("", method_path));
+    let exact_path = format!("/{service}/{method}");
     let is_service = |full_name: &str, service: &str| {
         full_name == service || full_name.rsplit('.').next() == Some(service)
     };
     let rank = |name: &str| match name[1..].rsplit_once('/') {
-        _ if name == exact || name == wanted => Some(0),
-        Some((entry_service, "*")) if is_service(entry_service, plain) => Some(1),
+        _ if name == exact_path || name == requested_method => Some(0),
+        Some((entry_service, "*")) if is_service(entry_service, method_path) => Some(1),
         Some((entry_service, _)) if !service.is_empty() && !is_service(entry_service, service) => {
             None
         }
@@ -139,14 +142,14 @@ fn select(
         Some(_) => None,
         None => Some(3),
     };
-    let best = methods.keys().filter_map(|name| rank(name)).min();
-    methods.retain(|name, _| best.is_some() && rank(name) == best);
-    for name in methods.keys().filter(|_| best > Some(1)) {
+    let best_rank = methods.keys().filter_map(|name| rank(name)).min();
+    methods.retain(|name, _| best_rank.is_some() && rank(name) == best_rank);
+    for name in methods.keys().filter(|_| best_rank > Some(1)) {
         let problem = format!(
             "this method has no methodConfig entry of its own, so the entry for {} applies",
             shorten(name)
         );
-        notes.add(wanted, &problem);
+        notes.add(requested_method, &problem);
     }
     methods
 }
@@ -225,16 +228,16 @@ impl Channel {
         Ok(())
     }
 
-    /// Clients use the first policy in the list that they support.
+    /// Reads the load balancing policy. Clients use the first listed policy that they support.
     fn read_balancer(&mut self, config: &mut Fields<'_>) {
-        let listed = config.values("loadBalancingConfig").iter();
-        let listed = listed.filter_map(Value::as_object).flatten();
-        let legacy = config.string("loadBalancingPolicy");
-        let listed = listed.map(|(name, settings)| ("loadBalancingConfig", name, settings));
-        let legacy = legacy
+        let policies = config.values("loadBalancingConfig").iter();
+        let policies = policies.filter_map(Value::as_object).flatten();
+        let legacy_policy = config.string("loadBalancingPolicy");
+        let policies = policies.map(|(name, settings)| ("loadBalancingConfig", name, settings));
+        let legacy_policy = legacy_policy
             .iter()
             .map(|name| ("loadBalancingPolicy", name, &Value::Null));
-        for (key, name, settings) in listed.chain(legacy) {
+        for (key, name, settings) in policies.chain(legacy_policy) {
             self.has_balancer = true;
             self.balance = match name.to_ascii_lowercase().as_str() {
                 "round_robin" => Some("round-robin"),
@@ -271,7 +274,7 @@ impl Channel {
         for call in methods.values_mut() {
             call.set("balance", self.balance);
             if self.is_whole || self.has_balancer {
-                // The connection backoff of every channel: "gRPC Connection Backoff Protocol".
+                // Every channel reconnects with these values from the "gRPC Connection Backoff Protocol".
                 call.set("reconnect.base", Some(Span::from_millis(1000)));
                 call.set("reconnect.cap", Some(Span::from_millis(120_000)));
                 call.set("reconnect.factor", Some(1.6));
@@ -301,12 +304,12 @@ fn method_name(mut name: Fields<'_>) -> String {
 
 fn method_policy(entry: &mut Fields<'_>) -> CallJson {
     let mut call = CallJson::default();
-    let retries = entry.message("retryPolicy");
-    let is_retried = retries.is_some();
+    let retry_policy = entry.message("retryPolicy");
+    let is_retried = retry_policy.is_some();
     let key = if is_retried { "deadline" } else { "timeout" };
     let has_timeout = entry.has_any("timeout");
     call.set(key, entry.duration("timeout"));
-    if let Some(policy) = retries {
+    if let Some(policy) = retry_policy {
         read_retries(policy, &mut call);
         call.wait_for_deadline();
     }
@@ -350,12 +353,12 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
 }
 
 fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
-    const STATUSES: &str = "retryableStatusCodes";
+    const STATUS_CODES_KEY: &str = "retryableStatusCodes";
     for key in [
         "initialBackoff",
         "maxBackoff",
         "backoffMultiplier",
-        STATUSES,
+        STATUS_CODES_KEY,
     ] {
         if !policy.has_any(key) {
             policy.note(key, "missing, although gRPC requires it");
@@ -386,25 +389,25 @@ fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
     call.set("retry.jitter", Some("none"));
     call.set("retry.host", Some("any"));
     let mut failures: Vec<&str> = Vec::new();
-    for value in policy.values(STATUSES) {
+    for value in policy.values(STATUS_CODES_KEY) {
         match status_code(value).map(|code| (code, failures_of(code))) {
-            None => policy.refuse(STATUSES, value, "a gRPC status code"),
-            Some((code, known)) if known.is_empty() => {
-                policy.note(STATUSES, &format!("{code} is {NOT_MODELLED}"));
+            None => policy.refuse(STATUS_CODES_KEY, value, "a gRPC status code"),
+            Some((code, code_failures)) if code_failures.is_empty() => {
+                policy.note(STATUS_CODES_KEY, &format!("{code} is {NOT_MODELLED}"));
             }
-            Some((_, known)) => failures.extend(known),
+            Some((_, code_failures)) => failures.extend(code_failures),
         }
     }
     call.retry_on(&failures);
     policy.finish("", "perAttemptRecvTimeout");
 }
 
-/// A status code given by number, or by name in any case.
+/// Parses a status code given by number or by case-insensitive name.
 fn status_code(value: &Value) -> Option<&'static str> {
     let text = value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned);
-    let mut codes = CODES.split(' ');
+    let mut codes = STATUS_CODES.split(' ');
     match text.parse() {
         Ok(number) => codes.nth(number),
         Err(_) => codes.find(|code| code.eq_ignore_ascii_case(&text)),

@@ -68,23 +68,23 @@ pub fn merge(
     let mut settings = value_settings(call, policies);
     let prefix = format!("calls.{call}.");
     settings.retain(|(path, _)| path.starts_with(&prefix));
-    let set: Vec<_> = settings
+    let changed_paths: Vec<_> = settings
         .iter()
         .map(|(path, _)| &path[prefix.len()..])
         .collect();
-    let before = existing.write();
-    let mut kept = unchanged("", &before, &set);
-    kept.retain(|path| is_configured(existing, &before, path));
-    if !kept.is_empty() {
+    let existing_json = existing.write();
+    let mut kept_paths = unchanged_paths("", &existing_json, &changed_paths);
+    kept_paths.retain(|path| is_configured(existing, &existing_json, path));
+    if !kept_paths.is_empty() {
         notes.push(format!(
                 "These settings were not imported, so they keep their current values in the scenario: {}.",
-                kept.join(", ")
+                kept_paths.join(", ")
             ));
     }
     Ok(Merge { settings, notes })
 }
 
-/// Keeps the application's own pool or channel, which takes only the connect timeout and the concurrency limit of an import.
+/// Preserves the call's existing connection pool or gRPC channel, and applies only the imported connect timeout and concurrency limit to it.
 fn merge_pool(policies: &mut Value, existing: &WholeCall, is_proxy: bool) -> Option<&'static str> {
     // A pool of the maximum size comes from an earlier import.
     let has_pool = (existing.connections.as_ref()).is_some_and(|pool| pool.size < MAX_POOL_SIZE);
@@ -105,7 +105,7 @@ fn merge_pool(policies: &mut Value, existing: &WholeCall, is_proxy: bool) -> Opt
     note.flatten()
 }
 
-/// Applies imported concurrency limits to the call's connection pool. Returns a note if there are any.
+/// Applies imported concurrency limits to the call's connection pool. Returns a note that describes the change, if any.
 fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static str> {
     let bulkhead = policies.get("bulkhead")?.clone();
     if let Some(limits) = bulkhead["instance_permits"].as_array() {
@@ -115,8 +115,8 @@ fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static s
                 "The call now has a connection pool for each server. The pool size (connections.size) also limits every server.",
             );
         }
-        let highest = limits.iter().filter_map(Value::as_u64).max()?;
-        policies["connections"]["size"] = highest.min(MAX_POOL_SIZE.into()).into();
+        let highest_limit = limits.iter().filter_map(Value::as_u64).max()?;
+        policies["connections"]["size"] = highest_limit.min(MAX_POOL_SIZE.into()).into();
         return Some(
             "The call now has a connection pool for each server, and the highest server limit sets the pool size (connections.size).",
         );
@@ -132,21 +132,21 @@ fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static s
     })
 }
 
-/// Resets the extension keys that a proxy's configuration leaves out of a policy that it replaces.
+/// When a proxy's configuration replaces a policy, resets the policy's extension keys that the configuration does not set.
 fn reset_extensions(policies: &mut Value, existing: &WholeCall) {
-    let (before, default) = (existing.call.write(), Call::default().write());
+    let (existing_json, default_json) = (existing.call.write(), Call::default().write());
     let imported = WholeCall::read(policies, &mut Issues::default()).unwrap_or_default();
     for (path, value) in imported.extension_defaults() {
         let (policy, key) = path.split_once('.').unwrap_or_default();
         // A connection pool belongs to the application, and an import only sizes it.
-        let is_replaced = policy != "connections" && before[policy] != default[policy];
+        let is_replaced = policy != "connections" && existing_json[policy] != default_json[policy];
         if is_replaced && let Some(Value::Object(policy)) = policies.get_mut(policy) {
             policy.entry(key).or_insert_with(|| value.clone());
         }
     }
 }
 
-/// Whether the imported `timeout` covers the whole call, and the file leaves the retries to the scenario.
+/// Whether the imported `timeout` covers the whole call and the imported file does not configure retries.
 fn has_call_timeout(format: ImportFormat, policies: &Value) -> bool {
     let retry = &policies["retry"];
     matches!(
@@ -157,28 +157,31 @@ fn has_call_timeout(format: ImportFormat, policies: &Value) -> bool {
         && retry.get("backoff").is_none()
 }
 
-/// The paths of the values in a group that no path in `set` changes.
-fn unchanged(prefix: &str, group: &Value, set: &[&str]) -> Vec<String> {
-    let mut kept = Vec::new();
+/// The paths of the values in `group` that are not affected by `changed_paths`.
+fn unchanged_paths(prefix: &str, group: &Value, changed_paths: &[&str]) -> Vec<String> {
+    let mut kept_paths = Vec::new();
     for (key, value) in group.as_object().into_iter().flatten() {
         let path = format!("{prefix}{key}");
-        let inside = format!("{path}.");
-        if set.iter().any(|set| set.starts_with(&inside)) {
-            kept.extend(unchanged(&inside, value, set));
-        } else if !set.contains(&path.as_str()) {
-            kept.push(path);
+        let child_prefix = format!("{path}.");
+        if changed_paths
+            .iter()
+            .any(|changed_path| changed_path.starts_with(&child_prefix))
+        {
+            kept_paths.extend(unchanged_paths(&child_prefix, value, changed_paths));
+        } else if !changed_paths.contains(&path.as_str()) {
+            kept_paths.push(path);
         }
     }
-    kept
+    kept_paths
 }
 
-/// Whether the value at a path differs from its default. `written` is the call as JSON.
-fn is_configured(call: &WholeCall, written: &Value, path: &str) -> bool {
+/// Whether the value at `path` differs from its default. `call_json` is `call` serialised as JSON.
+fn is_configured(call: &WholeCall, call_json: &Value, path: &str) -> bool {
     if path == "retry.attempts" {
         return call.retry.attempts > 1;
     }
-    let mut without = written.clone();
-    remove(&mut without, path);
-    let read = WholeCall::read(&without, &mut Issues::default());
-    read.is_none_or(|read| read.write() != *written)
+    let mut without_value = call_json.clone();
+    remove(&mut without_value, path);
+    let reparsed = WholeCall::read(&without_value, &mut Issues::default());
+    reparsed.is_none_or(|reparsed| reparsed.write() != *call_json)
 }

@@ -6,62 +6,68 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 use serde_json::Value;
 
-use super::fields::{Fields, Notes, is_same, number};
+use super::fields::{Fields, Notes, is_same_key, number};
 use crate::input::Refusal;
 use netsplit_formats::internal::yaml;
 
-/// The note on a valid setting that the simulation does not have.
+/// The note for a valid setting that the simulation does not model.
 pub(super) const NOT_MODELLED: &str = "not modelled";
 
 /// Maximum number of configuration files inside the `ConfigMap`s of one input.
-const MAX_EMBEDDED: usize = 20;
+const MAX_EMBEDDED_FILES: usize = 20;
 
 /// The top-level objects of a text, with lists, Kubernetes `List`s and the files in `ConfigMap`s unpacked.
 pub(super) fn documents(text: &str) -> Result<Vec<Value>, Refusal> {
     let mut objects = Vec::new();
     let text = text.trim_start_matches('\u{feff}');
     unpack(yaml::read(text)?, &mut objects);
-    let maps = objects
+    let config_maps = objects
         .iter()
         .filter(|document| document["kind"] == "ConfigMap");
-    let files = maps.filter_map(|map| map["data"].as_object()).flatten();
+    let files = config_maps
+        .filter_map(|map| map["data"].as_object())
+        .flatten();
     let markers = ["static_resources", "envoy.config.", "methodConfig"];
     let files: Vec<_> = files
         .filter_map(|(name, file)| Some((name, file.as_str()?)))
         .filter(|(_, file)| markers.iter().any(|marker| file.contains(marker)))
         .collect();
-    if files.len() > MAX_EMBEDDED {
+    if files.len() > MAX_EMBEDDED_FILES {
         let count = files.len();
-        let problem = format!("expected at most {MAX_EMBEDDED} files in ConfigMaps, found {count}");
+        let problem =
+            format!("expected at most {MAX_EMBEDDED_FILES} files in ConfigMaps, found {count}");
         return Err(problem.into());
     }
-    let mut embedded = Vec::new();
+    let mut embedded_objects = Vec::new();
     for (name, file) in files {
-        let locate = |problem| format!("{} in a ConfigMap: {problem}", shorten(name));
-        unpack(yaml::read(file).map_err(locate)?, &mut embedded);
+        let add_location = |problem| format!("{} in a ConfigMap: {problem}", shorten(name));
+        unpack(
+            yaml::read(file).map_err(add_location)?,
+            &mut embedded_objects,
+        );
     }
-    objects.append(&mut embedded);
+    objects.append(&mut embedded_objects);
     Ok(objects)
 }
 
-fn unpack(values: Vec<Value>, into: &mut Vec<Value>) {
+fn unpack(values: Vec<Value>, objects: &mut Vec<Value>) {
     for mut value in values {
         let kind = value["kind"].as_str();
         if kind.is_some_and(|kind| kind.ends_with("List")) {
             value = value["items"].take();
         }
         match value {
-            Value::Array(items) => unpack(items, into),
-            Value::Object(_) => into.push(value),
+            Value::Array(items) => unpack(items, objects),
+            Value::Object(_) => objects.push(value),
             _ => {}
         }
     }
 }
 
-/// The value of a key in either spelling.
+/// Looks up a non-null field, whether its key is in snake case or camel case.
 pub(super) fn get<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
     let mut entries = value.as_object()?.iter();
-    let entry = entries.find(|(key, value)| is_same(key, name) && !value.is_null());
+    let entry = entries.find(|(key, value)| is_same_key(key, name) && !value.is_null());
     entry.map(|(_, value)| value)
 }
 
@@ -71,7 +77,7 @@ pub(super) fn has_any(value: &Value, names: &str) -> bool {
 }
 
 pub(super) fn is_listed(key: &str, names: &str) -> bool {
-    names.split(' ').any(|name| is_same(key, name))
+    names.split(' ').any(|name| is_same_key(key, name))
 }
 
 impl<'a> Fields<'a> {
@@ -88,7 +94,7 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn peek(&self, name: &str) -> Option<&'a Value> {
-        let entry = self.left.iter().find(|(key, _)| is_same(key, name));
+        let entry = self.left.iter().find(|(key, _)| is_same_key(key, name));
         entry.map(|(_, value)| *value)
     }
 
@@ -96,7 +102,7 @@ impl<'a> Fields<'a> {
         self.left.iter().any(|(key, _)| is_listed(key, names))
     }
 
-    /// A nested message.
+    /// Takes the nested message `name`, and reports it if it is not an object.
     pub(super) fn message(&mut self, name: &str) -> Option<Self> {
         let value = self.take(name)?;
         let message = Self::of(value, self.path_of(name), self.notes);
@@ -112,7 +118,7 @@ impl<'a> Fields<'a> {
             return self.message(name).into_iter().collect();
         };
         self.take(name);
-        let item = |(index, item): (usize, &'a Value)| {
+        let read_item = |(index, item): (usize, &'a Value)| {
             let label = item["name"].as_str().filter(|name| !name.contains('.'));
             let label = label.map_or_else(|| index.to_string(), shorten);
             let path = format!("{}[{label}]", self.path_of(name));
@@ -122,7 +128,7 @@ impl<'a> Fields<'a> {
             }
             message
         };
-        items.iter().enumerate().filter_map(item).collect()
+        items.iter().enumerate().filter_map(read_item).collect()
     }
 
     /// The values of a repeated field. A single value counts as a list of one.
@@ -134,7 +140,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// A string, which YAML may have parsed as a number.
+    /// Takes a string field, which YAML may have parsed as a number.
     pub(super) fn string(&mut self, name: &str) -> Option<String> {
         self.value(name, "a string", |value| match value {
             Value::String(text) => Some(text.clone()),
@@ -143,7 +149,7 @@ impl<'a> Fields<'a> {
         })
     }
 
-    /// An unsigned integer, bare or in its wrapper message. Larger values than `u32::MAX` saturate.
+    /// Takes an unsigned integer, given directly or in a wrapper message. Values above `u32::MAX` saturate.
     pub(super) fn uint(&mut self, name: &str) -> Option<u32> {
         self.value(name, "a whole number", |value| {
             let number = number(value.get("value").unwrap_or(value))?;
@@ -161,7 +167,7 @@ impl<'a> Fields<'a> {
                     "nanos" => Some(number(count)? / 1e9),
                     _ => None,
                 });
-                seconds.sum::<Option<f64>>().map(span)
+                seconds.sum::<Option<f64>>().map(span_from_seconds)
             }
             _ => None,
         })
@@ -191,7 +197,7 @@ pub(super) fn is_off(value: &Value) -> bool {
 }
 
 /// Seconds as a span, capped far above every allowed value so that multiples cannot overflow.
-fn span(seconds: f64) -> Span {
+fn span_from_seconds(seconds: f64) -> Span {
     Span::nearest(seconds.min(1e8) * 1e9)
 }
 
@@ -199,9 +205,10 @@ fn go_duration(text: &str) -> Option<Span> {
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
     let (mut rest, mut seconds) = (text, 0.0);
     loop {
-        let (count, after) = rest.split_at(rest.find(|c| !is_numeric(c))?);
-        let (unit, after) = after.split_at(after.find(is_numeric).unwrap_or(after.len()));
-        let unit = match unit {
+        let (count, after_digits) = rest.split_at(rest.find(|c| !is_numeric(c))?);
+        let (unit, after_unit) =
+            after_digits.split_at(after_digits.find(is_numeric).unwrap_or(after_digits.len()));
+        let unit_seconds = match unit {
             "h" => 3600.0,
             "m" => 60.0,
             "s" => 1.0,
@@ -210,10 +217,10 @@ fn go_duration(text: &str) -> Option<Span> {
             "ns" => 1e-9,
             _ => return None,
         };
-        seconds += count.parse::<f64>().ok()? * unit;
-        if after.is_empty() {
-            return Some(span(seconds));
+        seconds += count.parse::<f64>().ok()? * unit_seconds;
+        if after_unit.is_empty() {
+            return Some(span_from_seconds(seconds));
         }
-        rest = after;
+        rest = after_unit;
     }
 }

@@ -87,8 +87,8 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
     let import = read_policies(text, format, options)?;
     if import.policies.is_empty() {
         let cause = import.notes.first().map(|note| format!("; {note}"));
-        let (name, start, cause) = (format.name(), excerpt(text), cause.unwrap_or_default());
-        let problem = format!("found no policies for {name} in {start}{cause}");
+        let (name, text_start, cause) = (format.name(), excerpt(text), cause.unwrap_or_default());
+        let problem = format!("found no policies for {name} in {text_start}{cause}");
         return Err(problem.into());
     }
     Ok(import)
@@ -119,13 +119,13 @@ fn read_policies(
     if let Some(route) = options.route.as_ref().filter(|_| !by_name.is_empty()) {
         names::select(&mut by_name, route, &notes)?;
     }
-    let fitted = by_name.into_iter().map(|(name, CallJson(value))| {
-        let fitted = without_invalid(&name, value, &notes);
-        (name, fitted)
+    let valid_policies = by_name.into_iter().map(|(name, CallJson(value))| {
+        let valid_policy = without_invalid(&name, value, &notes);
+        (name, valid_policy)
     });
-    let is_full =
+    let is_non_empty =
         |(_, value): &(String, Value)| value.as_object().is_some_and(|map| !map.is_empty());
-    let policies: BTreeMap<_, _> = fitted.filter(is_full).collect();
+    let policies: BTreeMap<_, _> = valid_policies.filter(is_non_empty).collect();
     let notes = notes.into_messages();
     Ok(Import { policies, notes })
 }
@@ -146,11 +146,11 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
         ImportFormat::Nginx => nginx::is_match(text),
         ImportFormat::Haproxy => haproxy::is_match(text),
     });
-    // The manifests of a mesh often include the files of a web server.
-    let is_exported =
+    // Prefer the exportable formats, because service mesh manifests often embed a web server's configuration files.
+    let is_exportable =
         |(_, format): &(&str, ImportFormat)| matches!(format, ImportFormat::Exported(_));
-    if matches.iter().any(is_exported) {
-        matches.retain(is_exported);
+    if matches.iter().any(is_exportable) {
+        matches.retain(is_exportable);
     }
     let found = match matches[..] {
         [(_, format)] => return Ok(format),
@@ -175,7 +175,7 @@ fn check_size(text: &str) -> Result<(), Refusal> {
     }
 }
 
-/// Refuses an option that the product has no use for.
+/// Returns an error if an option does not apply to the given format.
 fn check_options(options: &ImportOptions, format: ImportFormat) -> Result<(), Refusal> {
     for (flag, value, product) in [
         ("method", &options.method, Format::Grpc),
@@ -216,13 +216,13 @@ fn without_invalid(name: &str, mut value: Value, notes: &Notes) -> Value {
 
 /// Removes the value at a path, or else its deepest existing ancestor. Returns true if anything was removed.
 fn remove(value: &mut Value, path: &str) -> bool {
-    let (first, rest) = path.split_once('.').unwrap_or((path, ""));
+    let (first_key, rest) = path.split_once('.').unwrap_or((path, ""));
     let Value::Object(map) = value else {
         return false;
     };
-    let inner = map.get_mut(first);
-    let is_inside = !rest.is_empty() && inner.is_some_and(|inner| remove(inner, rest));
-    is_inside || map.remove(first).is_some()
+    let child = map.get_mut(first_key);
+    let removed_descendant = !rest.is_empty() && child.is_some_and(|child| remove(child, rest));
+    removed_descendant || map.remove(first_key).is_some()
 }
 
 impl Import {
@@ -241,8 +241,8 @@ impl Import {
             format!("cannot tell which policy applies to {call}; the configuration has policies for {names}")
         })?;
         let parts = policies.as_object().into_iter().flatten();
-        let setting = |(part, value)| (format!("calls.{call}.{part}"), setting_text(value));
-        Ok(parts.map(setting).collect())
+        let to_setting = |(policy, value)| (format!("calls.{call}.{policy}"), setting_text(value));
+        Ok(parts.map(to_setting).collect())
     }
 
     /// Like [`Self::settings`], but with one setting per value, so that the call keeps the values that the configuration does not set.
@@ -258,7 +258,7 @@ impl Import {
 /// One setting for each value of a call's policies.
 fn value_settings(call: &str, mut policies: Value) -> Vec<(String, String)> {
     if let Some(Value::Object(breaker)) = policies.get_mut("breaker") {
-        // The scenario's own values would override the imported ones.
+        // Reset these keys, or the scenario's existing `enabled` and `rate` would override the imported breaker.
         breaker.entry("enabled").or_insert(Value::Bool(true));
         if breaker.contains_key("failures") {
             breaker.entry("rate").or_insert(Value::Null);
@@ -269,20 +269,20 @@ fn value_settings(call: &str, mut policies: Value) -> Vec<(String, String)> {
     settings
 }
 
-/// Lists the values below a path. A limit and a failure rate stay whole, because their fields depend on each other.
-fn flatten(path: &str, value: &Value, into: &mut Vec<(String, String)>) {
-    let is_whole = matches!(path.rsplit('.').next(), Some("limit" | "rate"));
+/// Lists the leaf values below `path`. A `limit` or `rate` object counts as one value, because its fields depend on each other.
+fn flatten(path: &str, value: &Value, settings: &mut Vec<(String, String)>) {
+    let is_indivisible = matches!(path.rsplit('.').next(), Some("limit" | "rate"));
     match value {
-        Value::Object(map) if !is_whole && !map.is_empty() => {
+        Value::Object(map) if !is_indivisible && !map.is_empty() => {
             for (key, value) in map {
-                flatten(&format!("{path}.{key}"), value, into);
+                flatten(&format!("{path}.{key}"), value, settings);
             }
         }
-        _ => into.push((path.to_owned(), setting_text(value))),
+        _ => settings.push((path.to_owned(), setting_text(value))),
     }
 }
 
-/// A value as `--set` takes it.
+/// Formats a value in the syntax that `--set` accepts.
 fn setting_text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),

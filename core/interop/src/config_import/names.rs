@@ -15,7 +15,7 @@ use crate::input::Refusal;
 /// Maximum number of routes, clusters and methods in one input.
 const MAX_POLICIES: usize = 10_000;
 
-/// Refuses more than [`MAX_POLICIES`].
+/// Returns an error if `count` exceeds [`MAX_POLICIES`].
 pub(super) fn check_count(count: usize) -> Result<(), Refusal> {
     if count > MAX_POLICIES {
         let problem = format!(
@@ -29,9 +29,9 @@ pub(super) fn check_count(count: usize) -> Result<(), Refusal> {
 /// The policy of one route to a callee.
 pub(super) struct Entry {
     pub(super) callee: String,
-    /// Tells the routes to a callee apart; empty for the callee's own settings.
+    /// Distinguishes the routes to one callee; empty for the callee's own settings.
     pub(super) label: String,
-    /// Tells equal labels apart: the virtual host or the resource.
+    /// The virtual host or resource name, which distinguishes routes that have the same label.
     pub(super) scope: String,
     /// Further names that select this route.
     pub(super) aliases: Vec<String>,
@@ -45,28 +45,28 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Cal
         groups.entry(entry.callee.clone()).or_default().push(entry);
     }
     let mut by_name = BTreeMap::new();
-    let mut numbers = BTreeMap::<String, usize>::new();
+    let mut name_counts = BTreeMap::<String, usize>::new();
     for (callee, group) in &groups {
         let is_uniform = (group.iter()).all(|entry| entry.policy.call == group[0].policy.call);
-        let mut first = BTreeMap::new();
-        let mut contested = BTreeSet::new();
+        let mut first_by_label = BTreeMap::new();
+        let mut ambiguous_labels = BTreeSet::new();
         for Entry { label, policy, .. } in group {
-            if *first.entry(label).or_insert(&policy.call) != &policy.call {
-                contested.insert(label);
+            if *first_by_label.entry(label).or_insert(&policy.call) != &policy.call {
+                ambiguous_labels.insert(label);
             }
         }
         for entry in group {
             let mut name = if is_uniform {
                 callee.clone()
-            } else if contested.contains(&entry.label) {
-                qualified(callee, &[&entry.scope, &entry.label])
+            } else if ambiguous_labels.contains(&entry.label) {
+                qualified_name(callee, &[&entry.scope, &entry.label])
             } else {
-                qualified(callee, &[&entry.label])
+                qualified_name(callee, &[&entry.label])
             };
             while (by_name.get(&name)).is_some_and(|other| *other != entry.policy.call) {
-                let number = numbers.entry(name.clone()).or_insert(1);
-                *number += 1;
-                name = format!("{name}:{number}");
+                let suffix = name_counts.entry(name.clone()).or_insert(1);
+                *suffix += 1;
+                name = format!("{name}:{suffix}");
             }
             for default in &entry.policy.defaults {
                 notes.add_default(&name, default);
@@ -88,22 +88,22 @@ pub(super) fn assign(entries: Vec<Entry>, notes: &Notes) -> BTreeMap<String, Cal
     by_name
 }
 
-fn qualified(callee: &str, parts: &[&str]) -> String {
+fn qualified_name(callee: &str, parts: &[&str]) -> String {
     let callee = if callee.is_empty() { "route" } else { callee };
     let parts = parts.iter().filter(|part| !part.is_empty());
     parts.fold(callee.to_owned(), |name, part| format!("{name}:{part}"))
 }
 
-/// Keeps the policy with this name or, failing that, the policies of this callee, route or virtual host.
+/// Keeps only the policy named `route`. If there is none, keeps the policies whose callee, route or virtual host has that name.
 pub(super) fn select(
     policies: &mut BTreeMap<String, CallJson>,
     route: &str,
     notes: &Notes,
 ) -> Result<(), Refusal> {
     let is_exact = policies.contains_key(route);
-    let (aliased, prefix) = (notes.aliased(route), format!("{route}:"));
+    let (aliased_names, prefix) = (notes.aliased(route), format!("{route}:"));
     let is_selected = |name: &str| {
-        name == route || !is_exact && (aliased.contains(name) || name.starts_with(&prefix))
+        name == route || !is_exact && (aliased_names.contains(name) || name.starts_with(&prefix))
     };
     if !policies.keys().any(|name| is_selected(name)) {
         let route = shorten(route);
@@ -120,20 +120,21 @@ pub(super) fn select(
     Ok(())
 }
 
-/// The policy for a call: the one named after the call, else after its callee, else the only one.
+/// Finds the policy for a call. Tries the call's name, then the callee's name, then falls back to the only distinct policy.
 pub(super) fn for_call<'a>(
     policies: &'a BTreeMap<String, Value>,
     call: &str,
 ) -> Result<&'a Value, Refusal> {
     let (_, callee) = call.split_once("->").unwrap_or(("", call));
-    let plain = |name: &str| name.replace("->", "-to-").replace('_', "-");
+    let to_host_name = |name: &str| name.replace("->", "-to-").replace('_', "-");
     let mut candidates: Vec<(&String, &Value)> = Vec::new();
-    for wanted in [call, callee] {
-        let host = plain(wanted);
-        if let Some(policy) = policies.get(wanted).or_else(|| policies.get(&host)) {
+    for lookup_name in [call, callee] {
+        let host = to_host_name(lookup_name);
+        if let Some(policy) = policies.get(lookup_name).or_else(|| policies.get(&host)) {
             return Ok(policy);
         }
-        candidates.extend((policies.iter()).filter(|(name, _)| plain(service(name)) == host));
+        candidates
+            .extend((policies.iter()).filter(|(name, _)| to_host_name(service(name)) == host));
         if !candidates.is_empty() {
             break;
         }
@@ -141,10 +142,10 @@ pub(super) fn for_call<'a>(
     if candidates.is_empty() {
         candidates.extend(policies);
     }
-    if let Some((_, first)) = candidates.first()
-        && candidates.iter().all(|(_, other)| other == first)
+    if let Some((_, first_policy)) = candidates.first()
+        && candidates.iter().all(|(_, other)| other == first_policy)
     {
-        return Ok(first);
+        return Ok(first_policy);
     }
     let names: Vec<_> = candidates.iter().map(|(name, _)| (*name).clone()).collect();
     let (call, count) = (shorten(call), names.len());

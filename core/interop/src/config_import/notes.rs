@@ -22,11 +22,11 @@ pub(super) struct Notes(RefCell<Report>);
 struct Report {
     /// Paths and problems, in reading order.
     problems: Vec<(String, String)>,
-    /// The parts of the file that apply to some policies only, by path.
+    /// The sections of the file that apply to only some policies, keyed by path.
     sections: BTreeMap<String, SectionPolicies>,
-    /// Policy names by the product default that they use.
+    /// Maps each applied product default to the names of the policies that use it.
     defaults: BTreeMap<&'static str, BTreeSet<String>>,
-    /// Policy names by an alternative name that `--route` accepts.
+    /// Maps each alias that `--route` accepts to the names of the policies that it selects.
     aliases: BTreeMap<String, BTreeSet<String>>,
 }
 
@@ -35,7 +35,7 @@ struct Report {
 struct SectionPolicies {
     names: BTreeSet<String>,
     aliases: BTreeSet<String>,
-    /// The section that this section was merged into, and whose policies its notes concern.
+    /// The path of the section that this one was merged into. Notes on this section then concern that section's policies.
     merged_into: Option<String>,
 }
 
@@ -55,18 +55,18 @@ impl Notes {
         path.to_owned()
     }
 
-    /// Attaches the notes of `section` to the policies that use the section `into`.
-    pub(super) fn merge_section(&self, section: &str, into: &str) {
-        if let Some(users) = self.0.borrow_mut().sections.get_mut(section) {
-            users.merged_into = Some(into.to_owned());
+    /// Attaches the notes of `section` to the policies that use the section `target`.
+    pub(super) fn merge_section(&self, section: &str, target: &str) {
+        if let Some(policies) = self.0.borrow_mut().sections.get_mut(section) {
+            policies.merged_into = Some(target.to_owned());
         }
     }
 
-    /// Records that the policy `name`, which `aliases` also select, uses a section.
+    /// Records that the policy `name` uses `section`. `aliases` are the policy's alternative names.
     pub(super) fn add_user(&self, section: &str, name: &str, aliases: &[&String]) {
-        if let Some(users) = self.0.borrow_mut().sections.get_mut(section) {
-            users.names.insert(name.to_owned());
-            users.aliases.extend(aliases.iter().copied().cloned());
+        if let Some(policies) = self.0.borrow_mut().sections.get_mut(section) {
+            policies.names.insert(name.to_owned());
+            policies.aliases.extend(aliases.iter().copied().cloned());
         }
     }
 
@@ -92,23 +92,23 @@ impl Notes {
     /// Drops the notes of the policies that were not selected. An `alias` narrows the selection to the routes that have it.
     pub(super) fn retain(&self, is_selected: impl Fn(&str) -> bool, alias: Option<&str>) {
         let report = &mut *self.0.borrow_mut();
-        let is_used = |users: &SectionPolicies| {
-            let merged = users.merged_into.as_ref();
-            let users = merged
+        let is_used = |policies: &SectionPolicies| {
+            let merge_target = policies.merged_into.as_ref();
+            let policies = merge_target
                 .and_then(|path| report.sections.get(path))
-                .unwrap_or(users);
-            users.names.iter().any(|name| is_selected(name))
-                && alias.is_none_or(|alias| users.aliases.contains(alias))
+                .unwrap_or(policies);
+            policies.names.iter().any(|name| is_selected(name))
+                && alias.is_none_or(|alias| policies.aliases.contains(alias))
         };
         let sections = report.sections.iter();
-        let used: BTreeMap<_, _> = sections
-            .map(|(path, users)| (path.as_str(), is_used(users)))
+        let is_used_by_path: BTreeMap<_, _> = sections
+            .map(|(path, policies)| (path.as_str(), is_used(policies)))
             .collect();
         report.problems.retain(|(path, _)| {
-            // The innermost section decides. A note outside all sections concerns the whole file.
+            // Keep a note if its innermost section is used. A note outside all sections concerns the whole file and is always kept.
             let parents = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
-            let mut enclosing = [path.as_str()].into_iter().chain(parents);
-            enclosing.find_map(|path| used.get(path)) != Some(&false)
+            let mut enclosing_paths = [path.as_str()].into_iter().chain(parents);
+            enclosing_paths.find_map(|path| is_used_by_path.get(path)) != Some(&false)
         });
         report.defaults.retain(|_, names| {
             names.retain(|name| is_selected(name));
@@ -120,11 +120,11 @@ impl Notes {
     pub(super) fn into_messages(self) -> Vec<String> {
         let report = self.0.into_inner();
         let (mut notes, mut seen) = (Vec::new(), BTreeSet::new());
-        let mut repeats = BTreeMap::<_, usize>::new();
+        let mut repeat_counts = BTreeMap::<_, usize>::new();
         for (path, problem) in &report.problems {
-            let note = format!("{}: {problem}", tail(path));
+            let note = format!("{}: {problem}", display_path(path));
             if seen.insert(note.clone()) {
-                let count = repeats
+                let count = repeat_counts
                     .entry((path.rsplit('.').next(), problem))
                     .or_default();
                 *count += 1;
@@ -133,8 +133,8 @@ impl Notes {
                 }
             }
         }
-        let more = seen.len() - notes.len();
-        notes.extend((more > 0).then(|| format!("and {more} more")));
+        let omitted_count = seen.len() - notes.len();
+        notes.extend((omitted_count > 0).then(|| format!("and {omitted_count} more")));
         for (default, names) in report.defaults {
             notes.push(match listed(names.iter().map(String::as_str)).as_str() {
                 "" => format!("default: {default}"),
@@ -145,12 +145,12 @@ impl Notes {
     }
 }
 
-/// The end of a path, which names the key, without control characters.
-fn tail(path: &str) -> String {
-    let cut = path.char_indices().rev().nth(MAX_PATH);
-    let shown = match cut {
-        Some((at, letter)) => format!("...{}", &path[at + letter.len_utf8()..]),
+/// Truncates a path from the left, so that the key stays visible, and replaces control characters.
+fn display_path(path: &str) -> String {
+    let last_omitted = path.char_indices().rev().nth(MAX_PATH);
+    let truncated_path = match last_omitted {
+        Some((index, letter)) => format!("...{}", &path[index + letter.len_utf8()..]),
         None => path.to_owned(),
     };
-    shown.replace(char::is_control, "\u{fffd}")
+    truncated_path.replace(char::is_control, "\u{fffd}")
 }

@@ -1,4 +1,4 @@
-//! The behaviour of the Envoy proxy as call policies. Istio configures the same proxy, so both readers use this module.
+//! Expresses the Envoy proxy's behaviour as call policies. Istio also configures Envoy, so both importers use this module.
 
 use netsplit_base::params::{Share, shorten};
 use netsplit_base::time::Span;
@@ -7,13 +7,13 @@ use serde_json::{Value, json};
 use super::fields::{CallJson, Fields, UNAVAILABLE, failures_of_status};
 use super::message::NOT_MODELLED;
 
-/// Limits from this value up count as unlimited.
+/// A limit at or above this value is treated as unlimited.
 pub(super) const UNLIMITED: u32 = 100_000;
 
-/// The longest queue of a bulkhead.
+/// The maximum value of `bulkhead.queue`.
 pub(super) const MAX_QUEUE: u32 = 1_000_000;
 
-/// The longest wait of a bulkhead.
+/// The maximum value of `bulkhead.wait`.
 pub(super) const MAX_WAIT: Span = Span::from_millis(3_600_000);
 
 /// The maximum of `connections.size`. A pool of this size stands for a proxy that opens connections on demand.
@@ -28,7 +28,7 @@ pub(super) struct Policy {
     pub(super) sections: Vec<String>,
     /// Envoy's connect timeout. It is imported only if it can expire before the attempt does.
     pub(super) connect_timeout: Option<Span>,
-    /// The connect timeout that applies otherwise, and its description.
+    /// The connect timeout to use if none is configured, with its description for the import notes.
     pub(super) default_connect_timeout: Option<(Span, &'static str)>,
     /// The failures that are retried only if the callee speaks gRPC.
     pub(super) grpc_failures: Vec<&'static str>,
@@ -80,39 +80,39 @@ impl Policy {
     pub(super) fn route(timeout: Option<Span>, retries: Option<&Retries>, is_hedged: bool) -> Self {
         let mut timeout = timeout;
         let mut route = Self::default();
-        let mut key = "timeout";
+        let mut timeout_key = "timeout";
         if let Some(retries) = retries {
-            let mut count = retries.count;
+            let mut retry_count = retries.count;
             let mut per_try = retries.per_try_timeout.filter(|time| *time > Span::ZERO);
             // A hedged request uses up one retry.
-            if is_hedged && count > 0 && per_try.is_some() {
-                count -= 1;
+            if is_hedged && retry_count > 0 && per_try.is_some() {
+                retry_count -= 1;
                 route.call.set("hedge.after", per_try.take());
                 route.call.set("hedge.budget", Some(Share(1.0)));
             }
-            if count > 0 {
+            if retry_count > 0 {
                 route.merge(&retries.policy);
                 route.call.set("timeout", per_try);
-                key = "deadline";
+                timeout_key = "deadline";
             } else if let Some(per_try) = per_try {
-                let whole = timeout.filter(|time| *time > Span::ZERO);
-                timeout = Some(whole.map_or(per_try, |whole| whole.min(per_try)));
+                let total_timeout = timeout.filter(|time| *time > Span::ZERO);
+                timeout = Some(total_timeout.map_or(per_try, |total| total.min(per_try)));
             }
             route
                 .call
-                .set("retry.attempts", Some(count.saturating_add(1)));
+                .set("retry.attempts", Some(retry_count.saturating_add(1)));
         }
         match timeout {
-            Some(Span::ZERO) => route.call.set(key, Some(Value::Null)),
-            _ => route.call.set(key, timeout),
+            Some(Span::ZERO) => route.call.set(timeout_key, Some(Value::Null)),
+            _ => route.call.set(timeout_key, timeout),
         }
         route
     }
 
     /// Fills in the settings that depend on both the route and the cluster.
     pub(super) fn completed(mut self) -> Self {
-        let time = |key: &str| self.call.0[key].as_str()?.parse::<Span>().ok();
-        let (timeout, deadline) = (time("timeout"), time("deadline"));
+        let duration_at = |key: &str| self.call.0[key].as_str()?.parse::<Span>().ok();
+        let (timeout, deadline) = (duration_at("timeout"), duration_at("deadline"));
         let can_expire = |connect: Span| {
             timeout
                 .iter()
@@ -141,8 +141,8 @@ impl Policy {
         if self.call.0["bulkhead"]["queue"].as_u64() > Some(0) {
             // A pending request waits until the route times out.
             let is_retried = self.call.0["retry"]["attempts"].as_u64() > Some(1);
-            let whole = if is_retried { deadline } else { timeout };
-            let wait = whole.map_or(MAX_WAIT, |whole| whole.min(MAX_WAIT));
+            let total_timeout = if is_retried { deadline } else { timeout };
+            let wait = total_timeout.map_or(MAX_WAIT, |total| total.min(MAX_WAIT));
             self.call.set("bulkhead.wait", Some(wait));
         }
         let budget = &self.call.0["retry"]["active"]["share"];
@@ -153,24 +153,24 @@ impl Policy {
         self
     }
 
-    /// Sets the connect timeout. Only a call with a pool opens connections, so it gets one that never makes a request wait.
-    pub(super) fn set_connect_timeout(&mut self, timeout: Span, reuses: bool) {
+    /// Sets the connect timeout. The simulation opens connections only for a call with a pool, so this adds a pool large enough that no request waits.
+    pub(super) fn set_connect_timeout(&mut self, timeout: Span, reuses_connections: bool) {
         let pool = json!({
             "connect_timeout": timeout.min(MAX_WAIT).to_string(),
             "size": MAX_POOL_SIZE,
             "per_instance": true,
-            "reuse": reuses,
+            "reuse": reuses_connections,
             "pause": "1ms",
             "wait": MAX_WAIT.to_string(),
         });
         self.call.set("connections", Some(pool));
     }
 
-    /// A gRPC condition matches the `grpc-status` header, and never an HTTP status.
+    /// Applies the gRPC retry conditions if the callee speaks HTTP/2. These conditions match the `grpc-status` header, never an HTTP status.
     fn add_grpc_failures(&mut self) {
-        let listed = self.call.0["retry"]["on"].clone();
-        let listed = listed.as_array().into_iter().flatten();
-        let mut failures: Vec<_> = listed.filter_map(Value::as_str).collect();
+        let retry_on = self.call.0["retry"]["on"].clone();
+        let retry_on = retry_on.as_array().into_iter().flatten();
+        let mut failures: Vec<_> = retry_on.filter_map(Value::as_str).collect();
         if self
             .grpc_failures
             .iter()
@@ -225,12 +225,12 @@ impl Policy {
             failures.extend(failures_of_status(*status));
         }
         for condition in conditions {
-            if let Some(known) = grpc_failures_of(condition) {
-                self.grpc_failures.extend(known);
+            if let Some(matched_failures) = grpc_failures_of(condition) {
+                self.grpc_failures.extend(matched_failures);
                 continue;
             }
             match failures_of(condition) {
-                Some(known) => failures.extend(known),
+                Some(matched_failures) => failures.extend(matched_failures),
                 None if *condition == "retriable-headers" => {
                     fields.note(key, &format!("{condition} is {NOT_MODELLED}"));
                 }
@@ -238,7 +238,7 @@ impl Policy {
             }
         }
         self.call.retry_on(&failures);
-        // The other conditions on connections apply only until the request is sent.
+        // Only these conditions retry a connection that is reset after the request was sent.
         let covers_reset =
             |condition: &&str| matches!(*condition, "5xx" | "gateway-error" | "reset");
         if failures.contains(&"refused") && !conditions.iter().any(covers_reset) {
@@ -287,27 +287,27 @@ impl Policy {
         self.call.set("retry.active.minimum", Some(minimum));
     }
 
-    /// Sets outlier detection from the enabled thresholds for consecutive 5xx and gateway errors. Returns whether it is on.
+    /// Configures outlier detection from the thresholds for consecutive 5xx and gateway errors. Returns whether outlier detection is enabled.
     pub(super) fn set_ejection_threshold(
         &mut self,
         fields: &Fields<'_>,
         errors: Option<u32>,
         (gateway_key, gateway_errors): (&str, Option<u32>),
     ) -> bool {
-        let lower =
+        let gateway_threshold =
             gateway_errors.filter(|gateway| errors.is_none_or(|threshold| *gateway < threshold));
-        if lower.is_some() && errors.is_none() {
-            let gateway = failures_of("gateway-error").unwrap_or_default();
-            let counted: Vec<_> = gateway
+        if gateway_threshold.is_some() && errors.is_none() {
+            let gateway_failures = failures_of("gateway-error").unwrap_or_default();
+            let counted_failures: Vec<_> = gateway_failures
                 .into_iter()
                 .filter(|failure| *failure != "not leader")
                 .collect();
-            self.call.failures("eject.on", &counted);
-        } else if lower.is_some() {
+            self.call.failures("eject.on", &counted_failures);
+        } else if gateway_threshold.is_some() {
             let problem = "imported as the outlier detection threshold eject.failures, which also counts errors other than 502, 503 and 504";
             fields.note(gateway_key, problem);
         }
-        let failures = lower.or(errors);
+        let failures = gateway_threshold.or(errors);
         match failures {
             Some(_) => self.call.set("eject.failures", failures),
             None => self.call.set("eject", Some(Value::Null)),
@@ -315,7 +315,7 @@ impl Policy {
         failures.is_some()
     }
 
-    /// Reads and sets the ejection times, which Envoy and Istio name alike.
+    /// Reads and sets the ejection times, which have the same names in Envoy and Istio.
     pub(super) fn set_ejection_times(&mut self, outliers: &mut Fields<'_>, max: Option<Span>) {
         let base = outliers.duration("base_ejection_time");
         let base = self.or(base, Span::from_millis(30_000), "an ejection lasts 30s");
@@ -328,7 +328,7 @@ impl Policy {
         self.call.set("eject.interval", Some(interval));
     }
 
-    /// Sets the panic threshold. 1% stands for a call that never ejects its last instance.
+    /// Sets the panic threshold. A threshold of 1% is imported as unset, which means that the last instance is never ejected.
     pub(super) fn set_panic(&mut self, threshold: Share) {
         if threshold.thousandths() == 10 {
             self.call.set("eject.panic", Some(Value::Null));
@@ -338,14 +338,14 @@ impl Policy {
     }
 }
 
-fn merge(into: &mut Value, other: &Value) {
-    match (into, other) {
-        (Value::Object(into), Value::Object(other)) => {
+fn merge(target: &mut Value, other: &Value) {
+    match (target, other) {
+        (Value::Object(target_map), Value::Object(other)) => {
             for (key, value) in other {
-                merge(into.entry(key).or_insert(Value::Null), value);
+                merge(target_map.entry(key).or_insert(Value::Null), value);
             }
         }
-        (into, _) => into.clone_from(other),
+        (slot, _) => slot.clone_from(other),
     }
 }
 
@@ -358,14 +358,14 @@ pub(super) fn split(list: &str) -> Vec<&str> {
 /// The failures that a `retry_on` condition covers.
 fn failures_of(condition: &str) -> Option<Vec<&'static str>> {
     const NO_RESPONSE: [&str; 2] = ["refused", "timeout"];
-    let gateway = [502, 503, 504]
+    let gateway_failures = [502, 503, 504]
         .into_iter()
         .flat_map(failures_of_status)
         .copied();
-    let gateway = gateway.chain(NO_RESPONSE);
+    let gateway_failures = gateway_failures.chain(NO_RESPONSE);
     Some(match condition {
-        "5xx" => gateway.chain(["error"]).collect(),
-        "gateway-error" => gateway.collect(),
+        "5xx" => gateway_failures.chain(["error"]).collect(),
+        "gateway-error" => gateway_failures.collect(),
         "reset" => NO_RESPONSE.to_vec(),
         "connect-failure" | "refused-stream" | "reset-before-request" => vec!["refused"],
         "envoy-ratelimited" => vec!["too many requests"],
@@ -376,7 +376,7 @@ fn failures_of(condition: &str) -> Option<Vec<&'static str>> {
     })
 }
 
-/// The failures that a gRPC callee reports with the status of a `retry_on` condition.
+/// The failures that a gRPC `retry_on` condition covers; `None` for other conditions.
 fn grpc_failures_of(condition: &str) -> Option<&'static [&'static str]> {
     Some(match condition {
         "unavailable" => UNAVAILABLE,

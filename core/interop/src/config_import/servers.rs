@@ -1,4 +1,4 @@
-//! The server list of an nginx upstream or an HAProxy backend, as weights, backups and concurrency limits.
+//! Converts the server list of an nginx upstream or an HAProxy backend into weights, backups and concurrency limits.
 
 use serde_json::Value;
 
@@ -8,13 +8,13 @@ use super::proxy::{Policy, UNLIMITED};
 /// Maximum number of servers whose weights are imported.
 const MAX_WEIGHTS: usize = 200;
 
-/// The settings of a server that both products have.
+/// The server settings that nginx and HAProxy have in common.
 #[derive(Clone, Copy)]
 pub(super) struct Server {
     pub(super) weight: u32,
     pub(super) is_backup: bool,
     pub(super) is_disabled: bool,
-    /// Zero means unlimited.
+    /// The server's connection limit; zero means unlimited.
     pub(super) max_connections: u32,
 }
 
@@ -29,7 +29,7 @@ impl Default for Server {
     }
 }
 
-/// The enabled servers in the order of the file, with the backups last. They stand for the callee's instances in that order.
+/// The enabled servers in file order, with the backups last. They correspond to the callee's instances in that order.
 pub(super) struct Servers(Vec<Server>);
 
 impl Servers {
@@ -49,14 +49,14 @@ impl Servers {
         self.0.iter().filter(|server| !server.is_backup).count() as u32
     }
 
-    /// Sets the connection limit of each server, and returns their sum, if any server has a limit. A single server may be the address of
-    /// several instances, so its limit is only a total, unless it `is_resolved` to several servers.
-    pub(super) fn set_limits(&self, is_resolved: bool, policy: &mut Policy) -> Option<u32> {
+    /// Sets the connection limit of each server and returns the total, or `None` if no server has a limit. A single server may front several
+    /// instances, so its limit applies only as a total. The exception is `uses_dns`, where the limit applies to each resolved instance.
+    pub(super) fn set_limits(&self, uses_dns: bool, policy: &mut Policy) -> Option<u32> {
         let limits: Vec<_> = self.0.iter().map(|server| server.max_connections).collect();
         let sum = limits.iter().copied().reduce(u32::saturating_add);
         let sum = sum.filter(|sum| *sum > 0)?;
-        let is_bounded = !is_resolved && !limits.contains(&0);
-        if limits.len() > 1 || is_resolved {
+        let is_bounded = !uses_dns && !limits.contains(&0);
+        if limits.len() > 1 || uses_dns {
             policy
                 .call
                 .set("bulkhead.instance_permits", Some(Value::from(limits)));
@@ -76,11 +76,11 @@ impl Servers {
         path: &str,
         notes: &Notes,
     ) {
-        let differ = self
+        let weights_differ = self
             .0
             .iter()
             .any(|server| server.weight != self.0[0].weight);
-        let is_weighted = differ && balance == "round-robin" && self.0.len() <= MAX_WEIGHTS;
+        let is_weighted = weights_differ && balance == "round-robin" && self.0.len() <= MAX_WEIGHTS;
         if is_weighted {
             let weights: Value = self.0.iter().map(|server| server.weight).collect();
             policy.call.set("balance", Some("weighted"));
@@ -88,16 +88,16 @@ impl Servers {
         } else {
             policy.call.set("balance", Some(balance));
         }
-        if differ && !is_weighted {
+        if weights_differ && !is_weighted {
             let problem = format!(
                 "weights are modelled only for round robin over at most {MAX_WEIGHTS} servers"
             );
             notes.add(path, &problem);
         }
-        let (count, primaries) = (self.count(), self.primaries());
-        let has_backups = 0 < primaries && primaries < count;
+        let (count, primary_count) = (self.count(), self.primaries());
+        let has_backups = 0 < primary_count && primary_count < count;
         if has_backups {
-            policy.call.set("backups", Some(count - primaries));
+            policy.call.set("backups", Some(count - primary_count));
         }
         if is_weighted || has_backups {
             let problem = format!(

@@ -1,4 +1,4 @@
-//! HTTP statuses by the names that Java and .NET give them.
+//! Maps the Java and .NET names of HTTP statuses to their codes.
 
 /// The error statuses that a simulated callee can return.
 pub(super) const SIMULATED: [u64; 10] = [400, 401, 403, 404, 409, 429, 500, 502, 503, 504];

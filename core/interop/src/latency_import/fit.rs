@@ -1,4 +1,4 @@
-//! Checks the points that a reader extracted, and reduces them to a distribution.
+//! Validates the percentiles that a format reader extracted, and reduces them to a distribution.
 
 pub(super) use netsplit_base::params::counted;
 use netsplit_base::params::shorten;
@@ -9,27 +9,27 @@ use super::values::{HOUR, MILLISECOND, Value};
 use super::{Measured, Reading};
 use crate::input::Refusal;
 
-/// A probability and its latency.
+/// A cumulative probability and the latency at that probability.
 pub(super) type Point = (f64, Span);
 
-/// Maximum number of points: a distribution has at most 32, and both of its ends may have to be added.
+/// Maximum number of points to keep. A distribution allows 32, and two are reserved for an assumed minimum and maximum.
 const MAX_POINTS: usize = 30;
 
-/// Percentiles that are kept when points are dropped.
+/// The percentiles that downsampling always keeps.
 const STANDARD_PERCENTILES: [f64; 6] = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];
 
-/// The note on load generators with a closed loop.
+/// The warning for reports from closed-loop load generators.
 pub(super) const COORDINATED_OMISSION: &str = "Unless it runs at a fixed rate, this load generator waits for each response before its next request, so it under-reports tail latency (coordinated omission).";
 
-/// The result of a reader.
+/// The latency data that a format reader extracted from a file.
 pub(super) struct Extracted {
     /// The name of the format, worded to follow "Read" in the summary.
     pub(super) format: String,
     /// The column or series that was read.
     pub(super) selection: Vec<String>,
-    /// The amount of data that was used and skipped.
+    /// Text for the summary that says how much data was used and skipped.
     pub(super) amount: String,
-    /// The unit of plain numbers, if there were any.
+    /// The unit applied to numbers without a unit; `None` if there were no such numbers.
     pub(super) unit: Option<Unit>,
     pub(super) points: Vec<Point>,
     /// The mean that the file states.
@@ -43,11 +43,11 @@ pub(super) fn quoted(kind: &str, name: &str) -> String {
 }
 
 impl Extracted {
-    /// Percentiles that the file lists.
+    /// Builds the result from percentiles that the file lists explicitly.
     pub(super) fn percentiles(format: &str, values: &[(f64, Value)], unit: Unit) -> Self {
         let points = values
             .iter()
-            .map(|(at, value)| (*at, value.in_unit(unit.span)));
+            .map(|(probability, value)| (*probability, value.in_unit(unit.span)));
         Self {
             format: format.to_owned(),
             selection: Vec::new(),
@@ -62,18 +62,19 @@ impl Extracted {
         }
     }
 
-    /// Makes the minimum and maximum agree with percentiles that the tool has rounded past them, by at most 10 % and 1 ms.
+    /// Widens the minimum and maximum to cover percentiles that the tool rounded beyond them. Each moves by at most 10 % plus 1 ms.
     pub(super) fn widen_ends(&mut self) {
-        let spans = self.points.iter().map(|point| point.1);
-        let (min, max) = (spans.clone().min(), spans.max());
+        let latencies = self.points.iter().map(|point| point.1);
+        let (min, max) = (latencies.clone().min(), latencies.max());
         for (probability, span) in &mut self.points {
-            let end = match *probability {
+            let extreme = match *probability {
                 0.0 => min,
                 1.0 => max,
                 _ => None,
             };
-            let is_rounded = |end: &Span| end.0.abs_diff(span.0) <= end.0 / 10 + MILLISECOND.0;
-            *span = end.filter(is_rounded).unwrap_or(*span);
+            let is_within_tolerance =
+                |bound: &Span| bound.0.abs_diff(span.0) <= bound.0 / 10 + MILLISECOND.0;
+            *span = extreme.filter(is_within_tolerance).unwrap_or(*span);
         }
     }
 
@@ -83,7 +84,7 @@ impl Extracted {
         self.points.dedup();
         self.check()?;
         let unit = self.describe_unit(request);
-        let mut notes = missing_ends(&self.points);
+        let mut notes = missing_extreme_notes(&self.points);
         notes.append(&mut self.notes);
         let points = downsample(&self.points);
         let mut measured = Measured { points, notes };
@@ -105,17 +106,20 @@ impl Extracted {
             );
         }
         for pair in self.points.windows(2) {
-            let [(low, before), (high, after)] = [pair[0], pair[1]];
-            let (low, high) = (percent(low), percent(high));
-            if low == high {
+            let [
+                (low_probability, low_latency),
+                (high_probability, high_latency),
+            ] = [pair[0], pair[1]];
+            let (low_percent, high_percent) = (percent(low_probability), percent(high_probability));
+            if low_percent == high_percent {
                 return Err(format!(
-                    "the {low}% percentile has two different latencies, {before} and {after}"
+                    "the {low_percent}% percentile has two different latencies, {low_latency} and {high_latency}"
                 )
                 .into());
             }
-            if before > after {
+            if low_latency > high_latency {
                 return Err(format!(
-                    "latency must not decrease as the percentile rises, but it is {before} at {low}% and {after} at {high}%"
+                    "latency must not decrease as the percentile rises, but it is {low_latency} at {low_percent}% and {high_latency} at {high_percent}%"
                 )
                 .into());
             }
@@ -123,7 +127,7 @@ impl Extracted {
         check_range(self.points[count - 1].1, self.unit.is_some(), "")
     }
 
-    /// Says where the unit came from, and notes a doubt about it.
+    /// Describes the unit for the summary. Adds a note if the unit was ignored, overridden or looks wrong.
     fn describe_unit(&mut self, request: &Request<'_>) -> String {
         let Some(Unit { span, stated }) = self.unit else {
             if request.unit.is_some() {
@@ -132,8 +136,8 @@ impl Extracted {
             }
             return "units as written".to_owned();
         };
-        if let Some(stated) = stated.filter(|stated| *stated != span) {
-            let note = format!("--unit {span} overrides the file's own unit, {stated}.");
+        if let Some(file_unit) = stated.filter(|stated| *stated != span) {
+            let note = format!("--unit {span} overrides the file's own unit, {file_unit}.");
             self.notes.push(note);
         }
         if request.unit.is_some() || stated.is_some() {
@@ -148,13 +152,13 @@ impl Extracted {
     }
 }
 
-/// Refuses a latency that no distribution can hold. For a plain number, the unit is the likely cause.
-pub(super) fn check_range(latency: Span, is_plain: bool, place: &str) -> Result<(), Refusal> {
+/// Rejects a latency above one hour. If the number had no unit, the error suggests that the assumed unit is wrong.
+pub(super) fn check_range(latency: Span, is_unitless: bool, location: &str) -> Result<(), Refusal> {
     if latency <= HOUR {
         return Ok(());
     }
-    let problem = format!("{place}expected latencies of at most 1h, found {latency}");
-    Err(if is_plain {
+    let problem = format!("{location}expected latencies of at most 1h, found {latency}");
+    Err(if is_unitless {
         ambiguous_unit(problem)
     } else {
         problem.into()
@@ -165,7 +169,7 @@ fn percent(probability: f64) -> f64 {
     (probability * 1e10).round() / 1e8
 }
 
-fn missing_ends(points: &[Point]) -> Vec<String> {
+fn missing_extreme_notes(points: &[Point]) -> Vec<String> {
     let (first, last) = (points[0], points[points.len() - 1]);
     let mut notes = Vec::new();
     if first.0 > 0.0 {
@@ -183,32 +187,42 @@ fn missing_ends(points: &[Point]) -> Vec<String> {
     notes
 }
 
-/// At most [`MAX_POINTS`]: the ends, the usual percentiles, and then the points that interpolation would miss most.
+/// Keeps at most [`MAX_POINTS`] points: the first, the last, the standard percentiles, and then the points with the largest interpolation error.
 fn downsample(points: &[Point]) -> Vec<Point> {
     if points.len() <= MAX_POINTS {
         return points.to_vec();
     }
-    let last = points.len() - 1;
-    let usual =
-        STANDARD_PERCENTILES.map(|usual| points.partition_point(|point| point.0 < usual).min(last));
-    let mut kept = [&[0], &usual[..], &[last]].concat();
-    kept.dedup();
-    while kept.len() < MAX_POINTS {
-        let errors = kept.windows(2).flat_map(|ends| {
+    let last_index = points.len() - 1;
+    let standard_indices = STANDARD_PERCENTILES.map(|probability| {
+        points
+            .partition_point(|point| point.0 < probability)
+            .min(last_index)
+    });
+    let mut kept_indices = [&[0], &standard_indices[..], &[last_index]].concat();
+    kept_indices.dedup();
+    while kept_indices.len() < MAX_POINTS {
+        let errors = kept_indices.windows(2).flat_map(|ends| {
             let (from, to) = (points[ends[0]], points[ends[1]]);
             (ends[0] + 1..ends[1])
                 .map(move |index| (index, relative_error(from, points[index], to)))
         });
-        let Some((worst, _)) = errors.max_by(|(_, left), (_, right)| left.total_cmp(right)) else {
+        let Some((worst_index, _)) = errors.max_by(|(_, left), (_, right)| left.total_cmp(right))
+        else {
             break;
         };
-        kept.insert(kept.partition_point(|index| *index < worst), worst);
+        kept_indices.insert(
+            kept_indices.partition_point(|index| *index < worst_index),
+            worst_index,
+        );
     }
-    kept.into_iter().map(|index| points[index]).collect()
+    kept_indices
+        .into_iter()
+        .map(|index| points[index])
+        .collect()
 }
 
-/// Distance of a point from the line between two others, relative to its latency.
+/// The relative error of estimating the latency of `point` by linear interpolation between `from` and `to`.
 fn relative_error(from: Point, point: Point, to: Point) -> f64 {
-    let line = from.1 + (to.1 - from.1).scaled((point.0 - from.0) / (to.0 - from.0));
-    line.0.abs_diff(point.1.0) as f64 / point.1.0.max(1) as f64
+    let interpolated = from.1 + (to.1 - from.1).scaled((point.0 - from.0) / (to.0 - from.0));
+    interpolated.0.abs_diff(point.1.0) as f64 / point.1.0.max(1) as f64
 }

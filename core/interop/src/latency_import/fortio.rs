@@ -1,14 +1,14 @@
-//! Fortio's text and JSON reports. Both give seconds.
+//! Reads Fortio's text and JSON reports. Both state latencies in seconds.
 
 use serde_json::Value as Json;
 
 use super::percentiles::Series;
 use super::values::{SECOND, Value, probability};
 
-/// The histogram of all requests, in a text report and in JSON.
+/// The name of the histogram of all requests, in a text report and in a JSON report respectively.
 pub(super) const ALL_REQUESTS: [&str; 2] = ["Aggregated Function Time", "DurationHistogram"];
 
-/// A percentage and its latency.
+/// A percentile (0 to 100) and its latency in seconds.
 type Point = (f64, f64);
 
 pub(super) fn is_marker(line: &str) -> bool {
@@ -17,11 +17,19 @@ pub(super) fn is_marker(line: &str) -> bool {
 
 /// Reads each `NAME : count 9 avg .. min 0.006 max 0.05 ..` line with the buckets and target percentiles below it.
 pub(super) fn text(lines: &[&str]) -> Vec<Series> {
-    let histogram = |(index, line): (usize, &&str)| {
-        let (name, totals) = line
+    let parse_histogram = |(index, line): (usize, &&str)| {
+        let (name, statistics) = line
             .split_once(" : count ")
             .filter(|_| !line.starts_with(['>', '#']))?;
-        let total = |key: &str| totals.split_once(key)?.1.split(' ').next()?.parse().ok();
+        let statistic = |key: &str| {
+            statistics
+                .split_once(key)?
+                .1
+                .split(' ')
+                .next()?
+                .parse()
+                .ok()
+        };
         let rows = lines[index + 1..]
             .iter()
             .take_while(|row| row.starts_with(['>', '#']));
@@ -31,27 +39,31 @@ pub(super) fn text(lines: &[&str]) -> Vec<Series> {
         });
         let buckets = rows.filter_map(|row| {
             let mut cells = row.split_once('<')?.1.trim_start_matches('=').split(',');
-            let end = cells.next()?.trim().parse().ok()?;
-            Some((cells.nth(1)?.trim().parse().ok()?, end))
+            let upper_bound = cells.next()?.trim().parse().ok()?;
+            Some((cells.nth(1)?.trim().parse().ok()?, upper_bound))
         });
         series(
             name,
-            (total(" min ")?, total(" max ")?),
+            (statistic(" min ")?, statistic(" max ")?),
             targets.collect(),
             buckets.collect(),
         )
-        .map(|series| series.with_mean(total(" avg ").and_then(Value::plain)))
+        .map(|series| series.with_mean(statistic(" avg ").and_then(Value::plain)))
     };
-    lines.iter().enumerate().filter_map(histogram).collect()
+    lines
+        .iter()
+        .enumerate()
+        .filter_map(parse_histogram)
+        .collect()
 }
 
-/// Reads the histograms of a JSON report that hold times.
+/// Reads the duration histograms of a JSON report.
 pub(super) fn json(report: &Json) -> Vec<Series> {
-    let histogram = |name: &&str| {
+    let parse_histogram = |name: &&str| {
         let histogram = &report[*name];
-        let points = |list: &str, percent: &str, latency: &str| {
-            let rows = histogram[list].as_array().into_iter().flatten();
-            rows.filter_map(|row| row[percent].as_f64().zip(row[latency].as_f64()))
+        let points = |list_key: &str, percent_key: &str, latency_key: &str| {
+            let rows = histogram[list_key].as_array().into_iter().flatten();
+            rows.filter_map(|row| row[percent_key].as_f64().zip(row[latency_key].as_f64()))
                 .collect()
         };
         let range = histogram["Min"].as_f64().zip(histogram["Max"].as_f64())?;
@@ -68,10 +80,11 @@ pub(super) fn json(report: &Json) -> Vec<Series> {
         "ErrorsDurationHistogram",
         "ConnectionStats",
     ];
-    names.iter().filter_map(histogram).collect()
+    names.iter().filter_map(parse_histogram).collect()
 }
 
-/// The buckets supply the points below the lowest target. Printed values are rounded, so they may lie just outside the range.
+/// Builds a series from the target percentiles, plus the buckets below the lowest target. Fortio rounds printed values, so they are clamped to
+/// `min..=max`.
 fn series(
     name: &str,
     (min, max): (f64, f64),
@@ -80,17 +93,17 @@ fn series(
 ) -> Option<Series> {
     targets.first().or(buckets.first())?;
     buckets.dedup_by_key(|bucket| bucket.0);
-    let lowest = targets
+    let lowest_target = targets
         .iter()
         .fold((100.0, max), |low, &(percent, latency)| {
             (percent.min(low.0), latency.min(low.1))
         });
-    buckets.retain(|&(percent, latency)| percent < lowest.0 && latency <= lowest.1);
-    let inner = buckets
+    buckets.retain(|&(percent, latency)| percent < lowest_target.0 && latency <= lowest_target.1);
+    let interior_points = buckets
         .into_iter()
         .chain(targets)
         .filter(|&(percent, _)| 0.0 < percent && percent < 100.0);
-    let values = inner
+    let values = interior_points
         .chain([(0.0, min), (100.0, max)])
         .filter_map(|(percent, latency)| {
             probability(percent).zip(Value::plain(latency.max(min).min(max)))

@@ -70,8 +70,8 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
 fn attribute(element: &BytesStart<'_>, name: &str) -> String {
     let mut attributes = element.attributes();
     let mut attributes = attributes.with_checks(false).map_while(Result::ok);
-    let found = attributes.find(|attribute| attribute.key.as_ref() == name.as_bytes());
-    let value =
-        found.and_then(|attribute| attribute.decode_and_unescape_value(element.decoder()).ok());
+    let matching_attribute = attributes.find(|attribute| attribute.key.as_ref() == name.as_bytes());
+    let value = matching_attribute
+        .and_then(|attribute| attribute.decode_and_unescape_value(element.decoder()).ok());
     value.unwrap_or_default().into_owned()
 }

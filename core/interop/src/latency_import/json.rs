@@ -1,4 +1,4 @@
-//! JSON: summaries with percentiles, and records of single requests in an array or one per line.
+//! Reads JSON latency data: summaries with percentiles, or per-request records in an array or as JSON Lines.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +20,11 @@ use super::table::{Column, choose_column};
 use super::values::{MILLISECOND, NANOSECOND, Notation, SECOND, Value, probability, unit_cell};
 use crate::input::Refusal;
 
-/// Number of records from which the fields are taken.
+/// The number of leading records that are inspected to choose the latency field.
 const PREVIEW_ROWS: usize = 100;
 
 /// Maximum length of the path of a series in a summary.
-const MAX_PATH: usize = 300;
+const MAX_PATH_LENGTH: usize = 300;
 
 #[derive(Clone, Copy)]
 pub(super) enum Shape {
@@ -66,9 +66,9 @@ pub(super) fn read(
             None,
             request,
         )?;
-        input.for_each_line(|number, line| {
+        input.for_each_line(|line_number, line| {
             let record = serde_json::from_str(line);
-            records.add(number, &record.unwrap_or_else(|_| Json::from(line)))
+            records.add(line_number, &record.unwrap_or_else(|_| Json::from(line)))
         })?;
         return records.finish();
     }
@@ -89,16 +89,16 @@ pub(super) fn read(
     collect(&document, "", None, &mut all_series);
     match sole_array(&document).filter(|_| all_series.is_empty()) {
         Some((key, items)) => {
-            // Numbers in an array are records with one field, named like the array.
-            let record = |item: &Json| match item {
+            // Treat each number in an array as a record with one field, named after the array.
+            let to_record = |item: &Json| match item {
                 Json::Object(_) => item.clone(),
                 _ => Json::Object(Map::from_iter([(shorten(key), item.clone())])),
             };
-            let preview: Vec<_> = items.iter().take(PREVIEW_ROWS).map(record).collect();
-            let outer = stated_unit(&document).map(|(_, unit)| unit);
-            let mut records = Records::new(&preview, outer, request)?;
+            let preview: Vec<_> = items.iter().take(PREVIEW_ROWS).map(to_record).collect();
+            let document_unit = stated_unit(&document).map(|(_, unit)| unit);
+            let mut records = Records::new(&preview, document_unit, request)?;
             for (number, item) in (1..).zip(items) {
-                records.add(number, &record(item))?;
+                records.add(number, &to_record(item))?;
             }
             records.finish()
         }
@@ -111,7 +111,7 @@ fn listed_percentiles(document: &Json) -> Option<(&'static str, Vec<Series>)> {
     if document[fortio::ALL_REQUESTS[1]].is_object() {
         return Some(("a Fortio JSON report", fortio::json(document)));
     }
-    let ends = [
+    let extremes = [
         (0.0, value(&document["fastest"])?),
         (1.0, value(&document["slowest"])?),
     ];
@@ -119,14 +119,17 @@ fn listed_percentiles(document: &Json) -> Option<(&'static str, Vec<Series>)> {
     let series = document.get("latencyDistribution")?.as_array().map(|rows| {
         let point =
             |row: &Json| probability(row["percentage"].as_f64()?).zip(value(&row["latency"]));
-        let values = rows.iter().filter_map(point).filter(|(at, _)| *at > 0.0);
-        Series::new(UNNAMED, values.chain(ends).collect(), Some(NANOSECOND))
+        let values = rows
+            .iter()
+            .filter_map(point)
+            .filter(|(quantile, _)| *quantile > 0.0);
+        Series::new(UNNAMED, values.chain(extremes).collect(), Some(NANOSECOND))
             .with_mean(value(&document["average"]))
     });
     Some(("a ghz JSON report", series.into_iter().collect()))
 }
 
-/// The document if it is an array, or its only array with the key.
+/// Returns the document's only array with its key. If the document itself is an array, the key is `value`.
 fn sole_array(document: &Json) -> Option<(&str, &Vec<Json>)> {
     let fields = document.as_object().into_iter().flatten();
     let arrays = fields.filter_map(|(key, value)| Some((key.as_str(), value.as_array()?)));
@@ -149,12 +152,12 @@ fn stated_unit(json: &Json) -> Option<(&String, Span)> {
     })
 }
 
-/// Collects every object with percentiles as a series, named by its path. `outer` is the unit that an enclosing object states.
-/// The parser limits the depth to 128.
-fn collect(json: &Json, path: &str, outer: Option<Span>, all_series: &mut Vec<Series>) {
-    let child = |key: &str| format!("{path}{}{key}", if path.is_empty() { "" } else { "." });
+/// Collects every object with percentiles as a series, named by its path. `parent_unit` is the unit that an enclosing object states. The JSON parser
+/// limits the recursion depth to 128.
+fn collect(json: &Json, path: &str, parent_unit: Option<Span>, all_series: &mut Vec<Series>) {
+    let child_path = |key: &str| format!("{path}{}{key}", if path.is_empty() { "" } else { "." });
     match json {
-        _ if path.len() > MAX_PATH => {}
+        _ if path.len() > MAX_PATH_LENGTH => {}
         Json::Array(items) => {
             for (index, item) in items
                 .iter()
@@ -163,34 +166,36 @@ fn collect(json: &Json, path: &str, outer: Option<Span>, all_series: &mut Vec<Se
             {
                 collect(
                     item,
-                    &child(item["name"].as_str().unwrap_or(&index.to_string())),
-                    outer,
+                    &child_path(item["name"].as_str().unwrap_or(&index.to_string())),
+                    parent_unit,
                     all_series,
                 );
             }
         }
         Json::Object(fields) => {
-            let numbers = fields
+            let numeric_fields = fields
                 .iter()
                 .filter_map(|(key, json)| Some((Name::new(key), value(json)?)));
-            let (names, values): (Vec<_>, Vec<_>) = numbers.unzip();
+            let (names, values): (Vec<_>, Vec<_>) = numeric_fields.unzip();
             let unit = stated_unit(json).map(|(_, unit)| unit);
             for (subject, members) in percentile_groups(&names) {
                 let name = if subject == PLAIN_SUBJECT {
                     path.to_owned()
                 } else {
-                    child(&subject)
+                    child_path(&subject)
                 };
-                let in_keys = members.iter().find_map(|(index, _)| names[*index].unit());
-                let unit = in_keys
+                let unit_from_keys = members.iter().find_map(|(index, _)| names[*index].unit());
+                let unit = unit_from_keys
                     .or(unit)
                     .or_else(|| Name::new(path).unit())
-                    .or(outer);
+                    .or(parent_unit);
                 let mean = names
                     .iter()
                     .position(|name| name.is_mean_of(&names[members[0].0]))
                     .map(|index| values[index]);
-                let values = members.iter().map(|(index, at)| (*at, values[*index]));
+                let values = members
+                    .iter()
+                    .map(|(index, quantile)| (*quantile, values[*index]));
                 let name = if name.is_empty() { UNNAMED } else { &name };
                 let mut series = Series::new(name, values.collect(), unit).with_mean(mean);
                 for (key, json) in fields
@@ -207,14 +212,14 @@ fn collect(json: &Json, path: &str, outer: Option<Span>, all_series: &mut Vec<Se
                 all_series.push(series);
             }
             for (key, json) in fields {
-                collect(json, &child(key), unit.or(outer), all_series);
+                collect(json, &child_path(key), unit.or(parent_unit), all_series);
             }
         }
         Json::Null | Json::Bool(_) | Json::Number(_) | Json::String(_) => {}
     }
 }
 
-/// Reads the percentiles of a summary, with the unit and the usual series of the tool that wrote it.
+/// Reads the percentiles of a summary. The unit and the default series depend on the tool that wrote the summary.
 fn summary(
     document: &Json,
     mut all_series: Vec<Series>,
@@ -224,60 +229,61 @@ fn summary(
     let is_k6 = |series: &Series| {
         series.name.contains("_req_duration") || series.name.contains("iteration_duration")
     };
-    let (format, unit, usual, is_closed_loop): (_, _, &[&str], _) = if all_series.iter().any(is_k6)
-    {
-        for series in &mut all_series {
-            let name = series
-                .name
-                .trim_start_matches("results.")
-                .trim_start_matches("metrics.");
-            series.name = name.trim_end_matches(".values").to_owned();
-        }
-        ("a k6 JSON summary", Some(MILLISECOND), &K6_REQUESTS, true)
-    } else if document["latencies"]["50th"].is_number() {
-        (
-            "a vegeta JSON report",
-            Some(NANOSECOND),
-            &["latencies"],
-            false,
-        )
-    } else if document["latencyPercentiles"].is_object() {
-        all_series.retain(|series| series.name.contains("Percentiles"));
-        let ends = [(0.0, "fastest"), (1.0, "slowest")];
-        let ends = ends
-            .iter()
-            .filter_map(|(at, key)| Some((*at, value(&document["summary"][key])?)));
-        if let Some(series) = all_series
-            .iter_mut()
-            .find(|series| series.name == "latencyPercentiles")
-        {
-            series.values.extend(ends);
-            series.mean = value(&document["summary"]["average"]);
-        }
-        (
-            "an oha JSON report",
-            Some(SECOND),
-            &["latencyPercentiles"],
-            true,
-        )
-    } else {
-        let stated = document
-            .as_object()
-            .into_iter()
-            .flatten()
-            .find(|(key, _)| names_unit(key));
-        if let Some((_, Json::String(text))) = stated
-            && request.unit.is_none()
-            && all_series.iter().all(|series| series.unit.is_none())
-        {
-            unit_cell(text).map_err(ambiguous_unit)?;
-        }
-        return other_summary(&all_series, request);
-    };
+    let (format, unit, default_series, is_closed_loop): (_, _, &[&str], _) =
+        if all_series.iter().any(is_k6) {
+            for series in &mut all_series {
+                let name = series
+                    .name
+                    .trim_start_matches("results.")
+                    .trim_start_matches("metrics.");
+                series.name = name.trim_end_matches(".values").to_owned();
+            }
+            ("a k6 JSON summary", Some(MILLISECOND), &K6_REQUESTS, true)
+        } else if document["latencies"]["50th"].is_number() {
+            (
+                "a vegeta JSON report",
+                Some(NANOSECOND),
+                &["latencies"],
+                false,
+            )
+        } else if document["latencyPercentiles"].is_object() {
+            all_series.retain(|series| series.name.contains("Percentiles"));
+            let keys = [(0.0, "fastest"), (1.0, "slowest")];
+            let extremes = keys
+                .iter()
+                .filter_map(|(quantile, key)| Some((*quantile, value(&document["summary"][key])?)));
+            if let Some(series) = all_series
+                .iter_mut()
+                .find(|series| series.name == "latencyPercentiles")
+            {
+                series.values.extend(extremes);
+                series.mean = value(&document["summary"]["average"]);
+            }
+            (
+                "an oha JSON report",
+                Some(SECOND),
+                &["latencyPercentiles"],
+                true,
+            )
+        } else {
+            let unit_field = document
+                .as_object()
+                .into_iter()
+                .flatten()
+                .find(|(key, _)| names_unit(key));
+            if let Some((_, Json::String(text))) = unit_field
+                && request.unit.is_none()
+                && all_series.iter().all(|series| series.unit.is_none())
+            {
+                unit_cell(text).map_err(ambiguous_unit)?;
+            }
+            return other_summary(&all_series, request);
+        };
     for series in &mut all_series {
         series.unit = series.unit.or(unit);
     }
-    let mut extracted = select(format, &all_series, |name| usual.contains(&name), request)?;
+    let is_default = |name: &str| default_series.contains(&name);
+    let mut extracted = select(format, &all_series, is_default, request)?;
     extracted
         .notes
         .extend(is_closed_loop.then(|| COORDINATED_OMISSION.to_owned()));
@@ -286,20 +292,20 @@ fn summary(
 
 /// Reads an unknown tool's summary. Without `--series`, only a series named as a latency or a total is selected.
 fn other_summary(all_series: &[Series], request: &Request<'_>) -> Result<Extracted, Refusal> {
-    let is_usual = |name: &str| Name::new(name).is_latency() || Name::new(name).is_total();
+    let is_default = |name: &str| Name::new(name).is_latency() || Name::new(name).is_total();
     if let [series] = all_series
         && request.series.is_none()
         && series.unit.is_none()
-        && !is_usual(&series.name)
+        && !is_default(&series.name)
         && ![UNNAMED, "percentiles"].contains(&series.name.as_str())
     {
         let problem = "cannot tell which percentiles in the JSON are latencies".to_owned();
         return Err(ambiguous(problem, "series", vec![series.name.clone()]));
     }
-    select("a JSON summary", all_series, is_usual, request)
+    select("a JSON summary", all_series, is_default, request)
 }
 
-/// Collects one field of records.
+/// Collects latency samples from one field of JSON records.
 struct Records<'a> {
     format: &'static str,
     /// The field with the latency; `None` for the metric points of k6.
@@ -313,27 +319,31 @@ struct Records<'a> {
 }
 
 impl<'a> Records<'a> {
-    /// `outer` is the unit that the object around the records states.
-    fn new(preview: &[Json], outer: Option<Span>, request: &Request<'a>) -> Result<Self, Refusal> {
-        let first = preview.first().unwrap_or(&Json::Null);
-        let is_rank = |key: &String| {
+    /// Chooses the latency field from `preview`. `parent_unit` is the unit stated by the object that contains the records.
+    fn new(
+        preview: &[Json],
+        parent_unit: Option<Span>,
+        request: &Request<'a>,
+    ) -> Result<Self, Refusal> {
+        let first_record = preview.first().unwrap_or(&Json::Null);
+        let is_percentile_key = |key: &String| {
             ["percentile", "percentage", "quantile"]
                 .iter()
                 .any(|name| key.eq_ignore_ascii_case(name))
         };
         if request.column.is_none()
-            && first
+            && first_record
                 .as_object()
-                .is_some_and(|fields| fields.keys().any(is_rank))
+                .is_some_and(|fields| fields.keys().any(is_percentile_key))
         {
             let problem = "expected one JSON record per request, found one per percentile; write the percentiles as p50=20ms p99=180ms";
             return Err(problem.to_owned().into());
         }
-        let is_vegeta = first["latency"].is_number()
-            && first["bytes_in"].is_number()
-            && first["code"].is_number();
+        let is_vegeta = first_record["latency"].is_number()
+            && first_record["bytes_in"].is_number()
+            && first_record["code"].is_number();
         let (format, field, unit, series) =
-            if first["metric"].is_string() && first["data"].is_object() {
+            if first_record["metric"].is_string() && first_record["data"].is_object() {
                 request.forbid_column("k6 JSON output")?;
                 (
                     "k6 JSON output",
@@ -350,7 +360,12 @@ impl<'a> Records<'a> {
                 )
             } else {
                 let (field, unit) = choose_field(preview, request)?;
-                ("JSON records", Some(field), unit.or(outer), request.series)
+                (
+                    "JSON records",
+                    Some(field),
+                    unit.or(parent_unit),
+                    request.series,
+                )
             };
         let has_default_unit = request.unit.or(unit).is_some();
         Ok(Self {
@@ -361,7 +376,7 @@ impl<'a> Records<'a> {
                 .find_map(stated_unit)
                 .map(|(key, _)| key)
                 .or_else(|| {
-                    first
+                    first_record
                         .as_object()?
                         .keys()
                         .find(|key| !has_default_unit && names_unit(key))
@@ -388,12 +403,12 @@ impl<'a> Records<'a> {
             return Ok(());
         }
         if let Some(value) = value(latency).filter(|_| record.is_object()) {
-            let stated = self
+            let unit_text = self
                 .unit_field
                 .as_ref()
                 .map(|key| record[key].as_str().unwrap_or_default());
-            let stated = stated.filter(|text| !(text.is_empty() && self.has_default_unit));
-            return self.samples.add(line, value.with_unit(line, stated)?);
+            let unit_text = unit_text.filter(|text| !(text.is_empty() && self.has_default_unit));
+            return self.samples.add(line, value.with_unit(line, unit_text)?);
         }
         self.samples.skip(line, || shorten(&latency.to_string()));
         Ok(())
@@ -410,7 +425,7 @@ impl<'a> Records<'a> {
     }
 }
 
-/// Chooses among the fields of the first records as among the columns of a table.
+/// Chooses the latency field of the preview records, using the same rules as for table columns.
 fn choose_field(
     preview: &[Json],
     request: &Request<'_>,

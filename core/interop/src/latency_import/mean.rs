@@ -1,4 +1,4 @@
-//! Compares a fit with the mean that its report states. The mean decides the utilisation of a simulated service.
+//! Compares a fitted distribution's mean with the mean in the report. The mean matters because it determines a simulated service's utilisation.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::time::Span;
@@ -6,47 +6,50 @@ use netsplit_base::unit::Unit;
 
 use super::fit::Point;
 
-/// A smaller relative difference gets no note.
+/// The largest relative difference between the two means that gets no note.
 const TOLERANCE: f64 = 0.1;
 
-/// Gives the difference, and a distribution with the same percentiles and the stated mean, if there is one.
-pub(super) fn note(fit: &Distribution, stated: Span) -> Option<String> {
-    let (Distribution::Quantiles(points), fitted, stated) = (fit, fit.mean()?, stated.as_secs())
+/// Returns a note if the means differ. Where possible, the note suggests a distribution that has the same percentiles and the stated mean.
+pub(super) fn note(fit: &Distribution, stated_mean: Span) -> Option<String> {
+    let (Distribution::Quantiles(points), fitted_mean, stated_mean) =
+        (fit, fit.mean()?, stated_mean.as_secs())
     else {
         return None;
     };
-    if (fitted - stated).abs() <= TOLERANCE * stated {
+    if (fitted_mean - stated_mean).abs() <= TOLERANCE * stated_mean {
         return None;
     }
-    let advice = match with_mean(points, stated) {
+    let advice = match with_mean(points, stated_mean) {
         Some(adjusted) => format!("To keep both the mean and the percentiles, use {adjusted}"),
         None => "Import the raw samples for a closer fit.".to_owned(),
     };
-    let [stated, fitted] = [stated, fitted].map(|mean| Unit::Seconds.print(mean));
+    let [stated_mean, fitted_mean] =
+        [stated_mean, fitted_mean].map(|mean| Unit::Seconds.print(mean));
     Some(format!(
-        "The input states a mean of {stated}, but linear interpolation between its percentiles gives {fitted}. {advice}"
+        "The input states a mean of {stated_mean}, but linear interpolation between its percentiles gives {fitted_mean}. {advice}"
     ))
 }
 
-/// Bends each segment at one point. A knee at `1 - rise` of its width and `rise` of its height puts its mean at `rise` of its height.
+/// Adjusts the distribution to have `mean` by inserting one point into each linear segment. A point at `1 - rise` of the segment's width and `rise` of
+/// its height moves the segment's mean to `rise` of its height.
 fn with_mean(points: &[Point], mean: f64) -> Option<Distribution> {
-    let bound = |end: usize| {
+    let mean_bound = |segment_end: usize| {
         points
             .windows(2)
-            .map(|pair| (pair[1].0 - pair[0].0) * pair[end].1.as_secs())
+            .map(|pair| (pair[1].0 - pair[0].0) * pair[segment_end].1.as_secs())
             .sum::<f64>()
     };
-    let rise = ((mean - bound(0)) / (bound(1) - bound(0)) * 1000.0).round() / 1000.0;
+    let rise = ((mean - mean_bound(0)) / (mean_bound(1) - mean_bound(0)) * 1000.0).round() / 1000.0;
     if !(0.001..1.0).contains(&rise) {
         return None;
     }
-    let mut bent = vec![points[0]];
+    let mut adjusted_points = vec![points[0]];
     for pair in points.windows(2) {
         let [(from, low), (to, high)] = [pair[0], pair[1]];
-        bent.extend([
+        adjusted_points.extend([
             (to - rise * (to - from), low + (high - low).scaled(rise)),
             pair[1],
         ]);
     }
-    Some(Distribution::Quantiles(bent)).filter(|adjusted| adjusted.check().is_ok())
+    Some(Distribution::Quantiles(adjusted_points)).filter(|adjusted| adjusted.check().is_ok())
 }

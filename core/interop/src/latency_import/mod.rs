@@ -1,6 +1,6 @@
 //! Reads measured latencies as a [`Distribution`] of a scenario.
 //!
-//! [`read`] detects the format, parses it by its structure, and says what it read. It refuses an ambiguous or unknown file.
+//! [`read`] detects the format, parses the file and returns a summary of what it read. It rejects an ambiguous or unknown file.
 //!
 //! | format | sources |
 //! |---|---|
@@ -68,7 +68,7 @@ pub struct Measured {
 pub struct LatencyOptions {
     /// The column of a table, by name or by position from 1, or the field of JSON records.
     pub column: Option<String>,
-    /// The unit of plain numbers. It overrides the unit in a header or metric name.
+    /// The unit of numbers that have no unit suffix. It overrides the unit in a header or metric name.
     pub unit: Option<Span>,
     /// The name of the metric, request or benchmark run to read, if the file contains several.
     pub series: Option<String>,
@@ -98,7 +98,7 @@ fn read_request(input: &mut dyn BufRead, request: &Request<'_>) -> Result<Readin
     extract(Input::open(input)?, request)?.fit(request)
 }
 
-/// Detects the format, from the most distinctive to the least, and runs its reader.
+/// Detects the format and runs its reader. The most distinctive formats are tried first.
 fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
     // Fortio's output may start with log lines in JSON.
     if let Some(shape) =
@@ -122,7 +122,7 @@ fn extract(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal
     }
     match layout {
         Some(layout) => table::read(&layout, input, request),
-        None => Err(unknown_format(input.head())),
+        None => Err(unknown_format_error(input.head())),
     }
 }
 
@@ -131,10 +131,10 @@ fn assumed_minimum(lowest: Span) -> Span {
     lowest.scaled(0.5)
 }
 
-fn unknown_format(text: &str) -> Refusal {
-    let found = shorten(text.trim().lines().next().unwrap_or_default());
+fn unknown_format_error(text: &str) -> Refusal {
+    let first_line = shorten(text.trim().lines().next().unwrap_or_default());
     format!(
-        "expected at least two percentiles (such as p50=20ms p99=180ms), a table or list of latency samples, a load test report or Prometheus metrics, found \"{found}\""
+        "expected at least two percentiles (such as p50=20ms p99=180ms), a table or list of latency samples, a load test report or Prometheus metrics, found \"{first_line}\""
     )
     .into()
 }
@@ -161,8 +161,8 @@ impl Measured {
             points.insert(0, (0.0, assumed_minimum(first.1)));
         }
         if last.0 < 1.0 {
-            let before = points[points.len() - 2].1;
-            points.push((1.0, last.1 + (last.1 - before)));
+            let previous_latency = points[points.len() - 2].1;
+            points.push((1.0, last.1 + (last.1 - previous_latency)));
         }
         Distribution::Quantiles(points)
     }

@@ -14,43 +14,43 @@ const LATENCY_WORDS: &str = "latency latencies lat duration durations elapsed rt
 const NON_LATENCY_WORDS: &str = "timestamp ts epoch unix date start started end ended at offset id index seq count requests bytes size kb mb \
     status code rate rps qps throughput per percent timeout limit threshold budget avg average mean std stddev stdev sum jitter";
 
-/// Words that do not tell one group of percentile columns from another.
+/// Words that are ignored when grouping percentile columns by subject.
 const FILLER_WORDS: &str =
     "line percentile percentiles pct perc response res resp time times total in";
 
 fn is_among(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
+    list.split(' ').any(|candidate| candidate == word)
 }
 
 /// A name, split into lower-case words.
 pub(super) struct Name {
     words: Vec<String>,
-    /// Whether it is a rate, such as `Requests/s`.
+    /// Whether the name denotes a rate, such as `Requests/s`.
     is_rate: bool,
 }
 
 impl Name {
-    /// Splits at punctuation and at the capitals of camel case. `p99.9`, `p99_9`, `p(95)` and `90%` stay one word.
+    /// Splits a name at punctuation and camel case boundaries. `p99.9`, `p99_9`, `p(95)` and `90%` each stay one word.
     pub(super) fn new(text: &str) -> Self {
         let text = text.replace("p(", "p").replace(" %", "%");
         let letters: Vec<char> = text.chars().take(200).collect();
-        let mut spaced = String::new();
+        let mut spaced_text = String::new();
         for (index, letter) in letters.iter().enumerate() {
-            let before = index.checked_sub(1).map_or(' ', |index| letters[index]);
-            let after = letters.get(index + 1).copied().unwrap_or(' ');
-            let is_decimal = matches!(letter, '.' | ',' | '_')
-                && before.is_ascii_digit()
-                && after.is_ascii_digit();
-            if letter.is_uppercase() && (before.is_lowercase() || before.is_ascii_digit()) {
-                spaced.push(' ');
+            let previous = index.checked_sub(1).map_or(' ', |index| letters[index]);
+            let next = letters.get(index + 1).copied().unwrap_or(' ');
+            let is_decimal_separator = matches!(letter, '.' | ',' | '_')
+                && previous.is_ascii_digit()
+                && next.is_ascii_digit();
+            if letter.is_uppercase() && (previous.is_lowercase() || previous.is_ascii_digit()) {
+                spaced_text.push(' ');
             }
-            if letter.is_alphanumeric() || *letter == '%' || is_decimal {
-                spaced.extend(letter.to_lowercase());
+            if letter.is_alphanumeric() || *letter == '%' || is_decimal_separator {
+                spaced_text.extend(letter.to_lowercase());
             } else {
-                spaced.push(' ');
+                spaced_text.push(' ');
             }
         }
-        let words: Vec<String> = spaced.split_whitespace().map(str::to_owned).collect();
+        let words: Vec<String> = spaced_text.split_whitespace().map(str::to_owned).collect();
         let divisor = text
             .rsplit_once('/')
             .map(|(_, rest)| rest.trim_end_matches([')', ']']));
@@ -61,12 +61,12 @@ impl Name {
         Self { words, is_rate }
     }
 
-    /// Whether it has one of the space-separated words.
+    /// Whether the name contains any word of the space-separated `list`.
     pub(super) fn has(&self, list: &str) -> bool {
         self.words.iter().any(|word| is_among(list, word))
     }
 
-    /// The unit of time in it. `us` and `s` count only at the end, since `us_east` is a region.
+    /// The time unit in the name. `us` and `s` count only as the last word, since `us_east` is a region.
     pub(super) fn unit(&self) -> Option<Span> {
         let mut words = self.words.iter().rev().enumerate();
         let unit = words.find_map(|(from_end, word)| {
@@ -75,40 +75,40 @@ impl Name {
         unit.filter(|_| !self.is_rate && !self.has("per"))
     }
 
-    /// The percentile that it names.
+    /// The percentile that the name denotes, as a probability.
     pub(super) fn percentile(&self) -> Option<f64> {
-        let named = self.words.iter().find_map(|word| values::percentile(word));
-        named.or_else(|| {
+        let from_single_word = self.words.iter().find_map(|word| values::percentile(word));
+        from_single_word.or_else(|| {
             let number = self.words.iter().find_map(|word| word.parse().ok())?;
             values::probability(number).filter(|_| self.has("percentile pct perc"))
         })
     }
 
-    /// Whether it names a latency, as `duration` and `Response Time` do.
+    /// Whether the name denotes a latency, as `duration` and `Response Time` do.
     pub(super) fn is_latency(&self) -> bool {
         self.has(LATENCY_WORDS)
             || (self.has("response resp res request service") && self.has("time times"))
     }
 
-    /// Whether it names something other than single latencies.
+    /// Whether the name denotes something other than latency samples, such as a rate, a count or a percentile.
     pub(super) fn is_other(&self) -> bool {
         self.is_rate || self.has(NON_LATENCY_WORDS) || self.percentile().is_some()
     }
 
-    /// Whether it names the row of all requests in a report.
+    /// Whether the name denotes a report's row for all requests, such as `Total`.
     pub(super) fn is_total(&self) -> bool {
         let mut words = self.words.iter().filter(|word| *word != "none");
         let is_total = |word: &String| is_among("aggregated total totals all overall gesamt", word);
         words.next().is_some_and(is_total) && words.next().is_none()
     }
 
-    /// Whether it names the mean of the same quantity as a percentile's name, in the same unit.
+    /// Whether the name denotes the mean of the quantity that `percentile` measures, in the same unit.
     pub(super) fn is_mean_of(&self, percentile: &Self) -> bool {
         let subject = self.subject();
-        let (means, rest): (Vec<_>, Vec<_>) =
+        let (mean_words, other_words): (Vec<_>, Vec<_>) =
             subject.split(' ').partition(|word| values::is_mean(word));
-        !means.is_empty()
-            && rest.join(" ") == percentile.subject()
+        !mean_words.is_empty()
+            && other_words.join(" ") == percentile.subject()
             && self.unit() == percentile.unit()
     }
 
@@ -129,22 +129,22 @@ impl Name {
 /// Whether a column or field states the unit of the latencies beside it, as `unit` and Dropwizard's `duration_units` do.
 pub(super) fn names_unit(title: &str) -> bool {
     let name = Name::new(title);
-    let is_known =
+    let is_unit_word =
         |word: &String| is_among("unit units time base", word) || is_among(LATENCY_WORDS, word);
-    name.has("unit units") && name.words.iter().all(is_known)
+    name.has("unit units") && name.words.iter().all(is_unit_word)
 }
 
-/// The bracketed word that ends a title without a known unit, unless it names a statistic or a latency.
+/// Returns the bracketed word at the end of a title if it looks like an unrecognised unit. Words for a statistic or a latency do not count.
 pub(super) fn unknown_unit(title: &str) -> Option<&str> {
-    let (_, inside) = title
+    let (_, bracketed) = title
         .trim_end()
         .strip_suffix([')', ']'])?
         .rsplit_once(['(', '['])?;
-    let inside = inside.trim().trim_end_matches('.');
-    let word = inside
+    let bracketed = bracketed.trim().trim_end_matches('.');
+    let word = bracketed
         .strip_prefix("in ")
-        .or_else(|| inside.strip_prefix("en "))
-        .unwrap_or(inside);
+        .or_else(|| bracketed.strip_prefix("en "))
+        .unwrap_or(bracketed);
     let is_word = !word.is_empty() && word.chars().all(char::is_alphabetic);
     let name = Name::new(word);
     let is_known = name.has(FILLER_WORDS)
@@ -153,13 +153,13 @@ pub(super) fn unknown_unit(title: &str) -> Option<&str> {
     (is_word && !is_known && Name::new(title).unit().is_none()).then_some(word)
 }
 
-/// The subject of percentiles whose names say no more than "latency".
+/// The subject assigned to percentiles whose names mention no specific quantity.
 pub(super) const PLAIN_SUBJECT: &str = "latency";
 
-/// A name's index and its probability.
+/// A member of a percentile group: the index of its name, and its probability.
 pub(super) type Member = (usize, f64);
 
-/// Groups the names of percentiles by their subject. A group has at least two members, and more than a minimum and a maximum.
+/// Groups percentile names by subject. Keeps only groups with at least two members, of which at least one is neither the minimum nor the maximum.
 pub(super) fn percentile_groups(names: &[Name]) -> BTreeMap<String, Vec<Member>> {
     let mut groups: BTreeMap<String, Vec<Member>> = BTreeMap::new();
     for (index, name) in names.iter().enumerate() {
@@ -173,7 +173,10 @@ pub(super) fn percentile_groups(names: &[Name]) -> BTreeMap<String, Vec<Member>>
         }
     }
     groups.retain(|_, members| {
-        members.len() >= 2 && members.iter().any(|member| values::is_inner(member.1))
+        members.len() >= 2
+            && members
+                .iter()
+                .any(|member| values::is_interior_quantile(member.1))
     });
     groups
 }

@@ -5,8 +5,8 @@ use netsplit_base::time::Span;
 
 use super::fit::{Extracted, quoted};
 use super::names::Name;
-use super::request::{Request, numbered, only};
-use super::values::{Notation, SECOND, Value, is_inner, is_mean, percentile, suffix};
+use super::request::{Request, number_duplicates, only};
+use super::values::{Notation, SECOND, Value, is_interior_quantile, is_mean, percentile, suffix};
 use crate::input::Refusal;
 
 const FORMAT: &str = "a list of percentiles";
@@ -16,7 +16,7 @@ const FORMAT: &str = "a list of percentiles";
 pub(super) struct Series {
     pub(super) name: String,
     pub(super) values: Vec<(f64, Value)>,
-    /// The unit that the file states for plain numbers.
+    /// The unit that the file states for numbers without a unit suffix.
     pub(super) unit: Option<Span>,
     /// The mean that the file states.
     pub(super) mean: Option<Value>,
@@ -44,9 +44,11 @@ impl Series {
         self.unread.push((shorten(title), shorten(text)));
     }
 
-    /// Whether it has more than a minimum and a maximum.
+    /// Whether the series has a percentile other than the minimum and the maximum.
     pub(super) fn has_percentiles(&self) -> bool {
-        self.values.iter().any(|(at, _)| is_inner(*at))
+        self.values
+            .iter()
+            .any(|(probability, _)| is_interior_quantile(*probability))
     }
 }
 
@@ -54,7 +56,7 @@ impl Series {
 pub(super) fn select(
     format: &str,
     all_series: &[Series],
-    is_usual: impl Fn(&str) -> bool,
+    is_default: impl Fn(&str) -> bool,
     request: &Request<'_>,
 ) -> Result<Extracted, Refusal> {
     if all_series.is_empty() {
@@ -64,7 +66,7 @@ pub(super) fn select(
         .iter()
         .map(|series| series.name.as_str())
         .collect();
-    let index = request.choose_series(&names, is_usual)?;
+    let index = request.choose_series(&names, is_default)?;
     let series = &all_series[index];
     let mut extracted = Extracted::percentiles(format, &series.values, request.unit(series.unit));
     extracted.mean = series
@@ -82,21 +84,27 @@ pub(super) fn select(
             .push(format!("{title} has no value, so it is not used."));
     }
     if all_series.len() > 1 || series.name != UNNAMED {
-        let name = quoted("series", &numbered(&names)[index]);
-        let others = (all_series.len() > 1).then(|| format!(" (one of {})", all_series.len()));
-        extracted.selection.push(name + &others.unwrap_or_default());
+        let name = quoted("series", &number_duplicates(&names)[index]);
+        let count_suffix =
+            (all_series.len() > 1).then(|| format!(" (one of {})", all_series.len()));
+        extracted
+            .selection
+            .push(name + &count_suffix.unwrap_or_default());
     }
     Ok(extracted)
 }
 
-/// The name of a series that has none in the file.
+/// The placeholder name for a series that the file does not name.
 pub(super) const UNNAMED: &str = "run";
 
-/// Splits a line into words. A comma inside a number stays.
+/// Splits a line into words, but does not split at a comma inside a number.
 pub(super) fn words(line: &str) -> Vec<&str> {
-    let is_between = |c: char| c.is_whitespace() || ";=:|[]{}\"*`".contains(c);
+    let is_separator = |c: char| c.is_whitespace() || ";=:|[]{}\"*`".contains(c);
     let mut words = Vec::new();
-    for piece in line.split(is_between).map(|piece| piece.trim_matches(',')) {
+    for piece in line
+        .split(is_separator)
+        .map(|piece| piece.trim_matches(','))
+    {
         let is_number = piece.starts_with(|c: char| c.is_ascii_digit())
             && (Notation::DecimalPoint.value(piece).is_some() || percentile(piece).is_some());
         let parts = piece.split(|c| c == ',' && !is_number);
@@ -106,20 +114,20 @@ pub(super) fn words(line: &str) -> Vec<&str> {
     words
 }
 
-/// The value at the start of some words, and the number of words that it takes. oha has the units `10 sec` and `10 min`.
+/// Parses the value at the start of `words`, and returns it with the number of words consumed. Also accepts oha's units `10 sec` and `10 min`.
 pub(super) fn leading_value(words: &[&str]) -> Option<(Value, usize)> {
     let value = Notation::Unknown.value(words.first()?)?;
     // `1m 5s` and `1 min 5 s` are one value, but in `max 9 min 1ms`, `min` is a label.
-    let compound = |length: usize| {
+    let parse_compound = |length: usize| {
         let parts = words.get(..length)?;
-        let is_paired = !value.is_plain()
+        let has_units = !value.is_plain()
             || length > 2 && length.is_multiple_of(2) && suffix(parts[1]).is_some();
         Notation::Unknown
             .value(&parts.join(" "))
-            .filter(|_| is_paired)
+            .filter(|_| has_units)
             .zip(Some(length))
     };
-    if let Some(parsed) = (2..=6).rev().find_map(compound) {
+    if let Some(parsed) = (2..=6).rev().find_map(parse_compound) {
         return Some(parsed);
     }
     let unit_at = |index: usize| {
@@ -132,10 +140,12 @@ pub(super) fn leading_value(words: &[&str]) -> Option<(Value, usize)> {
         (Value::Plain(number), None, Some(unit)) if words[1] == "10" => {
             (Value::Time(unit.scaled(number * 10.0)), 3)
         }
-        (Value::Time(whole), ..) if whole >= SECOND && whole.0.is_multiple_of(SECOND.0) => {
+        (Value::Time(whole_seconds), ..)
+            if whole_seconds >= SECOND && whole_seconds.0.is_multiple_of(SECOND.0) =>
+        {
             match words.get(1).and_then(|next| Notation::Unknown.value(next)) {
                 Some(Value::Time(fraction)) if fraction < SECOND => {
-                    (Value::Time(whole + fraction), 2)
+                    (Value::Time(whole_seconds + fraction), 2)
                 }
                 _ => (value, 1),
             }
@@ -151,7 +161,7 @@ pub(super) struct Line {
     pub(super) label: String,
     pub(super) values: Vec<(f64, Value)>,
     pub(super) mean: Option<Value>,
-    /// A percentile without a latency after it.
+    /// The name of the first percentile that is not followed by a latency.
     incomplete: Option<String>,
 }
 
@@ -164,8 +174,8 @@ impl Line {
         let is_statistic = |word: &str| {
             percentile(word).is_some() || is_mean(word) || matches!(word, "stddev" | "count" | "n")
         };
-        let start = words.iter().position(|word| is_statistic(word));
-        let label = words[..start.unwrap_or(words.len())].join(" ");
+        let label_end = words.iter().position(|word| is_statistic(word));
+        let label = words[..label_end.unwrap_or(words.len())].join(" ");
         let mut parsed = Self {
             label,
             ..Self::default()
@@ -180,19 +190,19 @@ impl Line {
             // In the middle of a sentence, a percentage is rarely a percentile.
             let is_prose =
                 word.ends_with('%') && index > 1 && parsed.values.is_empty() && !is_about_latency;
-            let Some(at) = percentile(word).filter(|_| !is_prose) else {
+            let Some(probability) = percentile(word).filter(|_| !is_prose) else {
                 continue;
             };
-            let found = leading_value(&words[index..]).filter(|(value, length)| {
+            let latency = leading_value(&words[index..]).filter(|(value, length)| {
                 !value.is_plain()
                     || words
                         .get(index + length)
                         .is_none_or(|next| is_statistic(next))
             });
-            if let Some((value, length)) = found {
-                parsed.values.push((at, value));
+            if let Some((value, length)) = latency {
+                parsed.values.push((probability, value));
                 index += length;
-            } else if is_inner(at)
+            } else if is_interior_quantile(probability)
                 || words
                     .get(index)
                     .is_some_and(|next| next.starts_with(['>', '<', '~']))
@@ -204,17 +214,17 @@ impl Line {
     }
 }
 
-/// Whether a text lists percentiles. A list of samples that ends with its median does not.
+/// Whether the text is a list of percentiles. Returns false for a list of samples that merely ends with its median.
 pub(super) fn detect(text: &str) -> bool {
     let lines = text.lines().take(2000);
-    let is_named = |line: &&str| {
+    let may_name_percentile = |line: &&str| {
         line.contains(['%', 'p', 'P']) || line.to_lowercase().contains("med") || line.contains("th")
     };
-    let count: usize = (lines.clone().filter(is_named))
+    let percentile_count: usize = (lines.clone().filter(may_name_percentile))
         .map(|line| Line::parse(line).values.len())
         .sum();
     let samples = lines.filter(|line| Notation::DecimalPoint.value(line.trim()).is_some());
-    samples.count() < count
+    samples.count() < percentile_count
 }
 
 /// Reads percentiles. A heading, another label or a repeated percentile starts another series.
@@ -225,29 +235,34 @@ pub(super) fn read(text: &str, request: &Request<'_>) -> Result<Extracted, Refus
     let mut means = Vec::new();
     for (index, text) in text.lines().enumerate() {
         let line = Line::parse(text);
-        let is_sole = line.label.is_empty() && words(text).len() > 1 && !all_series.is_empty();
+        let is_continuation =
+            line.label.is_empty() && words(text).len() > 1 && !all_series.is_empty();
         if let Some(word) = line
             .incomplete
-            .filter(|_| !line.values.is_empty() || is_sole)
+            .filter(|_| !line.values.is_empty() || is_continuation)
         {
-            let (number, found) = (index + 1, shorten(text.trim()));
+            let (line_number, found) = (index + 1, shorten(text.trim()));
             return Err(format!(
-                "line {number}: expected a latency such as 20ms or 1.5s after {word}, found \"{found}\""
+                "line {line_number}: expected a latency such as 20ms or 1.5s after {word}, found \"{found}\""
             )
             .into());
         }
-        let Some((first, _)) = line.values.first() else {
+        let Some((first_probability, _)) = line.values.first() else {
             means.extend(line.mean.map(|mean| (line.label.clone(), mean)));
             if !text.contains(|c: char| c.is_ascii_digit()) && text.contains(char::is_alphabetic) {
                 heading = line.label;
             }
             continue;
         };
-        let continues = all_series.last().is_some_and(|series| {
-            let repeats = series.values.iter().take(200).any(|(at, _)| at == first);
-            heading.is_empty() && !repeats && (line.label == label || line.label.is_empty())
+        let continues_series = all_series.last().is_some_and(|series| {
+            let is_repeated = series
+                .values
+                .iter()
+                .take(200)
+                .any(|(probability, _)| probability == first_probability);
+            heading.is_empty() && !is_repeated && (line.label == label || line.label.is_empty())
         });
-        if !continues {
+        if !continues_series {
             let name = format!("{heading} {}", line.label);
             let name = Some(name.trim())
                 .filter(|name| !name.is_empty())
@@ -263,7 +278,7 @@ pub(super) fn read(text: &str, request: &Request<'_>) -> Result<Extracted, Refus
     if all_series.len() > 1 {
         all_series.retain(Series::has_percentiles);
     }
-    // Among several series, a mean on a line of its own could belong to the one above or below.
+    // Use a mean on its own line only if there is a single series. Otherwise it could belong to the series above or below.
     if let [series] = &mut all_series[..] {
         let mean = only(means.iter().filter(|(name, _)| *name == label));
         series.mean = series.mean.or(mean.map(|(_, mean)| *mean));

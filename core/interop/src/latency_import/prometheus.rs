@@ -25,7 +25,7 @@ const MAX_BUCKETS: usize = 1000;
 /// Prefixes of the metrics that client libraries add about their runtime.
 const RUNTIME_PREFIXES: [&str; 5] = ["go_", "jvm_", "nodejs_", "python_", "process_"];
 
-/// Probabilities of buckets are rounded to millionths.
+/// Bucket probabilities are rounded to multiples of `1 / PROBABILITY_STEPS`.
 const PROBABILITY_STEPS: f64 = 1e6;
 
 /// A line with a metric name, labels and a value.
@@ -64,8 +64,8 @@ impl<'a> Sample<'a> {
     fn parse(line: &'a str) -> Option<Self> {
         let (name, rest) = line.split_once('{')?;
         let name = name.trim_end();
-        let is_name = |c: char| c.is_ascii_alphanumeric() || "_:.".contains(c);
-        let (labels, rest) = labels(rest).filter(|_| name.chars().all(is_name))?;
+        let is_name_char = |c: char| c.is_ascii_alphanumeric() || "_:.".contains(c);
+        let (labels, rest) = labels(rest).filter(|_| name.chars().all(is_name_char))?;
         let value = rest.split_whitespace().next()?.parse().ok()?;
         Some(Self {
             name,
@@ -74,7 +74,7 @@ impl<'a> Sample<'a> {
         })
     }
 
-    /// Removes the bucket's limit or the quantile, and returns it with the metric's name.
+    /// Removes the `le` or `quantile` label, and returns the metric's name, its kind and that label's value.
     fn take_bound(&mut self) -> Option<(&'a str, Kind, f64)> {
         let (name, kind, label) = match self.name.strip_suffix("_bucket") {
             Some(name) => (name, Kind::Histogram, "le"),
@@ -92,7 +92,7 @@ enum Kind {
     Summary,
 }
 
-/// Values by the bits of their bound, which sort like the bounds themselves.
+/// Sample values keyed by the bit pattern of their bucket bound or quantile. Non-negative floats sort in the same order as their bits.
 type Bounds = BTreeMap<u64, f64>;
 
 /// The series of one metric, by their labels.
@@ -100,7 +100,7 @@ type Bounds = BTreeMap<u64, f64>;
 struct Family {
     histograms: BTreeMap<String, Bounds>,
     summaries: BTreeMap<String, Bounds>,
-    /// Whether a series appears twice, as in several scrapes.
+    /// Whether a series appears more than once, as happens when the input holds several scrapes.
     repeats: bool,
 }
 
@@ -126,9 +126,9 @@ pub(super) fn detect(text: &str) -> bool {
 pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted, Refusal> {
     request.forbid_column("Prometheus metrics")?;
     let mut scrape = Scrape::new(request.series.unwrap_or_default())?;
-    input.for_each_line(|number, line| {
-        let added = scrape.add(line);
-        added.map_err(|problem| format!("line {number}: {problem}").into())
+    input.for_each_line(|line_number, line| {
+        let result = scrape.add(line);
+        result.map_err(|problem| format!("line {line_number}: {problem}").into())
     })?;
     let (name, family) = scrape.choose_family(request)?;
     let (format, (values, mut amount)) = if family.histograms.is_empty() {
@@ -139,8 +139,8 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
             histogram(name, &family.histograms)?,
         )
     };
-    let (mut stated, mut notes) = (stated_unit(name), Vec::new());
-    if stated.is_none() && request.unit.is_none() {
+    let (mut metric_unit, mut notes) = (stated_unit(name), Vec::new());
+    if metric_unit.is_none() && request.unit.is_none() {
         if values
             .iter()
             .any(|(_, value)| value.in_unit(SECOND) > SECOND * 60)
@@ -155,12 +155,12 @@ pub(super) fn read(input: Input<'_>, request: &Request<'_>) -> Result<Extracted,
             "The metric name has no unit, so seconds are assumed; use --unit to set another unit."
                 .to_owned(),
         );
-        stated = Some(SECOND);
+        metric_unit = Some(SECOND);
     }
     if family.repeats {
         amount += " (the last of several scrapes)";
     }
-    let mut extracted = Extracted::percentiles(format, &values, request.unit(stated));
+    let mut extracted = Extracted::percentiles(format, &values, request.unit(metric_unit));
     extracted.selection.push(quoted("metric", name));
     let filter = request.series.filter(|_| !scrape.labels.is_empty());
     extracted
@@ -216,14 +216,17 @@ impl<'a> Scrape<'a> {
             .iter()
             .map(|(key, value)| format!("{key}=\"{value}\""));
         let labels = format!("{{{}}}", pairs.collect::<Vec<_>>().join(","));
-        let has_labels = self
+        let labels_match = self
             .labels
             .iter()
             .all(|(key, value)| sample.labels.get(key) == Some(value));
-        if !has_labels || !(self.name.is_empty() || self.name == name) {
-            let other = format!("{name}{}", if has_labels { "" } else { &labels });
-            if self.others.len() < 100 && other.len() < 1000 && !self.others.contains(&other) {
-                self.others.push(other);
+        if !labels_match || !(self.name.is_empty() || self.name == name) {
+            let suggestion = format!("{name}{}", if labels_match { "" } else { &labels });
+            if self.others.len() < 100
+                && suggestion.len() < 1000
+                && !self.others.contains(&suggestion)
+            {
+                self.others.push(suggestion);
             }
             return Ok(());
         }
@@ -251,7 +254,7 @@ impl<'a> Scrape<'a> {
         Ok(())
     }
 
-    /// The requested metric, else the only latency metric with observations. Runtime metrics are never the default.
+    /// Chooses the requested metric, or else the only latency metric with observations. Runtime metrics are never the default.
     fn choose_family(&self, request: &Request<'_>) -> Result<(&str, &Family), Refusal> {
         let has_data = |family: &Family| {
             let series = family.histograms.values().chain(family.summaries.values());
@@ -263,7 +266,7 @@ impl<'a> Scrape<'a> {
             .collect();
         if families.is_empty() {
             return Err(match request.series.filter(|_| self.families.is_empty()) {
-                Some(wanted) => missing("series", wanted, self.others.clone()),
+                Some(selector) => missing("series", selector, self.others.clone()),
                 None => "the input has no Prometheus histogram or summary with any observations"
                     .to_owned()
                     .into(),
@@ -274,8 +277,8 @@ impl<'a> Scrape<'a> {
                 .iter()
                 .any(|prefix| name.starts_with(prefix));
             let is_time = stated_unit(name).is_some() || Name::new(name).is_latency();
-            let is_sole = families.len() == 1 && !Name::new(name).is_other();
-            !self.name.is_empty() || (!is_runtime && (is_time || is_sole))
+            let is_only_candidate = families.len() == 1 && !Name::new(name).is_other();
+            !self.name.is_empty() || (!is_runtime && (is_time || is_only_candidate))
         };
         let latencies: Vec<_> = families
             .iter()
@@ -284,21 +287,21 @@ impl<'a> Scrape<'a> {
             .collect();
         only(latencies.iter().copied()).ok_or_else(|| {
             let problem = format!("expected one latency metric, found {}", latencies.len());
-            let offered = if latencies.is_empty() {
+            let candidates = if latencies.is_empty() {
                 &families
             } else {
                 &latencies
             };
-            let names = offered.iter().map(|(name, _)| (*name).to_owned());
+            let names = candidates.iter().map(|(name, _)| (*name).to_owned());
             ambiguous(problem, "series", names.collect())
         })
     }
 }
 
-/// Percentiles, and the amount of data behind them.
+/// Percentiles, with a description of how much data they are based on.
 type Quantiles = (Vec<(f64, Value)>, String);
 
-fn choose_labels<'a>(
+fn ambiguous_series_error<'a>(
     problem: String,
     name: &str,
     labels: impl Iterator<Item = &'a String>,
@@ -309,28 +312,28 @@ fn choose_labels<'a>(
 
 /// The quantiles of the only series with observations. Quantiles of several series cannot be combined.
 fn summary(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
-    let observed = by_labels
+    let observed_series = by_labels
         .iter()
         .filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
-    let Some((_, bounds)) = only(observed.clone()) else {
-        let count = observed.clone().count();
+    let Some((_, bounds)) = only(observed_series.clone()) else {
+        let count = observed_series.clone().count();
         let problem = format!(
             "the Prometheus summary has {count} series, and quantiles of different series cannot be combined"
         );
-        return Err(choose_labels(
+        return Err(ambiguous_series_error(
             problem,
             name,
-            observed.map(|(labels, _)| labels),
+            observed_series.map(|(labels, _)| labels),
         ));
     };
     let point = |(bound, value): (&u64, &f64)| {
         probability(f64::from_bits(*bound) * 100.0).zip(Value::plain(*value))
     };
     let values: Vec<_> = bounds.iter().filter_map(point).collect();
-    let (used, skipped) = (values.len(), bounds.len() - values.len());
+    let (used_count, skipped_count) = (values.len(), bounds.len() - values.len());
     let amount = format!(
-        "{} used, {skipped} skipped",
-        counted(used as u64, "quantile")
+        "{} used, {skipped_count} skipped",
+        counted(used_count as u64, "quantile")
     );
     Ok((values, amount))
 }
@@ -339,11 +342,11 @@ fn summary(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles
 fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantiles, Refusal> {
     let mut sums = Bounds::new();
     for (labels, bounds) in by_labels {
-        let series = || shorten(&format!("{name}{labels}"));
+        let series_name = || shorten(&format!("{name}{labels}"));
         if !bounds.contains_key(&f64::INFINITY.to_bits()) {
             return Err(format!(
                 "the histogram {} has no le=\"+Inf\" bucket, which gives the total count",
-                series()
+                series_name()
             )
             .into());
         }
@@ -352,13 +355,17 @@ fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantil
         {
             return Err(format!(
                 "the bucket counts of the histogram {} are invalid or decreasing; Prometheus bucket counts must be cumulative",
-                series()
+                series_name()
             )
             .into());
         }
         if !sums.is_empty() && !sums.keys().eq(bounds.keys()) {
             let problem = "the series of this histogram cannot be combined, because their bucket boundaries differ";
-            return Err(choose_labels(problem.to_owned(), name, by_labels.keys()));
+            return Err(ambiguous_series_error(
+                problem.to_owned(),
+                name,
+                by_labels.keys(),
+            ));
         }
         for (bound, count) in bounds {
             *sums.entry(*bound).or_default() += count;
@@ -370,34 +377,37 @@ fn histogram(name: &str, by_labels: &BTreeMap<String, Bounds>) -> Result<Quantil
         by_labels.len(),
         counted(sums.len() as u64 + 1, "bucket")
     );
-    Ok((cumulative(&sums, total), amount))
+    Ok((cumulative_points(&sums, total), amount))
 }
 
-/// The points of cumulative counts. Empty buckets get no probability: the next bucket starts at their limit.
-fn cumulative(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
+/// Converts cumulative bucket counts into distribution points. Empty buckets get no probability, so the next non-empty bucket starts at their upper
+/// bound.
+fn cumulative_points(counts: &Bounds, total: f64) -> Vec<(f64, Value)> {
     let mut points: Vec<(f64, f64)> = Vec::new();
-    let (mut reached, mut lower) = (0.0, 0.0);
+    let (mut previous_steps, mut lower_bound) = (0.0, 0.0);
     for (bound, count) in counts {
-        let (upper, steps) = (
+        let (upper_bound, steps) = (
             f64::from_bits(*bound),
             (count / total * PROBABILITY_STEPS).round(),
         );
-        if steps > reached {
+        if steps > previous_steps {
             match points.last().copied() {
-                None => points.push((0.0, lower)),
-                Some((_, end)) if end < lower && steps > reached + 1.0 => {
-                    points.push((reached + 1.0, lower));
+                None => points.push((0.0, lower_bound)),
+                Some((_, end)) if end < lower_bound && steps > previous_steps + 1.0 => {
+                    points.push((previous_steps + 1.0, lower_bound));
                 }
                 Some(_) => {}
             }
-            points.push((steps, upper));
-            reached = steps;
+            points.push((steps, upper_bound));
+            previous_steps = steps;
         }
-        lower = upper;
+        lower_bound = upper_bound;
     }
     // Observations in the `+Inf` bucket start at the last finite bound.
-    if reached + 1.0 < PROBABILITY_STEPS && points.last().is_some_and(|(_, end)| *end < lower) {
-        points.push((reached + 1.0, lower));
+    if previous_steps + 1.0 < PROBABILITY_STEPS
+        && points.last().is_some_and(|(_, end)| *end < lower_bound)
+    {
+        points.push((previous_steps + 1.0, lower_bound));
     }
     let points = points.into_iter();
     points

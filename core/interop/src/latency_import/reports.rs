@@ -121,10 +121,10 @@ const REDIS_HEADING: &str = "Latency by percentile distribution:";
 const REDIS_SUMMARY: &str = "latency summary (msec):";
 const AUTOCANNON_TITLES: [&str; 3] = ["Stat", "2.5%", "50%"];
 
-/// The tool that printed a text.
+/// Detects which tool printed the report.
 pub(super) fn detect(text: &str) -> Option<&'static Tool> {
-    let is_used = |tool: &&Tool| text.lines().any(|line| (tool.is_marker)(line.trim()));
-    TOOLS.iter().find(is_used)
+    let has_marker = |tool: &&Tool| text.lines().any(|line| (tool.is_marker)(line.trim()));
+    TOOLS.iter().find(has_marker)
 }
 
 impl Tool {
@@ -137,13 +137,13 @@ impl Tool {
             let problem = "the wrk report has no latency distribution; run wrk with --latency";
             return Err(problem.to_owned().into());
         }
-        let is_usual = |name: &str| {
+        let is_default = |name: &str| {
             K6_REQUESTS.contains(&name)
                 || name == WRK2_RECORDED
                 || name == fortio::ALL_REQUESTS[0]
                 || Name::new(name).is_total()
         };
-        let mut extracted = select(self.format, &all_series, is_usual, request)?;
+        let mut extracted = select(self.format, &all_series, is_default, request)?;
         if self.format == LOCUST || self.format == WRK {
             extracted.widen_ends();
         }
@@ -156,9 +156,9 @@ impl Tool {
 
 /// Reads `http_req_duration....: avg=52ms min=11ms med=44ms max=610ms p(90)=97ms`.
 fn k6_trend(line: &str) -> Option<Series> {
-    let (before, _) = line.split_once('=')?;
-    let (name, _) = before.rsplit_once(": ")?;
-    if !name.ends_with("..") && !K6_REQUESTS.iter().any(|known| name.ends_with(known)) {
+    let (prefix, _) = line.split_once('=')?;
+    let (name, _) = prefix.rsplit_once(": ")?;
+    if !name.ends_with("..") && !K6_REQUESTS.iter().any(|metric| name.ends_with(metric)) {
         return None;
     }
     let Line { values, mean, .. } = Line::parse(&line[name.len() + 1..]);
@@ -176,8 +176,8 @@ fn vegeta(line: &str) -> Option<Series> {
     let (_, rest) = line.split_once("Latencies")?;
     let (labels, times) = rest.trim_start().strip_prefix('[')?.split_once(']')?;
     let point = |(label, time): (&str, &str)| {
-        let at = percentile(label).or_else(|| probability(label.parse().ok()?))?;
-        Some((at, Notation::Unknown.value(time)?))
+        let quantile = percentile(label).or_else(|| probability(label.parse().ok()?))?;
+        Some((quantile, Notation::Unknown.value(time)?))
     };
     let columns = words(labels).into_iter().zip(words(times));
     Some(
@@ -186,17 +186,18 @@ fn vegeta(line: &str) -> Option<Series> {
     )
 }
 
-/// The consecutive lines that each start with a percentage and its latency.
+/// Parses the leading lines that each start with a percentage and its latency.
 fn distribution(lines: &[&str]) -> Vec<(f64, Value)> {
-    let row = |line: &&str| {
+    let parse_row = |line: &&str| {
         let line = line.trim_end_matches("(longest request)");
         let is_row = line.starts_with(|c: char| c.is_ascii_digit()) && line.contains('%');
         is_row.then(|| Line::parse(line).values)
     };
-    lines.iter().map_while(row).flatten().collect()
+    lines.iter().map_while(parse_row).flatten().collect()
 }
 
-/// Reads the distributions of wrk and wrk2. wrk2 adds a spectrum in milliseconds, which supplies the points below the median.
+/// Reads the distributions of wrk and wrk2. wrk2 also prints a detailed percentile spectrum in milliseconds, which supplies the points below the
+/// median.
 fn wrk(lines: &[&str]) -> Vec<Series> {
     let (mut all_series, mut max, mut mean) = (Vec::<Series>::new(), None, None);
     for (index, line) in lines.iter().enumerate() {
@@ -212,18 +213,22 @@ fn wrk(lines: &[&str]) -> Vec<Series> {
                 UNNAMED
             };
             all_series.push(Series::new(name, values, None).with_mean(mean.take()));
-        } else if let ["Latency", average, _, longest, _] = words(line)[..] {
+        } else if let ["Latency", average, _, maximum, _] = words(line)[..] {
             mean = Notation::Unknown.value(average);
-            max = Notation::Unknown.value(longest);
+            max = Notation::Unknown.value(maximum);
         } else if is_spectrum_header(line)
             && let Some(series) = all_series.last_mut()
-            && let Some((first, Value::Time(limit))) = series.values.first().copied()
+            && let Some((first_quantile, Value::Time(first_latency))) =
+                series.values.first().copied()
         {
-            let lower = spectrum(rest).into_iter().filter(|(at, _)| *at < first);
-            let time = |value: Value| Value::Time(value.in_unit(MILLISECOND).min(limit));
+            let lower_points = spectrum(rest)
+                .into_iter()
+                .filter(|(quantile, _)| *quantile < first_quantile);
+            let capped_latency =
+                |value: Value| Value::Time(value.in_unit(MILLISECOND).min(first_latency));
             series
                 .values
-                .extend(lower.map(|(at, value)| (at, time(value))));
+                .extend(lower_points.map(|(quantile, value)| (quantile, capped_latency(value))));
         }
     }
     all_series
@@ -244,20 +249,20 @@ fn ab(lines: &[&str]) -> Vec<Series> {
     all_series
 }
 
-/// Reads the distribution, and the `Fastest` and `Slowest` before it.
+/// Reads each latency distribution, and takes its minimum and maximum from the preceding `Fastest` and `Slowest` lines.
 fn hey_or_oha(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut ends, mut mean) = (Vec::new(), Vec::new(), None);
+    let (mut all_series, mut extremes, mut mean) = (Vec::new(), Vec::new(), None);
     for (index, line) in lines.iter().enumerate() {
         if let Some((label @ ("Fastest" | "Slowest"), time)) = line.split_once(':') {
             let value = leading_value(&words(time)).map(|(value, _)| value);
-            ends.extend(percentile(label).zip(value));
+            extremes.extend(percentile(label).zip(value));
         } else if line.starts_with("Average:") {
             mean = Line::parse(line).mean;
         } else if [HEY_HEADING, OHA_HEADING].contains(line) {
             let mut values = distribution(&lines[index + 1..]);
             // With too few requests for a percentile, hey prints "0% in 0.0000 secs" in its place.
-            values.retain(|(at, _)| *at > 0.0);
-            values.append(&mut ends);
+            values.retain(|(quantile, _)| *quantile > 0.0);
+            values.append(&mut extremes);
             all_series.push(Series::new(UNNAMED, values, None).with_mean(mean.take()));
         }
     }
@@ -274,29 +279,32 @@ fn locust_columns(line: &str) -> Option<Vec<Option<f64>>> {
 
 /// Reads the rows of Locust's percentile table, each with the minimum and maximum from the statistics table before it.
 fn locust(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut columns, mut ends) = (Vec::new(), Vec::new(), BTreeMap::new());
-    let number = |word: &str| Notation::Unknown.value(word);
+    let (mut all_series, mut columns, mut statistics) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let parse_value = |word: &str| Notation::Unknown.value(word);
     for line in lines.iter().filter(|line| !line.starts_with("--")) {
         if let Some(header) = locust_columns(line) {
             columns = header;
         } else if let Some((left, right)) = line.split_once('|') {
             let left: Vec<_> = left.split_whitespace().collect();
             if let ([name @ .., _, _], [mean, min, max, ..]) = (&left[..], &words(right)[..]) {
-                ends.insert(name.join(" "), [mean, min, max].map(|word| number(word)));
+                statistics.insert(
+                    name.join(" "),
+                    [mean, min, max].map(|word| parse_value(word)),
+                );
             }
         } else {
             let cells: Vec<_> = line.split_whitespace().collect();
             let (name, cells) = cells.split_at(cells.len().saturating_sub(columns.len()));
-            let numbers: Option<Vec<_>> = cells.iter().map(|cell| number(cell)).collect();
+            let numbers: Option<Vec<_>> = cells.iter().map(|cell| parse_value(cell)).collect();
             let Some(numbers) = numbers.filter(|_| !name.is_empty() && !cells.is_empty()) else {
                 continue;
             };
             let name = name.join(" ");
-            let [mean, min, max] = ends.remove(&name).unwrap_or_default();
+            let [mean, min, max] = statistics.remove(&name).unwrap_or_default();
             let extremes = [(0.0, min), (1.0, max)].into_iter();
             let values = (columns.iter().zip(numbers))
-                .filter_map(|(at, value)| Some(((*at)?, value)))
-                .chain(extremes.filter_map(|(at, value)| Some((at, value?))));
+                .filter_map(|(quantile, value)| Some(((*quantile)?, value)))
+                .chain(extremes.filter_map(|(quantile, value)| Some((quantile, value?))));
             all_series
                 .push(Series::new(&name, values.collect(), Some(MILLISECOND)).with_mean(mean));
         }
@@ -304,8 +312,8 @@ fn locust(lines: &[&str]) -> Vec<Series> {
     all_series
 }
 
-/// The latencies below the titles that name a percentile; none if the cells do not line up with the titles.
-fn by_title(titles: &[&str], cells: &[&str]) -> Vec<(f64, Value)> {
+/// Pairs each percentile column's probability with the latency in `cells`. Returns nothing if the numbers of titles and cells differ.
+fn percentiles_by_title(titles: &[&str], cells: &[&str]) -> Vec<(f64, Value)> {
     let point =
         |(title, cell): (&&str, &&str)| percentile(title).zip(Notation::Unknown.value(cell));
     let columns = titles
@@ -332,7 +340,7 @@ fn memtier(lines: &[&str]) -> Vec<Series> {
             titles = cells;
             titles.retain(|word| *word != "Latency");
         } else if let Some(name) = cells.first() {
-            let values = by_title(&titles, &cells);
+            let values = percentiles_by_title(&titles, &cells);
             all_series.push(
                 Series::new(name, values, Some(MILLISECOND))
                     .with_mean(mean_by_title(&titles, &cells)),
@@ -342,22 +350,22 @@ fn memtier(lines: &[&str]) -> Vec<Series> {
     all_series
 }
 
-/// Reads the distribution and the summary of each command. Both come from one histogram.
+/// Reads each command's percentile distribution and summary. They are merged, because both come from the same histogram.
 fn redis_benchmark(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut name, mut has_list) = (Vec::<Series>::new(), UNNAMED, false);
+    let (mut all_series, mut name, mut has_distribution) = (Vec::<Series>::new(), UNNAMED, false);
     for (index, line) in lines.iter().enumerate() {
         let rest = &lines[index + 1..];
         if let Some(title) = line.strip_suffix(" ======") {
             let command = title.rsplit_once("====== ");
-            (name, has_list) = (command.map_or(UNNAMED, |(_, name)| name), false);
+            (name, has_distribution) = (command.map_or(UNNAMED, |(_, name)| name), false);
         } else if *line == REDIS_HEADING {
             all_series.push(Series::new(name, distribution(rest), Some(MILLISECOND)));
-            has_list = true;
+            has_distribution = true;
         } else if let (REDIS_SUMMARY, [titles, cells, ..]) = (*line, rest) {
-            let values = by_title(&words(titles), &words(cells));
+            let values = percentiles_by_title(&words(titles), &words(cells));
             match all_series
                 .last_mut()
-                .filter(|_| std::mem::take(&mut has_list))
+                .filter(|_| std::mem::take(&mut has_distribution))
             {
                 Some(series) => drop(series.values.splice(..0, values)),
                 None => all_series.push(Series::new(name, values, Some(MILLISECOND))),
@@ -368,7 +376,7 @@ fn redis_benchmark(lines: &[&str]) -> Vec<Series> {
         }
     }
     for series in &mut all_series {
-        // Several rows may round to one percentile, such as 100.000%. The last one counts.
+        // Several rows may round to the same percentile, such as 100.000%. Keep the last of them.
         series.values.reverse();
         series
             .values
@@ -378,19 +386,19 @@ fn redis_benchmark(lines: &[&str]) -> Vec<Series> {
     all_series
 }
 
-/// The cells between the bars of a row.
+/// Splits a row of a box-drawn table at its vertical bars.
 fn boxed_cells(line: &str) -> Vec<&str> {
     line.split(['│', '|']).skip(1).map(str::trim).collect()
 }
 
-/// Reads the `Latency` row. The table below it has percentiles of the throughput.
+/// Reads the `Latency` row. Ignores the following table, whose percentiles describe throughput.
 fn autocannon(lines: &[&str]) -> Vec<Series> {
     let (mut all_series, mut titles) = (Vec::new(), Vec::new());
     for cells in lines.iter().map(|line| boxed_cells(line)) {
         match cells.first() {
             Some(&"Stat") => titles = cells,
             Some(&"Latency") => all_series.push(
-                Series::new(UNNAMED, by_title(&titles, &cells), None)
+                Series::new(UNNAMED, percentiles_by_title(&titles, &cells), None)
                     .with_mean(mean_by_title(&titles, &cells)),
             ),
             _ => {}
@@ -405,23 +413,23 @@ fn is_spectrum_header(line: &str) -> bool {
         && line.contains("TotalCount")
 }
 
-/// The consecutive rows of a value and its probability. Of rows with the same probability, the last counts.
+/// Parses the leading `value probability` rows of a percentile spectrum. If several rows have the same probability, keeps the last.
 fn spectrum(lines: &[&str]) -> Vec<(f64, Value)> {
-    let row = |line: &&str| {
-        // In aligned columns a comma is the decimal separator of Java's locale.
+    let parse_row = |line: &&str| {
+        // In space-aligned output, a comma is a locale's decimal separator. Otherwise it separates columns.
         let line = line.replace(',', if line.contains(' ') { "." } else { " " });
         let mut numbers = line.split_whitespace().map(|word| word.parse::<f64>().ok());
         let value = Value::plain(numbers.next()??)?;
         Some((probability(numbers.next()?? * 100.0)?, value))
     };
-    let mut rows: Vec<_> = lines.iter().map_while(row).collect();
+    let mut rows: Vec<_> = lines.iter().map_while(parse_row).collect();
     rows.reverse();
     rows.dedup_by_key(|row| row.0);
     rows
 }
 
 fn hdr_histogram(lines: &[&str]) -> Vec<Series> {
-    let headers = (0..lines.len()).filter(|index| is_spectrum_header(lines[*index]));
+    let header_indices = (0..lines.len()).filter(|index| is_spectrum_header(lines[*index]));
     let series = |index: usize| {
         let unit = lines[index]
             .split("Percentile")
@@ -429,5 +437,5 @@ fn hdr_histogram(lines: &[&str]) -> Vec<Series> {
             .and_then(|name| Name::new(name).unit());
         Series::new(UNNAMED, spectrum(&lines[index + 1..]), unit)
     };
-    headers.map(series).collect()
+    header_indices.map(series).collect()
 }

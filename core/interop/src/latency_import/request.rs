@@ -1,4 +1,4 @@
-//! The caller's options, and the choices of unit and series that follow from them.
+//! The options of a latency import, and the rules that choose a unit and a series from them.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ pub(super) struct Request<'a> {
     default_unit: Span,
 }
 
-/// The unit of plain numbers, and its source.
+/// The unit applied to numbers without a unit suffix, and where that unit came from.
 #[derive(Clone, Copy)]
 pub(super) struct Unit {
     pub(super) span: Span,
@@ -52,7 +52,7 @@ impl<'a> Request<'a> {
         Ok(())
     }
 
-    /// The unit of plain numbers: the requested one, else the stated one, else the default.
+    /// Chooses the unit for numbers without a suffix: `--unit` if given, then the unit stated in the file, then the default.
     pub(super) fn unit(&self, stated: Option<Span>) -> Unit {
         let span = self.unit.or(stated).unwrap_or(self.default_unit);
         Unit { span, stated }
@@ -68,24 +68,24 @@ impl<'a> Request<'a> {
         forbid("series", self.series, format)
     }
 
-    /// The index of the requested series, else of the only series, else of the only default candidate.
+    /// Returns the index of the requested series. Without `--series`, picks the only series, or the only one that `is_default` accepts.
     pub(super) fn choose_series(
         &self,
         names: &[&str],
-        is_usual: impl Fn(&str) -> bool,
+        is_default: impl Fn(&str) -> bool,
     ) -> Result<usize, Refusal> {
-        let distinct = numbered(names);
-        let chosen = match self.series {
-            Some(wanted) => position(&distinct, wanted),
+        let unique_names = number_duplicates(names);
+        let chosen_index = match self.series {
+            Some(requested_name) => position(&unique_names, requested_name),
             None if names.len() == 1 => Some(0),
-            None => only((0..names.len()).filter(|index| is_usual(names[*index]))),
+            None => only((0..names.len()).filter(|index| is_default(names[*index]))),
         };
-        chosen.ok_or_else(|| {
-            if let Some(wanted) = self.series {
-                return missing("series", wanted, distinct);
+        chosen_index.ok_or_else(|| {
+            if let Some(requested_name) = self.series {
+                return missing("series", requested_name, unique_names);
             }
             let problem = format!("expected one series of latencies, found {}", names.len());
-            ambiguous(problem, "series", distinct)
+            ambiguous(problem, "series", unique_names)
         })
     }
 }
@@ -99,31 +99,32 @@ fn forbid(option: &str, value: Option<&str>, format: &str) -> Result<(), String>
     })
 }
 
-/// The names, with ` #1`, ` #2` appended to those that repeat.
-pub(super) fn numbered(names: &[&str]) -> Vec<String> {
+/// Makes the names unique by appending ` #1`, ` #2` and so on to duplicates.
+pub(super) fn number_duplicates(names: &[&str]) -> Vec<String> {
     let mut counts: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
     for name in names {
         counts.entry(name).or_default().0 += 1;
     }
-    let distinct = names.iter().map(|name| {
-        let (total, seen) = counts.entry(name).or_default();
-        *seen += 1;
+    let unique_names = names.iter().map(|name| {
+        let (total, occurrence) = counts.entry(name).or_default();
+        *occurrence += 1;
         if *total == 1 {
             (*name).to_owned()
         } else {
-            format!("{name} #{seen}")
+            format!("{name} #{occurrence}")
         }
     });
-    distinct.collect()
+    unique_names.collect()
 }
 
-/// Index of a name: spelled exactly, else in another case, else given as a position from 1.
-pub(super) fn position(names: &[String], wanted: &str) -> Option<usize> {
-    let exact = names.iter().position(|name| name == wanted);
-    let similar = (0..names.len()).filter(|index| names[*index].eq_ignore_ascii_case(wanted));
-    let index = wanted.parse::<usize>().ok().and_then(|n| n.checked_sub(1));
-    exact
-        .or_else(|| only(similar))
+/// Finds `query` in `names`. Tries an exact match, then a case-insensitive match, then a 1-based position.
+pub(super) fn position(names: &[String], query: &str) -> Option<usize> {
+    let exact_match = names.iter().position(|name| name == query);
+    let caseless_matches =
+        (0..names.len()).filter(|index| names[*index].eq_ignore_ascii_case(query));
+    let index = query.parse::<usize>().ok().and_then(|n| n.checked_sub(1));
+    exact_match
+        .or_else(|| only(caseless_matches))
         .or(index.filter(|index| *index < names.len()))
 }
 
@@ -133,16 +134,20 @@ pub(super) fn only<T>(items: impl IntoIterator<Item = T>) -> Option<T> {
     items.next().filter(|_| items.next().is_none())
 }
 
-/// The refusal of an option's value that the file does not have.
-pub(super) fn missing(option: &'static str, wanted: &str, values: Vec<String>) -> Refusal {
-    let problem = format!("found no {option} \"{}\"", shorten(wanted));
-    if values.is_empty() {
+/// The error for an option value, such as a series name, that does not occur in the file.
+pub(super) fn missing(
+    option: &'static str,
+    requested_value: &str,
+    available_values: Vec<String>,
+) -> Refusal {
+    let problem = format!("found no {option} \"{}\"", shorten(requested_value));
+    if available_values.is_empty() {
         return problem.into();
     }
-    ambiguous(problem, option, values)
+    ambiguous(problem, option, available_values)
 }
 
-/// The refusal of numbers whose unit is in doubt.
+/// The error for numbers whose unit is unclear. It suggests values for `--unit`.
 pub(super) fn ambiguous_unit(problem: String) -> Refusal {
     let units = ["1s", "1ms", "1us", "1ns"].map(str::to_owned);
     ambiguous(problem, "unit", units.to_vec())

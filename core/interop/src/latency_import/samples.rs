@@ -1,4 +1,4 @@
-//! Percentiles of single latencies, in bounded memory.
+//! Computes percentiles from raw latency samples, in bounded memory.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +11,13 @@ use super::request::{Unit, missing};
 use super::values::{HOUR, Value};
 use crate::input::Refusal;
 
-/// Percentiles are exact up to this many samples, and have four significant digits beyond.
-const MAX_EXACT: usize = 100_000;
+/// Percentiles are exact for up to this many samples. With more samples they have four significant digits.
+const MAX_EXACT_SAMPLES: usize = 100_000;
 
 /// Maximum number of series names that are offered as a choice.
 const MAX_NAMES: usize = 100;
 
-/// The percentiles that stand for the samples, in ten-thousandths.
+/// The percentiles that summarise the samples, in basis points (10,000 is 100 %).
 const PERCENTILES: [u64; 12] = [
     0, 1000, 2500, 5000, 7500, 9000, 9500, 9900, 9950, 9990, 9999, 10_000,
 ];
@@ -56,53 +56,61 @@ impl Samples {
         self.has_plain |= value.is_plain();
         self.range = (self.range.0.min(span), self.range.1.max(span));
         self.histogram.saturating_record(span.0);
-        if self.exact.len() < MAX_EXACT {
+        if self.exact.len() < MAX_EXACT_SAMPLES {
             self.exact.push(span);
         }
         Ok(())
     }
 
     /// Counts a row without a latency.
-    pub(super) fn skip(&mut self, line: u64, found: impl FnOnce() -> String) {
+    pub(super) fn skip(&mut self, line: u64, describe_row: impl FnOnce() -> String) {
         self.skipped += 1;
-        self.first_skipped.get_or_insert_with(|| (line, found()));
+        self.first_skipped
+            .get_or_insert_with(|| (line, describe_row()));
     }
 
     pub(super) fn finish(mut self, format: &str) -> Result<Extracted, Refusal> {
-        let (used, skipped) = (self.histogram.len(), self.skipped);
-        let first = self.first_skipped.take();
-        let first = first.map(|(line, found)| format!(" (first on line {line}: {found})"));
-        let first = first.unwrap_or_default();
-        if used < 2 || skipped > used {
+        let (used_rows, skipped_rows) = (self.histogram.len(), self.skipped);
+        let first_skip = self.first_skipped.take();
+        let skip_hint = first_skip.map(|(line, found)| format!(" (first on line {line}: {found})"));
+        let skip_hint = skip_hint.unwrap_or_default();
+        if used_rows < 2 || skipped_rows > used_rows {
             return Err(format!(
-                "too few rows contain a latency: found {} with a latency and {skipped} without{first}; at least two rows, and at least half of all rows, need one",
-                counted(used, "row")
+                "too few rows contain a latency: found {} with a latency and {skipped_rows} without{skip_hint}; at least two rows, and at least half of all rows, need one",
+                counted(used_rows, "row")
             )
             .into());
         }
         self.exact.sort_unstable();
-        // A tail percentile needs five samples beyond it.
-        let is_known = |at: &u64| *at <= 5000 || *at == 10_000 || (10_000 - at) * used >= 50_000;
-        let is_distinct = |at: &u64| at.is_multiple_of(5000) || used >= 6;
-        let known = PERCENTILES.into_iter().filter(is_known).filter(is_distinct);
+        // Report a tail percentile only if at least five samples lie above it.
+        let has_enough_samples =
+            |rank: &u64| *rank <= 5000 || *rank == 10_000 || (10_000 - rank) * used_rows >= 50_000;
+        let is_distinct = |rank: &u64| rank.is_multiple_of(5000) || used_rows >= 6;
+        let percentiles = PERCENTILES
+            .into_iter()
+            .filter(has_enough_samples)
+            .filter(is_distinct);
         Ok(Extracted {
             format: format.to_owned(),
             selection: Vec::new(),
-            amount: format!("{} used, {skipped} skipped{first}", counted(used, "row")),
+            amount: format!(
+                "{} used, {skipped_rows} skipped{skip_hint}",
+                counted(used_rows, "row")
+            ),
             unit: self.has_plain.then_some(self.unit),
-            points: known.map(|at| self.point(at)).collect(),
+            points: percentiles.map(|rank| self.point(rank)).collect(),
             mean: None,
             notes: Vec::new(),
         })
     }
 
-    fn point(&self, at: u64) -> Point {
+    fn point(&self, basis_points: u64) -> Point {
         let (count, (min, max)) = (self.histogram.len(), self.range);
-        let rank = at * (count - 1) / 10_000;
-        let span = match at {
+        let rank = basis_points * (count - 1) / 10_000;
+        let span = match basis_points {
             0 => min,
             10_000 => max,
-            _ if count <= MAX_EXACT as u64 => self.exact[rank as usize],
+            _ if count <= MAX_EXACT_SAMPLES as u64 => self.exact[rank as usize],
             _ => {
                 let quantile = (rank as f64 + 0.5) / count as f64;
                 let nanos = self.histogram.value_at_quantile(quantile);
@@ -111,11 +119,11 @@ impl Samples {
                 Span((nanos + step / 2) / step * step).clamp(min, max)
             }
         };
-        (at as f64 / 10_000.0, span)
+        (basis_points as f64 / 10_000.0, span)
     }
 }
 
-/// Selects the rows of one series, or of all.
+/// Selects the rows of the requested series, or all rows if no series was requested.
 pub(super) struct SeriesFilter<'a> {
     wanted: Option<&'a str>,
     has_matched: bool,

@@ -20,10 +20,10 @@ pub(super) struct Input<'a> {
 impl<'a> Input<'a> {
     pub(super) fn open(rest: &'a mut dyn BufRead) -> Result<Self, Refusal> {
         let mut prefix = Vec::new();
-        let mut start = Read::take(&mut *rest, MAX_BYTES as u64 + 1);
-        start
+        let mut prefix_reader = Read::take(&mut *rest, MAX_BYTES as u64 + 1);
+        prefix_reader
             .read_to_end(&mut prefix)
-            .map_err(|error| unreadable(&error))?;
+            .map_err(|error| read_error(&error))?;
         let is_complete = prefix.len() <= MAX_BYTES;
         if prefix.starts_with("\u{feff}".as_bytes()) {
             prefix.drain(..3);
@@ -31,12 +31,12 @@ impl<'a> Input<'a> {
         let end = if is_complete {
             prefix.len()
         } else {
-            let last = prefix.iter().rposition(|byte| *byte == b'\n');
-            last.ok_or_else(|| too_long(1))?
+            let last_newline = prefix.iter().rposition(|byte| *byte == b'\n');
+            last_newline.ok_or_else(|| line_too_long_error(1))?
         };
         let head = str::from_utf8(&prefix[..end]).map_err(|error| {
-            let at = error.valid_up_to();
-            format!("expected UTF-8 text, found invalid bytes at offset {at}")
+            let offset = error.valid_up_to();
+            format!("expected UTF-8 text, found invalid bytes at offset {offset}")
         })?;
         Ok(Self {
             head: without_colours(head),
@@ -61,47 +61,47 @@ impl<'a> Input<'a> {
         )
     }
 
-    /// All bytes from the start.
+    /// A reader for the whole input, including the bytes that were read ahead.
     pub(super) fn into_reader(self) -> impl BufRead + 'a {
         Cursor::new(self.prefix).chain(self.rest)
     }
 
-    /// Visits every line that is not blank, trimmed, with its number.
+    /// Calls `visit` with the number and trimmed text of each non-blank line.
     pub(super) fn for_each_line(
         self,
         mut visit: impl FnMut(u64, &str) -> Result<(), Refusal>,
     ) -> Result<(), Refusal> {
-        let (mut reader, mut line, mut number) = (self.into_reader(), String::new(), 0);
+        let (mut reader, mut line, mut line_number) = (self.into_reader(), String::new(), 0);
         loop {
             line.clear();
-            number += 1;
-            let read = (&mut reader)
+            line_number += 1;
+            let bytes_read = (&mut reader)
                 .take(MAX_BYTES as u64 + 1)
                 .read_line(&mut line);
-            match read.map_err(|error| unreadable(&error))? {
+            match bytes_read.map_err(|error| read_error(&error))? {
                 0 => return Ok(()),
-                length if length > MAX_BYTES => return Err(too_long(number)),
+                length if length > MAX_BYTES => return Err(line_too_long_error(line_number)),
                 _ if line.trim().is_empty() => {}
-                _ => visit(number, line.trim())?,
+                _ => visit(line_number, line.trim())?,
             }
         }
     }
 }
 
-pub(super) fn too_long(line: u64) -> Refusal {
+pub(super) fn line_too_long_error(line: u64) -> Refusal {
     format!("line {line}: the line is too long: at most {MAX_BYTES} bytes are allowed").into()
 }
 
-pub(super) fn unreadable(error: &io::Error) -> Refusal {
+pub(super) fn read_error(error: &io::Error) -> Refusal {
     format!("cannot read the input: {error}").into()
 }
 
 /// Removes ANSI escape sequences, which remain in reports captured from a terminal.
 fn without_colours(text: &str) -> String {
     let mut pieces = text.split("\u{1b}[");
-    let first = pieces.next();
+    let leading_text = pieces.next();
     let rest = pieces.filter_map(|piece| piece.split_once(|c: char| c.is_ascii_alphabetic()));
-    first
+    leading_text
         .into_iter()
         .chain(rest.map(|(_, text)| text))
         .collect()

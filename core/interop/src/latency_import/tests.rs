@@ -1,11 +1,11 @@
-//! Each format with hand-derived results, and the refusals.
+//! Tests each latency format against independently derived results, and checks the errors for invalid input.
 
 use std::fmt::Write as _;
 use std::io::{self, BufReader, Read};
 
 use super::*;
 
-/// Options written as `column=a unit=1s series=b`.
+/// Parses options written as `column=a unit=1s series=b`.
 fn options(text: &str) -> LatencyOptions {
     let mut options = LatencyOptions::default();
     for (key, value) in text.split(' ').filter_map(|option| option.split_once('=')) {
@@ -22,10 +22,11 @@ fn reading(text: &str, flags: &str) -> Reading {
     read(text.as_bytes(), &options(flags)).unwrap_or_else(|refusal| panic!("{text}: {refusal}"))
 }
 
-/// The points as `percent=latency`.
+/// Imports the text and formats its points as `percent=latency`.
 fn points(text: &str, flags: &str) -> String {
     let points = reading(text, flags).measured.points.into_iter();
-    let points = points.map(|(at, span)| format!("{}={span}", (at * 1e6).round() / 1e4));
+    let points =
+        points.map(|(probability, span)| format!("{}={span}", (probability * 1e6).round() / 1e4));
     points.collect::<Vec<_>>().join(" ")
 }
 
@@ -83,7 +84,7 @@ fn results_of_load_generators_are_read_in_their_own_unit() {
 }
 
 #[test]
-fn summaries_give_their_percentiles_and_ends() {
+fn summaries_yield_percentiles_minimum_and_maximum() {
     for text in [
         "min=2ms p50=20ms, P99: 180 ms max 1m5s",
         "min 2\np50 20\np99 180\nmax 65000",
@@ -142,12 +143,13 @@ fn histogram_series_are_added_up_and_empty_buckets_stay_empty() {
     assert_eq!(points(SCRAPE, ""), "0=5ms 25=10ms 25.0001=20ms 100=40ms");
     assert_eq!(points(SCRAPE, "series=role=b"), "0=20ms 100=40ms");
     assert_eq!(points(&SCRAPE.repeat(2), ""), points(SCRAPE, ""));
-    let cut = SCRAPE.replace("rpc_milliseconds_bucket{le=\"+Inf\",role=\"b\"} 30\n", "");
-    assert!(refusal(&cut, "").problem.contains("+Inf"));
+    let without_inf_bucket =
+        SCRAPE.replace("rpc_milliseconds_bucket{le=\"+Inf\",role=\"b\"} 30\n", "");
+    assert!(refusal(&without_inf_bucket, "").problem.contains("+Inf"));
 }
 
 #[test]
-fn an_ambiguous_file_names_the_option_that_settles_it() {
+fn an_ambiguity_error_suggests_an_option_that_resolves_it() {
     let summaries = "t_seconds{a=\"1\",quantile=\"0.5\"} 1\nt_seconds{a=\"1\",quantile=\"1\"} 2\nt_seconds{a=\"2\",quantile=\"0.5\"} 3\nt_seconds{a=\"2\",quantile=\"1\"} 4";
     for (text, option, value, expected) in [
         (
@@ -175,7 +177,7 @@ fn an_ambiguous_file_names_the_option_that_settles_it() {
         let choice = refusal(text, "").choice.expect(text);
         assert_eq!(choice.option, option, "{text}");
         assert!(
-            choice.values.iter().any(|offered| offered == value),
+            choice.values.iter().any(|suggestion| suggestion == value),
             "{choice:?}"
         );
         assert_eq!(points(text, &format!("{option}={value}")), expected);
@@ -198,9 +200,9 @@ fn options_are_honoured_refused_or_reported() {
     );
     let notes = reading("1ms\n2ms", "unit=1s").measured.notes;
     assert!(notes[0].contains("--unit is ignored"), "{notes:?}");
-    let second = Span::from_millis(1000);
+    let one_second = Span::from_millis(1000);
     let maximum = |text| {
-        Measured::read(text, second).unwrap().points[2]
+        Measured::read(text, one_second).unwrap().points[2]
             .1
             .to_string()
     };
@@ -273,7 +275,7 @@ fn streamed_samples_keep_four_digits() {
 }
 
 #[test]
-fn thinning_keeps_the_usual_percentiles_and_a_step() {
+fn downsampling_keeps_standard_percentiles_and_latency_jumps() {
     let mut text = "percentile,latency\n".to_owned();
     for percent in 0..=100 {
         writeln!(
@@ -292,14 +294,14 @@ fn thinning_keeps_the_usual_percentiles_and_a_step() {
 #[test]
 fn header_units_are_translated_or_refused() {
     let table = |title: &str| format!("id;{title}\n1;1,25\n2;2,5\n3;4\n");
-    let seconds = "0=1.25s 50=2.5s 100=4s";
+    let points_in_seconds = "0=1.25s 50=2.5s 100=4s";
     for title in [
         "Durée (secondes)",
         "Duración (segundos)",
         "Durata [secondi]",
         "Время (с)",
     ] {
-        assert_eq!(points(&table(title), ""), seconds, "{title}");
+        assert_eq!(points(&table(title), ""), points_in_seconds, "{title}");
     }
     for title in [
         "Durée (millisecondes)",
@@ -312,10 +314,13 @@ fn header_units_are_translated_or_refused() {
             "{title}"
         );
     }
-    let unknown = table("Duration (ticks)");
-    assert_eq!(points(&unknown, "unit=1s"), seconds);
+    let unknown_unit_table = table("Duration (ticks)");
+    assert_eq!(points(&unknown_unit_table, "unit=1s"), points_in_seconds);
     let percentiles = "p50 (ticks),p99 (ticks)\n1,2\n";
-    for (text, flags) in [(unknown.as_str(), ""), (percentiles, "column=ticks")] {
+    for (text, flags) in [
+        (unknown_unit_table.as_str(), ""),
+        (percentiles, "column=ticks"),
+    ] {
         assert_eq!(
             refusal(text, flags).choice.unwrap().option,
             "unit",
@@ -325,7 +330,7 @@ fn header_units_are_translated_or_refused() {
 }
 
 #[test]
-fn fortio_reports_give_seconds_of_all_requests() {
+fn fortio_reports_use_the_all_requests_histogram_in_seconds() {
     let text = "{\"level\":\"info\"}\nSleep times : count 7 avg 0.5 +/- 0.03 min 0.4 max 0.6 sum 3.5\n\
         Aggregated Function Time : count 10 avg 0.02 +/- 0.02 min 5e-05 max 0.06 sum 0.2\n# range, mid point, percentile, count\n\
         >= 5e-05 <= 0.007 , 0.0035 , 20.00, 2\n> 0.01 <= 0.06 , 0.035 , 100.00, 8\n# target 50% 0.014\n# target 99.9% 0.0600001\n\
@@ -506,7 +511,7 @@ fn no_cell_or_unit_is_dropped_silently() {
 }
 
 #[test]
-fn a_fit_that_misses_the_stated_mean_offers_one_that_keeps_it() {
+fn a_mismatched_mean_gets_a_note_with_an_adjusted_distribution() {
     // The two segments have means of 2 ms and 52 ms.
     for text in [
         "avg=10ms min=1ms med=3ms max=101ms",

@@ -12,10 +12,10 @@ pub(super) const SECOND: Span = Span::from_millis(1000);
 const MINUTE: Span = Span::from_millis(60_000);
 pub(super) const HOUR: Span = Span::from_millis(3_600_000);
 
-/// Characters that only ever group digits.
-const GROUPING: [char; 6] = [' ', '\u{a0}', '\u{202f}', '\u{2009}', '\'', '’'];
+/// Characters that can be thousands separators but never decimal separators.
+const GROUP_SEPARATORS: [char; 6] = [' ', '\u{a0}', '\u{202f}', '\u{2009}', '\'', '’'];
 
-/// A latency as it is written.
+/// A latency as written in the input, with or without a unit.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) enum Value {
     /// A number without a unit.
@@ -32,9 +32,9 @@ impl Value {
         }
     }
 
-    /// This value in the unit that its row or record states, if the file has a column or field for units.
-    pub(super) fn with_unit(self, line: u64, stated: Option<&str>) -> Result<Self, String> {
-        match stated.filter(|_| self.is_plain()) {
+    /// Applies `unit_text`, the content of a row's unit column or field, to a value that has no unit of its own.
+    pub(super) fn with_unit(self, line: u64, unit_text: Option<&str>) -> Result<Self, String> {
+        match unit_text.filter(|_| self.is_plain()) {
             Some(text) => {
                 let unit = unit_cell(text).map_err(|problem| format!("line {line}: {problem}"))?;
                 Ok(Self::Time(self.in_unit(unit)))
@@ -47,13 +47,13 @@ impl Value {
         matches!(self, Self::Plain(_))
     }
 
-    /// A number that can be a latency.
+    /// Wraps a unitless number. Returns `None` if it is negative or not finite.
     pub(super) fn plain(number: f64) -> Option<Self> {
         (number.is_finite() && number >= 0.0).then_some(Self::Plain(number))
     }
 }
 
-/// A unit of time, by any usual name in lower case.
+/// Parses any common lower-case name of a time unit.
 pub(super) fn unit(word: &str) -> Option<Span> {
     match word {
         "ns" | "nsec" | "nanos" | "nanosecond" | "nanoseconds" => Some(NANOSECOND),
@@ -71,7 +71,7 @@ pub(super) fn unit(word: &str) -> Option<Span> {
 
 /// A unit of time in another European language. Singulars such as `segundo` are left out, because they are also ordinals.
 fn translated_unit(word: &str) -> Option<Span> {
-    const SECONDS: [&str; 17] = [
+    const WORDS_FOR_SECONDS: [&str; 17] = [
         "sek",
         "seg",
         "sekunden",
@@ -106,7 +106,7 @@ fn translated_unit(word: &str) -> Option<Span> {
         ("н", NANOSECOND),
     ];
     match word {
-        // Portuguese doubles the s.
+        // Portuguese doubles the "s" of "segundos" after a prefix.
         "milissegundos" => Some(MILLISECOND),
         "nanossegundos" => Some(NANOSECOND),
         "minuten" | "minutos" | "minuti" | "minuter" | "minutter" | "minuty" | "мин" => {
@@ -114,14 +114,14 @@ fn translated_unit(word: &str) -> Option<Span> {
         }
         "stunden" | "heures" | "horas" => Some(HOUR),
         _ => PREFIXES.into_iter().find_map(|(prefix, unit)| {
-            SECONDS
+            WORDS_FOR_SECONDS
                 .contains(&word.strip_prefix(prefix)?)
                 .then_some(unit)
         }),
     }
 }
 
-/// A unit that follows a number, where `m` and `min` cannot mean anything else.
+/// Parses a unit that follows a number. In this position, `m` and `min` always mean minutes.
 pub(super) fn suffix(word: &str) -> Option<Span> {
     match word {
         "m" | "min" | "minute" => Some(MINUTE),
@@ -130,7 +130,7 @@ pub(super) fn suffix(word: &str) -> Option<Span> {
     }
 }
 
-/// The unit in a cell or field that holds nothing else.
+/// Parses a cell or field that contains only a unit.
 pub(super) fn unit_cell(text: &str) -> Result<Span, String> {
     let word = text
         .trim_matches(|letter: char| !letter.is_alphanumeric())
@@ -155,40 +155,45 @@ pub(super) fn is_mean(word: &str) -> bool {
 /// The meaning of a separator before exactly three digits, as in `1,234` and `1.234`. Other numbers are unambiguous.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Notation {
-    /// `1.234` is a fraction, and `1,234` is over a thousand.
+    /// The point is the decimal separator, so `1,234` means 1234.
     DecimalPoint,
-    /// `1,234` is a fraction, and `1.234` is over a thousand.
+    /// The comma is the decimal separator, so `1.234` means 1234.
     DecimalComma,
-    /// `1.234` is a fraction, and `1,234` is not read.
+    /// `1.234` is read as a decimal, and `1,234` is rejected as ambiguous.
     Unknown,
 }
 
 impl Notation {
-    /// The notation that the cells of a column show.
+    /// Infers the notation from the cells of a column.
     ///
     /// # Errors
     /// The first cell that could be read either way.
     pub(super) fn infer<'a>(cells: impl Iterator<Item = &'a str>) -> Result<Self, &'a str> {
-        // The most digits in a whole number.
-        let (mut points, mut commas, mut whole) = (false, false, 0);
-        let (mut open_point, mut open_comma) = (None, None);
+        // `integer_digits` is the length of the longest number that has no separator.
+        let (mut has_decimal_point, mut has_decimal_comma, mut integer_digits) = (false, false, 0);
+        let (mut ambiguous_point, mut ambiguous_comma) = (None, None);
         for cell in cells.filter(|cell| Self::DecimalPoint.value(cell).is_some()) {
             let digits = cell.trim_end_matches(|c: char| !c.is_ascii_digit());
 
             match separator(digits) {
-                Separator::None => whole = whole.max(digits.len()),
-                Separator::Decimal('.') => points = true,
-                Separator::Decimal(_) => commas = true,
-                Separator::Either('.') => open_point = open_point.or(Some(cell)),
-                Separator::Either(_) => open_comma = open_comma.or(Some(cell)),
+                Separator::None => integer_digits = integer_digits.max(digits.len()),
+                Separator::Decimal('.') => has_decimal_point = true,
+                Separator::Decimal(_) => has_decimal_comma = true,
+                Separator::Either('.') => ambiguous_point = ambiguous_point.or(Some(cell)),
+                Separator::Either(_) => ambiguous_comma = ambiguous_comma.or(Some(cell)),
             }
         }
-        match (points, commas, open_point, open_comma) {
+        match (
+            has_decimal_point,
+            has_decimal_comma,
+            ambiguous_point,
+            ambiguous_comma,
+        ) {
             (true, false, ..) => Ok(Self::DecimalPoint),
             (false, true, ..) => Ok(Self::DecimalComma),
-            (false, false, None, Some(_)) if whole > 0 => Ok(Self::DecimalPoint),
+            (false, false, None, Some(_)) if integer_digits > 0 => Ok(Self::DecimalPoint),
             (.., Some(cell)) => Err(cell),
-            (false, false, Some(cell), None) if (2..=3).contains(&whole) => Err(cell),
+            (false, false, Some(cell), None) if (2..=3).contains(&integer_digits) => Err(cell),
             _ => Ok(Self::DecimalPoint),
         }
     }
@@ -199,18 +204,19 @@ impl Notation {
         if !text.starts_with(|c: char| c.is_ascii_digit() || c == '.') {
             return None;
         }
-        let is_simple = self != Self::DecimalComma || !text.contains('.');
-        if is_simple && let Ok(number) = text.parse::<f64>() {
+        let can_parse_directly = self != Self::DecimalComma || !text.contains('.');
+        if can_parse_directly && let Ok(number) = text.parse::<f64>() {
             return number.is_finite().then_some(number);
         }
-        let decimal = match (separator(text), self) {
+        let decimal_mark = match (separator(text), self) {
             (Separator::Either(','), Self::Unknown) => return None,
             (Separator::Decimal(mark), _) => mark,
             (_, Self::DecimalComma) => ',',
             _ => '.',
         };
-        let (whole, fraction) = text.split_once(decimal).unwrap_or((text, "0"));
-        let mut groups = whole.split(|c| c == ',' || c == '.' || GROUPING.contains(&c));
+        let (integer_part, fraction) = text.split_once(decimal_mark).unwrap_or((text, "0"));
+        let mut groups =
+            integer_part.split(|c| c == ',' || c == '.' || GROUP_SEPARATORS.contains(&c));
         let mut digits = groups.next()?.to_owned();
         for group in groups {
             (group.len() == 3).then(|| digits.push_str(group))?;
@@ -224,20 +230,20 @@ impl Notation {
         if let Some(number) = self.number(text) {
             return Some(Value::Plain(number));
         }
-        let (mut rest, mut total, mut previous) = (text, None, None::<Span>);
+        let (mut rest, mut total, mut previous_unit) = (text, None, None::<Span>);
         while !rest.is_empty() {
-            let Some(start) = rest.find(char::is_alphabetic) else {
-                return clock(text).map(Value::Time);
+            let Some(unit_start) = rest.find(char::is_alphabetic) else {
+                return parse_clock_duration(text).map(Value::Time);
             };
-            let (number, tail) = rest.split_at(start);
-            let end = tail.find(|c: char| !c.is_alphabetic());
-            let (name, tail) = tail.split_at(end.unwrap_or(tail.len()));
+            let (number, tail) = rest.split_at(unit_start);
+            let unit_end = tail.find(|c: char| !c.is_alphabetic());
+            let (name, tail) = tail.split_at(unit_end.unwrap_or(tail.len()));
             let unit = suffix(name)?;
             // Only hours and minutes are followed by a smaller unit: `1s 20ms` is two values.
-            if previous.is_some_and(|previous| previous < MINUTE || previous <= unit) {
+            if previous_unit.is_some_and(|previous| previous < MINUTE || previous <= unit) {
                 return None;
             }
-            previous = Some(unit);
+            previous_unit = Some(unit);
             let span = unit.scaled(self.number(number.trim())?);
             total = Some(total.unwrap_or(Span::ZERO) + span);
             rest = tail;
@@ -246,15 +252,15 @@ impl Notation {
     }
 }
 
-/// Reads `00:MM:SS.fff`. With hours or without a fraction, it is more likely a time of day.
-fn clock(text: &str) -> Option<Span> {
+/// Parses a duration written as `00:MM:SS.fff`. Rejects text with non-zero hours or no fraction, which is more likely a time of day.
+fn parse_clock_duration(text: &str) -> Option<Span> {
     let rest = text.strip_prefix("00:").or(text.strip_prefix("0:"))?;
     let (minutes, seconds) = rest.split_once(':').filter(|_| rest.contains('.'))?;
     let seconds = SECOND.scaled(Notation::DecimalPoint.number(seconds)?);
     Some(MINUTE * minutes.parse().ok()? + seconds)
 }
 
-/// The decimal separator that a number shows by itself.
+/// The decimal separator that can be inferred from a single number.
 enum Separator {
     None,
     Decimal(char),
@@ -263,19 +269,19 @@ enum Separator {
 }
 
 fn separator(number: &str) -> Separator {
-    let Some(at) = number.rfind(['.', ',']) else {
+    let Some(index) = number.rfind(['.', ',']) else {
         return Separator::None;
     };
-    let (before, after) = (&number[..at], &number[at + 1..]);
-    let (mark, other) = if number[at..].starts_with('.') {
+    let (before, after) = (&number[..index], &number[index + 1..]);
+    let (mark, other_mark) = if number[index..].starts_with('.') {
         ('.', ',')
     } else {
         (',', '.')
     };
-    let could_group = after.len() == 3 && (1..=3).contains(&before.len());
+    let may_be_thousands = after.len() == 3 && (1..=3).contains(&before.len());
     if before.contains(mark) {
-        Separator::Decimal(other)
-    } else if could_group && !before.starts_with('0') && !before.contains(other) {
+        Separator::Decimal(other_mark)
+    } else if may_be_thousands && !before.starts_with('0') && !before.contains(other_mark) {
         Separator::Either(mark)
     } else {
         Separator::Decimal(mark)
@@ -316,6 +322,6 @@ pub(super) fn percentile(word: &str) -> Option<f64> {
 }
 
 /// Whether a probability is neither the minimum nor the maximum.
-pub(super) fn is_inner(probability: f64) -> bool {
+pub(super) fn is_interior_quantile(probability: f64) -> bool {
     probability > 0.0 && probability < 1.0
 }

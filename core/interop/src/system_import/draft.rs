@@ -19,7 +19,7 @@ impl Default for Draft {
 }
 
 impl Draft {
-    /// Sets the value at a dotted path, and creates the objects above it.
+    /// Sets the value at a dotted path, creating any missing parent objects.
     pub(super) fn set(&mut self, path: &str, value: Value, provenance: Provenance) {
         *self.entry(path) = value;
         self.mark(path, provenance);
@@ -39,12 +39,12 @@ impl Draft {
 
     /// Removes the value at a dotted path, and its provenance.
     pub(super) fn remove(&mut self, path: &str) {
-        let (above, key) = path.rsplit_once('.').unwrap_or(("", path));
-        if let Some(Value::Object(object)) = self.scenario.pointer_mut(&pointer(above)) {
+        let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
+        if let Some(Value::Object(object)) = self.scenario.pointer_mut(&pointer(parent)) {
             object.remove(key);
         }
         if let Value::Object(marks) = &mut self.scenario["provenance"] {
-            marks.retain(|marked, _| below(marked, path).is_none());
+            marks.retain(|marked_path, _| strip_ancestor(marked_path, path).is_none());
         }
     }
 
@@ -55,10 +55,13 @@ impl Draft {
         };
         *self.entry(to) = value;
         if let Value::Object(marks) = &mut self.scenario["provenance"] {
-            let copy = |(marked, mark): (&String, &Value)| {
-                Some((format!("{to}{}", below(marked, from)?), mark.clone()))
+            let copy_mark = |(marked_path, mark): (&String, &Value)| {
+                Some((
+                    format!("{to}{}", strip_ancestor(marked_path, from)?),
+                    mark.clone(),
+                ))
             };
-            let copies: Vec<_> = marks.iter().filter_map(copy).collect();
+            let copies: Vec<_> = marks.iter().filter_map(copy_mark).collect();
             marks.extend(copies);
         }
     }
@@ -72,19 +75,19 @@ impl Draft {
         (pairs.map(|(from, to)| (from.to_owned(), to.to_owned()))).collect()
     }
 
-    /// Records a provenance, unless the path inherits it.
+    /// Records the provenance of `path`, unless the path already inherits the same provenance from an ancestor.
     pub(super) fn mark(&mut self, path: &str, provenance: Provenance) {
         let (marks, mark) = (&mut self.scenario["provenance"], provenance.write());
-        let mut above = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
-        let is_inherited = above.find_map(|above| marks.get(above)) == Some(&mark);
+        let mut ancestors = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
+        let is_inherited = ancestors.find_map(|ancestor| marks.get(ancestor)) == Some(&mark);
         if !is_inherited || marks.get(path).is_some() {
             marks[path] = mark;
         }
     }
 
-    /// Adds a free service that takes no time, as the subscriber of topics whose consumers are unknown. Returns its name.
+    /// Adds a zero-cost, zero-latency service to subscribe to topics whose consumers are unknown. Returns its name.
     pub(super) fn placeholder_consumer(&mut self) -> &'static str {
-        // No slug has an underscore.
+        // This name cannot collide with an imported node, because generated names never contain an underscore.
         let name = "untraced_consumers";
         let node =
             json!({ "kind": "service", "handlers": { "any": [{ "work": "0s" }] }, "price": "$0" });
@@ -92,11 +95,11 @@ impl Draft {
         name
     }
 
-    /// A name that no node has yet.
-    pub(super) fn free_name(&self, wanted: &str) -> String {
+    /// Returns a node name based on `preferred_name` that is not yet in use.
+    pub(super) fn free_name(&self, preferred_name: &str) -> String {
         let nodes = self.scenario["nodes"].as_object().into_iter().flatten();
-        let taken: Vec<_> = nodes.map(|(name, _)| name.as_str()).collect();
-        Slugs::reserving(&taken).unique(wanted)
+        let used_names: Vec<_> = nodes.map(|(name, _)| name.as_str()).collect();
+        Slugs::reserving(&used_names).unique(preferred_name)
     }
 
     pub(super) fn document(&self) -> Result<Document, Issues> {
@@ -110,8 +113,8 @@ fn pointer(path: &str) -> String {
     keys.flat_map(|key| ["/", key]).collect()
 }
 
-/// The rest of a dotted path that is `above` or inside it.
-fn below<'a>(path: &'a str, above: &str) -> Option<&'a str> {
-    let rest = path.strip_prefix(above)?;
+/// Strips `ancestor` from a dotted path. Returns `None` unless the path equals `ancestor` or lies below it.
+fn strip_ancestor<'a>(path: &'a str, ancestor: &str) -> Option<&'a str> {
+    let rest = path.strip_prefix(ancestor)?;
     (rest.is_empty() || rest.starts_with('.')).then_some(rest)
 }

@@ -7,11 +7,11 @@ use flate2::bufread::MultiGzDecoder;
 /// The first bytes of a gzip file.
 pub(super) const MAGIC: [u8; 2] = [0x1f, 0x8b];
 
-/// The highest compression ratio. Real traces have random ids, and reach 7 to 25.
+/// The maximum allowed compression ratio. Real traces contain random ids and compress by a factor of only 7 to 25.
 const MAX_RATIO: u64 = 200;
 
-/// A file may always expand to this many bytes.
-const ALLOWANCE: u64 = 8_000_000;
+/// The decompressed size in bytes up to which the compression ratio is not checked.
+const UNCHECKED_BYTES: u64 = 8_000_000;
 
 pub(super) struct Gzip<R> {
     /// `Take` counts the compressed bytes.
@@ -30,11 +30,11 @@ impl<R: BufRead> Gzip<R> {
 
 impl<R: BufRead> Read for Gzip<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let compressed = u64::MAX - self.decoder.get_ref().limit();
-        if self.expanded > ALLOWANCE.max(MAX_RATIO * compressed) {
+        let compressed_bytes = u64::MAX - self.decoder.get_ref().limit();
+        if self.expanded > UNCHECKED_BYTES.max(MAX_RATIO * compressed_bytes) {
             return Err(io::Error::other(format!(
                 "expected a compression ratio of at most {MAX_RATIO}, found {}, as in a gzip bomb; decompress the file first if it is genuine",
-                self.expanded.div_ceil(compressed.max(1))
+                self.expanded.div_ceil(compressed_bytes.max(1))
             )));
         }
         let length = self.decoder.read(buffer)?;

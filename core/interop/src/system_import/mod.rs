@@ -104,10 +104,10 @@ impl Importer {
     /// # Errors
     /// If it is damaged, too large, or in no known format. The path of the issue is `name`.
     pub fn add(&mut self, name: &str, input: impl Read) -> Result<(), Issues> {
-        let before = self.skipped.len();
+        let previous_count = self.skipped.len();
         self.add_or_skip(name, input)?;
-        let skipped = self.skipped.drain(before..).next();
-        skipped.map_or(Ok(()), |issue| Err(issue.into()))
+        let skip_issue = self.skipped.drain(previous_count..).next();
+        skip_issue.map_or(Ok(()), |issue| Err(issue.into()))
     }
 
     /// Like [`Self::add`], but skips YAML and JSON that has neither traces nor manifests, such as Helm's `values.yaml`.
@@ -140,29 +140,29 @@ impl Importer {
         Ok(())
     }
 
-    /// Reads a text, and describes its contents.
+    /// Reads one decoded file, and returns a description of its contents.
     fn read(&mut self, name: &str, mut input: impl Read) -> Result<String, Refusal> {
-        let start = manifests::peek(&mut input)?;
-        let input = start.as_slice().chain(input);
-        if Top::is_match(&start) {
+        let prefix = manifests::peek(&mut input)?;
+        let input = prefix.as_slice().chain(input);
+        if Top::is_match(&prefix) {
             let contents = self.top.add(input)?;
             return Ok(contents);
         }
-        if manifests::is_manifest(&start) {
+        if manifests::is_manifest(&prefix) {
             return self.manifests.add(name, input);
         }
-        let before = self.spans.all.len();
+        let previous_count = self.spans.all.len();
         self.spans.file = self.files.len() as u32;
         if let Err(problem) = traces::read(input, &mut self.spans) {
-            self.spans.all.truncate(before);
+            self.spans.all.truncate(previous_count);
             return Err(problem.into());
         }
-        if self.spans.all.len() == before {
+        if self.spans.all.len() == previous_count {
             return Err(Refusal::Unrelated(
                 "expected traces as OTLP, Jaeger or Zipkin v2 JSON, or a Kubernetes or Compose manifest; found no span",
             ));
         }
-        let spans = counted(self.spans.all.len() - before, "span");
+        let spans = counted(self.spans.all.len() - previous_count, "span");
         Ok(format!("{}, {spans}", self.spans.format))
     }
 
@@ -171,8 +171,8 @@ impl Importer {
     /// # Errors
     /// If no trace is complete, a trace is not a tree, or the system exceeds the limits of a scenario.
     pub fn finish(mut self) -> Result<Model, Issues> {
-        let skipped = std::mem::take(&mut self.skipped);
-        if let Some(issue) = skipped.first().filter(|_| self.files.is_empty()) {
+        let skipped_files = std::mem::take(&mut self.skipped);
+        if let Some(issue) = skipped_files.first().filter(|_| self.files.is_empty()) {
             return Err(issue.clone().into());
         }
         let mut model = self.build()?;
@@ -182,7 +182,7 @@ impl Importer {
                 file.path
             )
         };
-        model.report.notes.extend(skipped.iter().map(note));
+        model.report.notes.extend(skipped_files.iter().map(note));
         recorded::add_guesses(&mut model.document)?;
         if model.report.has_failed() {
             model.document.set("recorded.fit", "failed".into())?;
@@ -199,7 +199,7 @@ impl Importer {
         if self.spans.all.is_empty() && !self.manifests.is_empty() {
             return system.into_model(self.files);
         }
-        let spans = self.spans.all.len() as u64;
+        let span_count = self.spans.all.len() as u64;
         let mut forest = Forest::new(self.spans).map_err(Issue::whole)?;
         let mut visits = Visits::new(&forest);
         if visits.0.is_empty() {
@@ -232,7 +232,7 @@ impl Importer {
             files: self.files,
             traces: forest.traces,
             covered_traces,
-            spans,
+            spans: span_count,
             services: forest.services(),
             edges: forest.edges(),
             leaf_calls: forest.leaf_calls(),

@@ -1,4 +1,4 @@
-//! The assumptions of an import, and the data that it left out.
+//! Builds the report's notes on what an import assumed and which data it omitted.
 
 use std::collections::BTreeSet;
 
@@ -13,45 +13,49 @@ use super::fit::scenario::Fit;
 use super::fit::shape::MAX_COUNT;
 use super::traces::{Forest, Role, Vocabulary};
 
-const CAPACITY: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so a pass well above the recorded load is inconclusive unless each service has a measured CPU usage (`kubectl top pods`) and a CPU limit. To estimate thread counts, add traces recorded at a different load.";
+const CAPACITY_NOTE: &str = "Capacity cannot be estimated from traces recorded at a single request rate. Thread counts are assumed, not measured, so a pass well above the recorded load is inconclusive unless each service has a measured CPU usage (`kubectl top pods`) and a CPU limit. To estimate thread counts, add traces recorded at a different load.";
 
-const POLICIES: &str = "Traces show a timeout or retry policy only where it took effect; other calls are simulated without one. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise.";
+const POLICIES_NOTE: &str = "Traces show a timeout or retry policy only where it took effect; other calls are simulated without one. The model assumes that a request fails when one of its calls fails, unless the traces show otherwise.";
 
-const CACHES: &str = "While a cache is down, an endpoint is assumed to take its cache-miss path if the traces show one (lookup, load, write), and otherwise to fail.";
+const CACHES_NOTE: &str = "While a cache is down, an endpoint is assumed to take its cache-miss path if the traces show one (lookup, load, write), and otherwise to fail.";
 
-const REDACTION: &str = "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario and in this report, unless they appear in a route template (`http.route`) or service name.";
+const REDACTION_NOTE: &str = "Span names may contain user data, so uncommon words are redacted as `hidden` in the scenario and in this report, unless they appear in a route template (`http.route`) or service name.";
 
 /// Notes on the capacity that the traces reveal.
 fn capacity(fit: Fit<'_>) -> Vec<String> {
-    let Some(lowest) = fit.capacity.lowest_rate else {
-        return vec![CAPACITY.to_owned()];
+    let Some(lowest_rate) = fit.capacity.lowest_rate else {
+        return vec![CAPACITY_NOTE.to_owned()];
     };
-    let rate = |rate: f64| Unit::PerSecond.print(rate);
-    let higher = fit.capacity.higher.iter().map(|level| rate(level.rate));
-    let higher = higher.collect::<Vec<_>>().join(" and ");
+    let format_rate = |rate: f64| Unit::PerSecond.print(rate);
+    let higher_rates = fit
+        .capacity
+        .higher
+        .iter()
+        .map(|level| format_rate(level.rate));
+    let higher_rates = higher_rates.collect::<Vec<_>>().join(" and ");
     let mut notes = vec![format!(
-        "Capacity is estimated from how latency grows as the request rate rises from {0} to {higher}. The scenario runs at {0}; results beyond the highest recorded rate are extrapolated.",
-        rate(lowest)
+        "Capacity is estimated from how latency grows as the request rate rises from {0} to {higher_rates}. The scenario runs at {0}; results beyond the highest recorded rate are extrapolated.",
+        format_rate(lowest_rate)
     )];
-    let limit = |node: &Node| {
+    let describe_limit = |node: &Node| {
         let resource = match node.limit?.resource {
             Resource::Threads(threads) => counted(threads, "thread"),
             Resource::Cpu(share) => format!("1 core for {:.0}% of its self time", 100.0 * share),
         };
         Some(format!("{} ({resource})", node.label))
     };
-    let limited: Vec<_> = fit.graph.nodes.iter().filter_map(limit).collect();
-    if !limited.is_empty() {
+    let limits: Vec<_> = fit.graph.nodes.iter().filter_map(describe_limit).collect();
+    if !limits.is_empty() {
         notes.push(format!(
             "Estimated capacity limits per replica: {}.",
-            limited.join(", ")
+            limits.join(", ")
         ));
     }
-    let unlimited = fit.graph.nodes.iter().filter(|node| node.limit.is_none());
-    let unlimited = listed(unlimited.map(|node| node.label.as_str()));
-    if !unlimited.is_empty() {
+    let unlimited_nodes = fit.graph.nodes.iter().filter(|node| node.limit.is_none());
+    let unlimited_names = listed(unlimited_nodes.map(|node| node.label.as_str()));
+    if !unlimited_names.is_empty() {
         notes.push(format!(
-            "The traces show no capacity limit for {unlimited}. The thread counts of services with no observed capacity limit are assumed, so results above the recorded load may be optimistic."
+            "The traces show no capacity limit for {unlimited_names}. The thread counts of services with no observed capacity limit are assumed, so results above the recorded load may be optimistic."
         ));
     }
     notes
@@ -63,7 +67,7 @@ pub(super) fn story(traces: u64, fit: Fit<'_>) -> Value {
         counted(traces, "trace")
     );
     let mut caveats = capacity(fit);
-    caveats.push(POLICIES.to_owned());
+    caveats.push(POLICIES_NOTE.to_owned());
     json!({ "claim": claim, "not_modelled": caveats })
 }
 
@@ -74,37 +78,37 @@ pub(super) fn of(
     sampling: Option<f64>,
 ) -> Vec<String> {
     let mut notes = capacity(fit);
-    notes.push(POLICIES.to_owned());
-    let mut note = |applies: bool, note: String| notes.extend(applies.then_some(note));
-    note(
+    notes.push(POLICIES_NOTE.to_owned());
+    let mut note_if = |condition: bool, note: String| notes.extend(condition.then_some(note));
+    note_if(
         !fit.load.is_measured,
         "All traces start at the same instant, so the request rate is assumed.".to_owned(),
     );
-    note(
+    note_if(
         fit.load.is_measured && !fit.load.knows_sampling && sampling.is_none(),
         "The traces state no sampling probability, so the request rate is calculated as if every request was traced. If the traces were sampled, pass the probability with --sampling.".to_owned(),
     );
-    note(
+    note_if(
         fit.load.knows_sampling && sampling.is_some(),
         "--sampling applies only to traces that do not state their own sampling probability."
             .to_owned(),
     );
-    note(
+    note_if(
         fit.availability_slo().is_none(),
         "Over 2 % of the traced requests failed, and the assumed SLOs are not lowered to allow that. They cover the availability of the frequent, healthy entry points only; if there are none, the model fails an SLO of 99 %. Set `slos` to your own.".to_owned(),
     );
     let assumed_roots = counted(forest.assumed_roots, "trace");
-    note(
+    note_if(
         forest.assumed_roots > 0,
         format!(
             "The top server span is assumed to be the entry point in {assumed_roots} without a root span. Its caller, such as a browser, proxy or load generator, propagated the trace context but exported no span."
         ),
     );
-    let unnamed = counted(forest.unnamed, "span");
-    note(
+    let unnamed_spans = counted(forest.unnamed, "span");
+    note_if(
         forest.unnamed > 0,
         format!(
-            "Found {unnamed} without a service name, which the model assigns to the service `unknown`. Set `service.name` in the tracer; export Zipkin traces as v2, not v1."
+            "Found {unnamed_spans} without a service name, which the model assigns to the service `unknown`. Set `service.name` in the tracer; export Zipkin traces as v2, not v1."
         ),
     );
     notes.extend(fit.graph.idle_timeout.map(|idle| format!(
@@ -112,93 +116,96 @@ pub(super) fn of(
         Unit::Seconds.print(idle as f64 / 1e9)
     )));
     notes.extend(failure_handling(fit));
-    notes.extend(hidden_words(fit));
-    notes.extend(left_out(forest, fit, draft));
+    notes.extend(redaction_note(fit));
+    notes.extend(omission_notes(forest, fit, draft));
     notes
 }
 
 /// The inferred timeouts, retries and optional dependencies.
 fn failure_handling(fit: Fit<'_>) -> Vec<String> {
     let (graph, failures) = (fit.graph, &fit.graph.failures);
-    let link = |&(from, to): &(usize, usize)| {
+    let link_label = |&(from, to): &(usize, usize)| {
         format!("{} -> {}", graph.nodes[from].label, graph.nodes[to].label)
     };
     let policies = failures.policies.iter();
     let timeouts = policies.clone().filter_map(|(pair, policy)| {
         let timeout = Unit::Seconds.print(policy.timeout? as f64 / 1e9);
-        Some(format!("{} ({timeout})", link(pair)))
+        Some(format!("{} ({timeout})", link_label(pair)))
     });
     let retries = policies.filter_map(|(pair, policy)| {
         let retry = policy.retry?;
-        let bound = if retry.is_limit { "" } else { "at least " };
+        let qualifier = if retry.is_limit { "" } else { "at least " };
         Some(format!(
-            "{} ({bound}{} attempts)",
-            link(pair),
+            "{} ({qualifier}{} attempts)",
+            link_label(pair),
             retry.attempts
         ))
     });
-    let optional = failures.optional.iter();
-    let optional = optional.map(|(endpoint, to)| link(&(graph.endpoints[*endpoint].node, *to)));
+    let optional_calls = failures.optional.iter();
+    let optional_calls =
+        optional_calls.map(|(endpoint, to)| link_label(&(graph.endpoints[*endpoint].node, *to)));
     let lists: [(_, BTreeSet<_>); 4] = [
         ("Timeouts inferred from the traces", timeouts.collect()),
         ("Retries inferred from the traces", retries.collect()),
         (
             "These calls are optional at the endpoints that succeeded without them",
-            optional.collect(),
+            optional_calls.collect(),
         ),
         (
             "Some failures of these calls are simulated as successes of the same duration, because no timeout, retry or fallback reproduces their effect; the caller keeps its recorded error rate",
-            failures.absorbed.iter().map(link).collect(),
+            failures.absorbed.iter().map(link_label).collect(),
         ),
     ];
     let lists = lists.into_iter().filter(|(_, links)| !links.is_empty());
     let notes =
         lists.map(|(title, links)| format!("{title}: {}.", Vec::from_iter(links).join(", ")));
     let has_cache = graph.nodes.iter().any(|node| node.role == Role::Cache);
-    notes.chain(has_cache.then(|| CACHES.to_owned())).collect()
+    notes
+        .chain(has_cache.then(|| CACHES_NOTE.to_owned()))
+        .collect()
 }
 
 /// The note that explains redacted names.
-fn hidden_words(fit: Fit<'_>) -> Option<String> {
+fn redaction_note(fit: Fit<'_>) -> Option<String> {
     let is_redacted = |endpoint: &Endpoint| {
         let has_handlers = fit.graph.nodes[endpoint.node].role != Role::Cache;
         has_handlers && endpoint.id.contains(Vocabulary::HIDDEN)
     };
-    let has_any = fit.graph.endpoints.iter().any(is_redacted);
-    has_any.then(|| REDACTION.to_owned())
+    let has_redactions = fit.graph.endpoints.iter().any(is_redacted);
+    has_redactions.then(|| REDACTION_NOTE.to_owned())
 }
 
-fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
+fn omission_notes(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
     let mut notes = Vec::new();
-    let mut note = |applies: bool, note: String| notes.extend(applies.then_some(note));
-    let (orphans, copies) = (
+    let mut note_if = |condition: bool, note: String| notes.extend(condition.then_some(note));
+    let (orphans, duplicate_spans) = (
         counted(forest.orphans, "span"),
         counted(forest.duplicates, "span"),
     );
-    note(
+    note_if(
         forest.orphans > 0,
         format!(
             "Skipped {orphans} with a missing parent span, and all descendant spans. If a call is missing from a trace, its duration counts as the caller's self time (time outside child spans)."
         ),
     );
-    note(
+    note_if(
         forest.duplicates > 0,
-        format!("Merged {copies} that appeared more than once in the trace files."),
+        format!("Merged {duplicate_spans} that appeared more than once in the trace files."),
     );
     let pauses = counted(fit.load.pauses, "pause");
-    note(
+    note_if(
         fit.load.pauses > 0,
         format!("The request rate excludes {pauses} of over a minute without traces."),
     );
-    let omitted = counted(fit.load.omitted, "rare entry point");
-    note(
+    let omitted_entries = counted(fit.load.omitted, "rare entry point");
+    note_if(
         fit.load.omitted > 0,
         format!(
-            "Omitted {omitted}; the model keeps only the {} most frequent entry points.",
+            "Omitted {omitted_entries}; the model keeps only the {} most frequent entry points.",
             fit.load.entries.len()
         ),
     );
-    note(
+    note_if(
         fit.visits
             .0
             .iter()
@@ -207,18 +214,20 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
             "An imported loop is limited to {MAX_COUNT} calls. If a loop has more calls than the limit, the duration of the extra calls counts as the caller's self time."
         ),
     );
-    let short = counted(fit.capacity.omitted, "trace");
-    note(
+    let skipped_traces = counted(fit.capacity.omitted, "trace");
+    note_if(
         fit.capacity.omitted > 0,
-        format!("Skipped {short} from recordings that are too short to measure a request rate."),
+        format!(
+            "Skipped {skipped_traces} from recordings that are too short to measure a request rate."
+        ),
     );
     let nodes = fit.graph.nodes.iter();
-    let rare = nodes.filter(|node| draft.scenario["nodes"].get(&node.id).is_none());
-    let rare = listed(rare.map(|node| node.label.as_str()));
-    note(
-        !rare.is_empty(),
+    let rare_nodes = nodes.filter(|node| draft.scenario["nodes"].get(&node.id).is_none());
+    let rare_names = listed(rare_nodes.map(|node| node.label.as_str()));
+    note_if(
+        !rare_names.is_empty(),
         format!(
-            "These nodes are not simulated, because the traces contain too few calls to them: {rare}."
+            "These nodes are not simulated, because the traces contain too few calls to them: {rare_names}."
         ),
     );
     let peers = forest
@@ -227,7 +236,7 @@ fn left_out(forest: &Forest, fit: Fit<'_>, draft: &Draft) -> Vec<String> {
         .filter(|span| span.peer.role == Role::Telemetry);
     let telemetry: BTreeSet<_> = peers.map(|span| &forest.names[span.peer.name]).collect();
     let telemetry = listed(telemetry);
-    note(
+    note_if(
         !telemetry.is_empty(),
         format!("Telemetry calls are not simulated: {telemetry}."),
     );

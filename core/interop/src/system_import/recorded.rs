@@ -1,4 +1,4 @@
-//! Stores the recorded load and the main guesses in the scenario, so that later commands can tell when they extrapolate.
+//! Stores the recorded load and the main assumed values in the scenario, so that later commands can detect when they extrapolate.
 
 use netsplit_base::params::Issues;
 use netsplit_model::scenario::Document;
@@ -21,7 +21,7 @@ pub(super) fn add_load(draft: &mut Draft, fit: Fit<'_>) -> Result<(), Issues> {
     Ok(())
 }
 
-/// Adds the assumed counts and SLOs, so that a value which the user edits is no longer taken for a guess.
+/// Records the assumed counts and SLOs, so that a value that the user later edits is no longer treated as assumed.
 pub(super) fn add_guesses(document: &mut Document) -> Result<(), Issues> {
     let mut counts = Map::new();
     for name in document.scenario()?.nodes.keys() {
@@ -33,7 +33,7 @@ pub(super) fn add_guesses(document: &mut Document) -> Result<(), Issues> {
         }
     }
     let slos = document.assumed_values("objectives").into_iter();
-    let slos: Vec<_> = slos.map(|(_, want)| want.clone()).collect();
+    let slos: Vec<_> = slos.map(|(_, slo)| slo.clone()).collect();
     if !counts.is_empty() {
         document.set("recorded.assumed_counts", counts.into())?;
     }

@@ -51,7 +51,8 @@ impl FitReport {
         ))
     }
 
-    /// True if most traces are left out, or a quantile does not match at an entry point with 20 traces or 1 % of them.
+    /// Whether the fit failed: most traces were omitted, or a quantile does not match at a frequent entry point (at least 20 traces or 1 % of the
+    /// covered traces).
     pub(super) fn has_failed(&self) -> bool {
         2 * self.covered_traces < self.traces
             || self.entries.iter().any(|entry| {
@@ -123,14 +124,15 @@ pub struct QuantileFit {
 impl QuantileFit {
     /// Formats a table row: quantile name, observed latency, confidence interval, simulated latency, relative error, and the text `verdict`.
     pub fn row(&self, verdict: &str) -> [String; 6] {
-        let time = |seconds| Unit::Seconds.print(seconds);
-        let error = |error: f64| format!("{:+.0} %", error * 100.0);
+        let format_time = |seconds| Unit::Seconds.print(seconds);
+        let format_error = |error: f64| format!("{:+.0} %", error * 100.0);
         [
             format!("p{:.0}", self.probability * 100.0),
-            time(self.observed),
-            self.interval.map(time).join(" to "),
-            self.simulated.map_or_else(|| "no request".to_owned(), time),
-            self.error().map(error).unwrap_or_default(),
+            format_time(self.observed),
+            self.interval.map(format_time).join(" to "),
+            self.simulated
+                .map_or_else(|| "no request".to_owned(), format_time),
+            self.error().map(format_error).unwrap_or_default(),
             verdict.to_owned(),
         ]
     }
@@ -145,8 +147,8 @@ impl QuantileFit {
     /// for quantiles above the median).
     pub fn matches(&self) -> bool {
         let tolerance = if self.probability <= 0.5 { 0.1 } else { 0.15 };
-        let is_inside = |simulated| (self.interval[0]..=self.interval[1]).contains(&simulated);
-        self.simulated.is_some_and(is_inside)
+        let is_in_interval = |simulated| (self.interval[0]..=self.interval[1]).contains(&simulated);
+        self.simulated.is_some_and(is_in_interval)
             || self.error().is_some_and(|error| error.abs() <= tolerance)
     }
 }

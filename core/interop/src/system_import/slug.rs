@@ -1,32 +1,37 @@
-//! Scenario names for the names in users' files.
+//! Converts names from imported files into slugs, which are valid as names in a scenario.
 
 use std::collections::BTreeSet;
 
-/// A name has at most 40 characters; the rest is left for a number.
+/// The maximum length of a slug. A scenario name may have 40 characters, and five are reserved for a numeric suffix.
 const MAX_LENGTH: usize = 35;
 
-/// The slugs that are taken.
+/// The slugs that are already in use.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Slugs(BTreeSet<String>);
 
 impl Slugs {
-    pub(super) fn reserving(taken: &[&str]) -> Self {
-        Self(taken.iter().map(|slug| (*slug).to_owned()).collect())
+    pub(super) fn reserving(reserved_slugs: &[&str]) -> Self {
+        Self(
+            reserved_slugs
+                .iter()
+                .map(|slug| (*slug).to_owned())
+                .collect(),
+        )
     }
 
-    /// The slug of a name, with a number if it is taken.
+    /// Returns a unique slug for `name`, appending a number if needed.
     pub(super) fn unique(&mut self, name: &str) -> String {
-        let plain = slug(name);
-        let (mut slug, mut number) = (plain.clone(), 1);
+        let base_slug = slug(name);
+        let (mut slug, mut number) = (base_slug.clone(), 1);
         while !self.0.insert(slug.clone()) {
             number += 1;
-            slug = format!("{plain}-{number}");
+            slug = format!("{base_slug}-{number}");
         }
         slug
     }
 }
 
-/// Lowercase words joined by hyphens. A long name keeps its last words, which are the specific ones in a path.
+/// Converts a name to lowercase words joined by hyphens. A long name keeps its last words, which are the most specific part of a path.
 pub(super) fn slug(name: &str) -> String {
     let name = name.to_ascii_lowercase();
     let words = name.split(|letter: char| !letter.is_ascii_alphanumeric());

@@ -1,4 +1,4 @@
-//! Imports of small, constructed recordings whose answers follow from their construction.
+//! Tests that import small synthetic recordings, whose expected results are known by construction.
 
 mod failures;
 mod files;
@@ -15,8 +15,8 @@ use super::{Importer, Model};
 /// A Zipkin span: id, parent (0 for none), service, kind, start and duration in milliseconds.
 type Row = (u32, u32, &'static str, &'static str, u64, u64);
 
-/// One trace a second.
-fn recording(traces: u64, rows: impl Fn(u64) -> Vec<Row>) -> Vec<Value> {
+/// Builds a Zipkin recording with one trace per second. `rows` returns the spans of each trace.
+fn recording(trace_count: u64, rows: impl Fn(u64) -> Vec<Row>) -> Vec<Value> {
     let span = |trace: u64, (id, parent, service, kind, start, duration): Row| {
         json!({
             "traceId": format!("{:x}", trace + 1), "id": id.to_string(), "parentId": parent.to_string(),
@@ -25,15 +25,15 @@ fn recording(traces: u64, rows: impl Fn(u64) -> Vec<Row>) -> Vec<Value> {
         })
     };
     let trace = |trace| rows(trace).into_iter().map(move |row| span(trace, row));
-    (0..traces).flat_map(trace).collect()
+    (0..trace_count).flat_map(trace).collect()
 }
 
 /// A recording whose spans have tags.
-fn tagged(traces: u64, rows: impl Fn(u64) -> Vec<(Row, Value)>) -> Vec<Value> {
-    let mut spans = recording(traces, |trace| {
+fn tagged_recording(trace_count: u64, rows: impl Fn(u64) -> Vec<(Row, Value)>) -> Vec<Value> {
+    let mut spans = recording(trace_count, |trace| {
         rows(trace).iter().map(|row| row.0).collect()
     });
-    for (span, (_, tags)) in spans.iter_mut().zip((0..traces).flat_map(rows)) {
+    for (span, (_, tags)) in spans.iter_mut().zip((0..trace_count).flat_map(rows)) {
         span["tags"] = tags;
     }
     spans
@@ -70,16 +70,16 @@ fn median(model: &Model) -> f64 {
 
 #[test]
 fn clock_skew_changes_neither_self_time_nor_network_time() {
-    for skewed in [0, 12, 700] {
+    for server_start in [0, 12, 700] {
         let model = model(&recording(40, |_| {
             vec![
                 (1, 0, "a", "SERVER", 5, 30),
                 (2, 1, "a", "CLIENT", 10, 14),
-                (2, 1, "b", "SERVER", skewed, 10),
+                (2, 1, "b", "SERVER", server_start, 10),
             ]
         }));
         let scenario = model.document.value();
-        // 30 - 14 of self time, and (14 - 10) / 2 each way.
+        // The self time is 30 - 14 ms, and the network latency is (14 - 10) / 2 ms each way.
         assert_eq!(steps(&model, "a")[0]["work"], "16ms");
         assert_eq!(scenario["network"]["links"]["a->b"]["latency"], "2ms");
         assert_eq!(scenario["workload"]["users"]["rate"], "1/s");
@@ -109,7 +109,7 @@ fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
         rows.push((4, 1, "e", "CONSUMER", 50, 500));
         rows
     }));
-    // 5 of self time, the longer of 20 and 10, and three rounds of 10.
+    // The 55 ms consist of 5 ms of self time, 20 ms for the longer parallel call, and three rounds of 10 ms.
     let steps = steps(&model, "a");
     assert_eq!(steps[0]["work"], "5ms");
     assert_eq!(steps[1]["parallel"].as_array().unwrap().len(), 2);
@@ -141,7 +141,7 @@ fn step_times_stay_correlated_within_a_request() {
             .map(|(service, call)| (2 + call, 1, service, "SERVER", u64::from(call) * time, time));
         calls.chain([(1, 0, "a", "SERVER", 0, 4 * time)]).collect()
     }));
-    // Four times the 95th value. Four independent steps would give about 297 ms.
+    // The p95 of the request is four times the 95 ms p95 of a step. Four independent steps would give about 297 ms.
     let tail = model.report.entries[0].quantiles[1];
     assert_eq!(tail.observed, 0.38);
     assert!(tail.error().unwrap().abs() < 0.03, "{tail:?}");
@@ -188,22 +188,23 @@ fn calls_to_peers_without_spans_take_their_recorded_time() {
     }
 }
 
-/// 2,000 Poisson arrivals at `a`, which calls `b`: three threads of 50 ms, whose queue is inside or before its span.
-fn queueing(rate: f64, hour: u64, is_inside: bool) -> String {
-    let (mut state, mut now, mut free) = (hour, hour * 3_600_000_000, [0; 3]);
+/// Records 2,000 Poisson arrivals at `a`, which calls `b`. `b` has three threads and takes 50 ms per request. `in_span` places the queueing
+/// time inside `b`'s span rather than before it.
+fn queueing_recording(rate: f64, hour: u64, in_span: bool) -> String {
+    let (mut rng_state, mut now, mut thread_free_at) = (hour, hour * 3_600_000_000, [0; 3]);
     let mut spans = Vec::new();
     for trace in 0..2000 {
-        state = state
+        rng_state = rng_state
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        now += (-libm::log(((state >> 40) + 1) as f64 / 16_777_216.0) * 1e6 / rate) as u64;
-        let start = now.max(free[trace % 3]);
+        now += (-libm::log(((rng_state >> 40) + 1) as f64 / 16_777_216.0) * 1e6 / rate) as u64;
+        let start = now.max(thread_free_at[trace % 3]);
         let end = start + 50_000;
-        free[trace % 3] = end;
+        thread_free_at[trace % 3] = end;
         let rows = [
             (1, "a", "SERVER", now, end + 5000),
             (2, "a", "CLIENT", now, end),
-            (3, "b", "SERVER", if is_inside { now } else { start }, end),
+            (3, "b", "SERVER", if in_span { now } else { start }, end),
         ];
         spans.extend(rows.map(|(id, service, kind, from, to)| json!({
             "traceId": format!("{hour}{trace:04}"), "id": id.to_string(), "parentId": (id - 1_u32).to_string(),
@@ -214,11 +215,11 @@ fn queueing(rate: f64, hour: u64, is_inside: bool) -> String {
     json!(spans).to_string()
 }
 
-fn model_of_loads(rates: [f64; 2], is_inside: bool) -> Model {
+fn model_of_loads(rates: [f64; 2], in_span: bool) -> Model {
     let mut importer = Importer::default();
     for (rate, hour) in rates.into_iter().zip(1..) {
         importer
-            .add("file", queueing(rate, hour, is_inside).as_bytes())
+            .add("file", queueing_recording(rate, hour, in_span).as_bytes())
             .unwrap();
     }
     importer.finish().unwrap()
@@ -227,8 +228,8 @@ fn model_of_loads(rates: [f64; 2], is_inside: bool) -> Model {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn two_loads_reveal_the_threads_of_the_service_that_queues() {
-    for is_inside in [true, false] {
-        let model = model_of_loads([45.0, 25.0], is_inside);
+    for in_span in [true, false] {
+        let model = model_of_loads([45.0, 25.0], in_span);
         let scenario = model.document.value();
         assert_eq!(scenario["nodes"]["b"]["concurrency"], 3);
         assert_eq!(scenario["provenance"]["nodes.a.concurrency"], "assumed");
@@ -275,23 +276,23 @@ fn only_identity_tags_reach_the_scenario_and_the_report() {
 #[ignore = "slow: cargo xtask test"]
 fn damaged_and_hostile_files_get_a_clear_message() {
     let refusal = |spans: Vec<Value>| import(json!(spans).to_string().as_bytes()).unwrap_err();
-    let cyclic = recording(1, |_| {
+    let cyclic_trace = recording(1, |_| {
         vec![(1, 2, "a", "SERVER", 0, 1), (2, 1, "a", "SERVER", 0, 1)]
     });
-    assert!(refusal(cyclic).contains("its own ancestor"));
-    let deep = recording(1, |_| {
+    assert!(refusal(cyclic_trace).contains("its own ancestor"));
+    let deep_trace = recording(1, |_| {
         (0..5000).map(|id| (id + 1, id, "a", "", 0, 1)).collect()
     });
-    assert!(refusal(deep).contains("nested at most 1000 deep"));
+    assert!(refusal(deep_trace).contains("nested at most 1000 deep"));
     assert!(refusal(recording(1, |_| vec![(2, 1, "a", "", 0, 1)])).contains("missing parent"));
     assert!(
         import(&b"[{\"traceId\": \"a\","[..])
             .unwrap_err()
             .contains("truncated")
     );
-    let endless = b"[".chain(io::repeat(b' '));
+    let endless_input = b"[".chain(io::repeat(b' '));
     assert!(
-        import(endless)
+        import(endless_input)
             .unwrap_err()
             .contains("MB of JSON without one")
     );
@@ -321,30 +322,31 @@ fn a_gzip_bomb_of_valid_spans_is_refused_before_its_end() {
     let mut spans = recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
     let copies = format!("{}\n", spans[0]).repeat(100);
     spans[0]["tags"] = json!({ "padding": "a".repeat(100_000) });
-    for (text, part) in [
+    for (text, expected_error) in [
         (copies, "expected distinct span ids, found only 1 in"),
         (spans[0].to_string(), "expected a compression ratio"),
     ] {
         let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
         gzip.write_all(text.as_bytes()).unwrap();
         let bomb = gzip.finish().unwrap().repeat(10_000);
-        let mut unread = &bomb[..];
-        let problem = import(&mut unread).unwrap_err();
-        assert!(problem.contains(part), "{problem}");
-        assert!(unread.len() > bomb.len() / 10 * 9);
+        let mut remaining_bytes = &bomb[..];
+        let problem = import(&mut remaining_bytes).unwrap_err();
+        assert!(problem.contains(expected_error), "{problem}");
+        assert!(remaining_bytes.len() > bomb.len() / 10 * 9);
     }
 }
 
 #[test]
 fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
-    // Three traces a second apart, then a pause of 8 s. A round trip takes 10 ms.
-    let pool = |handshake: u64| {
+    // The recording repeats three traces a second apart and a pause of 8 s. A round trip takes 10 ms.
+    let idle_note_and_p95 = |handshake: u64| {
         let model = model(&recording(150, |trace| {
-            let (start, extra) = (trace / 3 * 7000, if trace % 3 == 0 { handshake } else { 0 });
+            let (start, extra_delay) =
+                (trace / 3 * 7000, if trace % 3 == 0 { handshake } else { 0 });
             vec![
-                (1, 0, "a", "SERVER", start, 35 + extra),
-                (2, 1, "a", "CLIENT", start, 30 + extra),
-                (3, 2, "b", "SERVER", start + 5 + extra, 20),
+                (1, 0, "a", "SERVER", start, 35 + extra_delay),
+                (2, 1, "a", "CLIENT", start, 30 + extra_delay),
+                (3, 2, "b", "SERVER", start + 5 + extra_delay, 20),
             ]
         }));
         let scenario = model.document.value();
@@ -359,10 +361,10 @@ fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
             model.report.entries[0].quantiles[1].simulated,
         )
     };
-    assert_eq!(pool(0), (None, Some(0.035)));
-    // The longest candidate below the pause, and one handshake in the tail.
-    let (idle, p95) = pool(10);
-    assert!(idle.unwrap().contains("idle period of 7.45"));
+    assert_eq!(idle_note_and_p95(0), (None, Some(0.035)));
+    // The note names the longest candidate timeout below the pause, and the p95 includes one handshake.
+    let (idle_note, p95) = idle_note_and_p95(10);
+    assert!(idle_note.unwrap().contains("idle period of 7.45"));
     assert!((p95.unwrap() - 0.045).abs() < 0.001, "{p95:?}");
 }
 
@@ -429,7 +431,7 @@ fn hidden_names_stay_distinct_and_route_templates_stay_readable() {
 
 #[test]
 fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
-    // Idle times of 0.1 to 6 s. Each 0.1 s adds 20 µs, and a handshake after 4 s adds 10 ms.
+    // Idle times range from 0.1 to 6 s. Each 0.1 s of idling adds 20 µs, and a handshake after 4 s adds 10 ms.
     let mut spans = recording(240, |_| {
         vec![(1, 0, "a", "CLIENT", 0, 0), (2, 1, "b", "SERVER", 0, 20)]
     });
@@ -447,14 +449,14 @@ fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
 #[test]
 fn the_metadata_of_an_envelope_is_ignored_but_a_span_is_checked() {
     let mut spans = recording(2, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
-    let export = |spans: &[Value]| {
+    let import_envelope = |spans: &[Value]| {
         let file = json!({ "data": spans, "result": "ok", "traces": 2, "tags": ["prod"], "duration": "5m" });
         import(file.to_string().as_bytes())
     };
-    assert_eq!(median(&export(&spans).unwrap()), 0.03);
+    assert_eq!(median(&import_envelope(&spans).unwrap()), 0.03);
     spans[1]["duration"] = json!("5m");
     assert!(
-        export(&spans)
+        import_envelope(&spans)
             .unwrap_err()
             .contains("expected a time as a number")
     );
@@ -529,10 +531,10 @@ fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
         "tags": { "span.kind": "consumer" },
         "references": [{ "refType": "FOLLOWS_FROM", "traceID": "1", "spanID": "2" }],
     }] });
-    let mut unlinked = jaeger.clone();
-    unlinked["spans"][0]["traceID"] = json!("d");
-    unlinked["spans"][0]["references"][0]["traceID"] = json!("e");
-    traces.extend([otlp, jaeger, unlinked]);
+    let mut unlinked_trace = jaeger.clone();
+    unlinked_trace["spans"][0]["traceID"] = json!("d");
+    unlinked_trace["spans"][0]["references"][0]["traceID"] = json!("e");
+    traces.extend([otlp, jaeger, unlinked_trace]);
     let model = model(&traces);
     let topic = &model.document.value()["nodes"]["kafka"]["topics"]["orders"];
     assert_eq!(topic["to"], json!(["b", "c"]));
@@ -550,17 +552,17 @@ fn a_top_server_span_is_the_entry_point_behind_an_untraced_caller() {
             (2, parent, "b", "SERVER", 0, 20),
         ]
     });
-    let rootless = model(&spans);
-    assert_eq!(rootless.report.entries.len(), 1);
-    assert_eq!(rootless.report.entries[0].traces, 3);
-    assert_eq!(median(&rootless), 0.03);
-    let notes = rootless.report.notes.concat();
+    let rootless_model = model(&spans);
+    assert_eq!(rootless_model.report.entries.len(), 1);
+    assert_eq!(rootless_model.report.entries[0].traces, 3);
+    assert_eq!(median(&rootless_model), 0.03);
+    let notes = rootless_model.report.notes.concat();
     assert!(notes.contains("entry point in 3 traces") && notes.contains("Skipped 2 spans"));
 
     spans[0]["parentId"] = json!("0");
-    let rooted = model(&spans).report;
-    assert_eq!((rooted.entries[0].traces, rooted.covered_traces), (3, 3));
-    assert!(rooted.notes.concat().contains("Skipped 2 spans"));
+    let report = model(&spans).report;
+    assert_eq!((report.entries[0].traces, report.covered_traces), (3, 3));
+    assert!(report.notes.concat().contains("Skipped 2 spans"));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::route::is_high_priority;
 use super::unmodelled;
-use crate::config_import::fields::{Fields, is_same};
+use crate::config_import::fields::{Fields, is_same_key};
 use crate::config_import::message::{NOT_MODELLED, get};
 use crate::config_import::proxy::{Policy, Pool};
 
@@ -14,7 +14,7 @@ use crate::config_import::proxy::{Policy, Pool};
 pub(super) const KEYS: &str =
     "lb_policy load_balancing_policy circuit_breakers outlier_detection health_checks";
 
-const UNRELATED: &str = "type cluster_type eds_cluster_config load_assignment hosts alt_stat_name metadata filters \
+const UNRELATED_KEYS: &str = "type cluster_type eds_cluster_config load_assignment hosts alt_stat_name metadata filters \
     transport_socket transport_socket_matches transport_socket_matcher tls_context per_connection_buffer_limit_bytes \
     upstream_http_protocol_options common_http_protocol_options http_protocol_options http2_protocol_options \
     typed_extension_protocol_options protocol_selection dns_refresh_rate dns_jitter dns_failure_refresh_rate \
@@ -25,7 +25,7 @@ const UNRELATED: &str = "type cluster_type eds_cluster_config load_assignment ho
     original_dst_lb_config";
 
 /// The messages of a cluster that hold further timeouts, limits and balancing settings.
-const NESTED: &str = "common_http_protocol_options http2_protocol_options typed_extension_protocol_options \
+const NESTED_MESSAGES: &str = "common_http_protocol_options http2_protocol_options typed_extension_protocol_options \
     load_assignment load_balancing_policy";
 
 /// A cluster's call policies.
@@ -53,8 +53,8 @@ impl Cluster {
         let mut policy = self.shared.clone();
         policy.merge(&thresholds.policy);
         if is_retried && thresholds.has_default_retry_limit {
-            let max = policy.or(None, 3, "max_retries allows 3 concurrent retries");
-            policy.set_max_retries(max);
+            let max_retries = policy.or(None, 3, "max_retries allows 3 concurrent retries");
+            policy.set_max_retries(max_retries);
         }
         policy
     }
@@ -76,33 +76,33 @@ impl Cluster {
 
 /// Whether a message of unknown type is a cluster.
 pub(super) fn is_cluster(fields: &Fields<'_>) -> bool {
-    let url = fields.peek("@type").and_then(Value::as_str);
+    let type_url = fields.peek("@type").and_then(Value::as_str);
     fields.has_any(KEYS)
         || fields.has_any("load_assignment eds_cluster_config connect_timeout")
-        || url.is_some_and(|url| url.ends_with(".Cluster"))
+        || type_url.is_some_and(|url| url.ends_with(".Cluster"))
 }
 
-/// Reads a `Cluster`. In a fragment (`is_whole` is false), missing sections get no defaults.
-pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
+/// Reads a `Cluster`. In a fragment (`is_complete` is false), missing sections get no defaults.
+pub(super) fn read(mut fields: Fields<'_>, is_complete: bool) -> Cluster {
     let is_configured = fields.has_any(KEYS);
-    let mut shared = Policy::default();
-    shared.sections.push(fields.section());
-    unmodelled::report_nested(&fields, NESTED);
-    read_balance(&mut fields, &mut shared, is_whole);
-    shared.connect_timeout = fields.duration("connect_timeout");
-    shared.default_connect_timeout =
-        is_whole.then_some((Span::from_millis(5_000), "the connect timeout is 5s"));
+    let mut shared_policy = Policy::default();
+    shared_policy.sections.push(fields.section());
+    unmodelled::report_nested(&fields, NESTED_MESSAGES);
+    read_balance(&mut fields, &mut shared_policy, is_complete);
+    shared_policy.connect_timeout = fields.duration("connect_timeout");
+    shared_policy.default_connect_timeout =
+        is_complete.then_some((Span::from_millis(5_000), "the connect timeout is 5s"));
     if let Some(outliers) = fields.message("outlier_detection") {
-        read_outliers(outliers, &mut shared);
+        read_outliers(outliers, &mut shared_policy);
     }
-    read_health_checks(&mut fields, &mut shared);
-    read_common_balance(&mut fields, &mut shared, is_whole);
+    read_health_checks(&mut fields, &mut shared_policy);
+    read_common_balance(&mut fields, &mut shared_policy, is_complete);
     let is_http2 = is_http2(&fields);
-    shared.is_http2 = is_http2;
-    let mut configured = [None, None];
+    shared_policy.is_http2 = is_http2;
+    let mut by_priority = [None, None];
     if let Some(mut breakers) = fields.message("circuit_breakers") {
         for mut limits in breakers.messages("thresholds") {
-            let slot = &mut configured[usize::from(is_high_priority(&mut limits))];
+            let slot = &mut by_priority[usize::from(is_high_priority(&mut limits))];
             if slot.is_some() {
                 limits.note(
                     "priority",
@@ -116,21 +116,21 @@ pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
         breakers.finish("", "per_host_thresholds");
     }
     let empty = serde_json::Map::new();
-    let thresholds = configured.map(|thresholds| match thresholds {
+    let thresholds = by_priority.map(|thresholds| match thresholds {
         Some(thresholds) => thresholds,
-        None if is_whole => {
-            let mut none = Fields::new(&empty, String::new(), fields.notes);
-            read_thresholds(&mut none, is_http2, false)
+        None if is_complete => {
+            let mut empty_fields = Fields::new(&empty, String::new(), fields.notes);
+            read_thresholds(&mut empty_fields, is_http2, false)
         }
         None => Thresholds::default(),
     });
     fields.finish(
-        UNRELATED,
+        UNRELATED_KEYS,
         "lb_subset_config round_robin_lb_config max_requests_per_connection preconnect_policy \
          connection_pool_per_downstream_connection",
     );
     Cluster {
-        shared,
+        shared: shared_policy,
         thresholds,
         is_configured,
     }
@@ -139,23 +139,24 @@ pub(super) fn read(mut fields: Fields<'_>, is_whole: bool) -> Cluster {
 fn is_http2(cluster: &Fields<'_>) -> bool {
     let options = cluster.peek("typed_extension_protocol_options");
     let options = options.and_then(Value::as_object).into_iter().flatten();
-    let mut explicit = options.filter_map(|(_, options)| get(options, "explicit_http_config"));
+    let mut explicit_configs =
+        options.filter_map(|(_, options)| get(options, "explicit_http_config"));
     cluster.has_any("http2_protocol_options")
-        || explicit.any(|config| {
+        || explicit_configs.any(|config| {
             let mut keys = config.as_object().into_iter().flatten();
-            keys.any(|(key, _)| is_same(key, "http2_protocol_options"))
+            keys.any(|(key, _)| is_same_key(key, "http2_protocol_options"))
         })
 }
 
-fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
+fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complete: bool) {
     let name = cluster.string("lb_policy");
     if let Some(mut extension) = cluster.message("load_balancing_policy") {
-        let first = extension.values("policies").first();
-        let config = first.and_then(|first| get(first, "typed_extension_config"));
+        let first_policy = extension.values("policies").first();
+        let config = first_policy.and_then(|entry| get(entry, "typed_extension_config"));
         let name = config.and_then(|config| config["name"].as_str());
         let name = name.and_then(|name| name.rsplit('.').next());
         policy.set_balance(&extension, "policies", name.unwrap_or("this policy"));
-    } else if name.is_some() || is_whole {
+    } else if name.is_some() || is_complete {
         let name = policy.or(name, "ROUND_ROBIN".to_owned(), "lb_policy is ROUND_ROBIN");
         policy.set_balance(cluster, "lb_policy", &name);
     }
@@ -170,26 +171,30 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
     }
 }
 
-fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_whole: bool) {
-    const PANIC: &str = "healthy_panic_threshold";
+fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complete: bool) {
+    const PANIC_KEY: &str = "healthy_panic_threshold";
     let mut config = cluster.message("common_lb_config");
-    let threshold = config.as_mut().and_then(|config| config.percent(PANIC));
-    let [ejects, checks] = ["eject", "health_check"].map(|key| policy.call.0[key].is_object());
-    if (ejects || checks) && (threshold.is_some() || is_whole) {
+    let threshold = config.as_mut().and_then(|config| config.percent(PANIC_KEY));
+    let [has_ejection, has_health_check] =
+        ["eject", "health_check"].map(|key| policy.call.0[key].is_object());
+    if (has_ejection || has_health_check) && (threshold.is_some() || is_complete) {
         let threshold = policy.or(threshold, Share(0.5), "healthy_panic_threshold is 50");
         policy
             .call
-            .set("health_check.panic", checks.then_some(threshold));
-        if ejects {
+            .set("health_check.panic", has_health_check.then_some(threshold));
+        if has_ejection {
             policy.set_panic(threshold);
         }
     }
     if let Some(config) = config {
         // Ejecting every host without panic mode is Envoy's form of a circuit breaker.
         let is_breaker = policy.call.0["breaker"].is_object();
-        if !ejects && !checks && threshold.is_some_and(|share| share.0 > 0.0 || !is_breaker) {
+        if !has_ejection
+            && !has_health_check
+            && threshold.is_some_and(|share| share.0 > 0.0 || !is_breaker)
+        {
             config.note(
-                PANIC,
+                PANIC_KEY,
                 "the panic threshold is not modelled without outlier detection or health checks",
             );
         }
@@ -228,10 +233,10 @@ fn read_health_checks(cluster: &mut Fields<'_>, policy: &mut Policy) {
 }
 
 fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool) -> Thresholds {
-    const PENDING: &str = "max_pending_requests";
+    const PENDING_KEY: &str = "max_pending_requests";
     let mut policy = Policy::default();
     policy.sections.push(limits.section());
-    let (connections, pending) = (limits.uint("max_connections"), limits.uint(PENDING));
+    let (connections, pending) = (limits.uint("max_connections"), limits.uint(PENDING_KEY));
     let requests = limits.uint("max_requests");
     if is_http2 && connections.is_some() && requests.is_none() {
         limits.note(
@@ -246,7 +251,7 @@ fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool)
         pending: policy.or(pending, 1024, description),
         is_http2,
     };
-    policy.set_pool(&pool, limits, pending.map_or("", |_| PENDING));
+    policy.set_pool(&pool, limits, pending.map_or("", |_| PENDING_KEY));
     let max_retries = limits.uint("max_retries");
     let budget = limits.message("retry_budget");
     let has_default_retry_limit = max_retries.is_none() && budget.is_none();
@@ -280,24 +285,25 @@ fn is_enforced(outliers: &mut Fields<'_>, key: &str, default: u32) -> bool {
 }
 
 fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
-    const GATEWAY: &str = "consecutive_gateway_failure";
-    let errors = outliers.uint("consecutive_5xx");
-    let errors = is_enforced(&mut outliers, "enforcing_consecutive_5xx", 100)
-        .then(|| policy.or(errors, 5, "5 consecutive errors eject a host"));
-    let gateway = outliers.uint(GATEWAY);
+    const GATEWAY_KEY: &str = "consecutive_gateway_failure";
+    let error_threshold = outliers.uint("consecutive_5xx");
+    let error_threshold = is_enforced(&mut outliers, "enforcing_consecutive_5xx", 100)
+        .then(|| policy.or(error_threshold, 5, "5 consecutive errors eject a host"));
+    let gateway_threshold = outliers.uint(GATEWAY_KEY);
     let counts_gateway = is_enforced(&mut outliers, "enforcing_consecutive_gateway_failure", 0);
-    if gateway.is_some() && !counts_gateway {
+    if gateway_threshold.is_some() && !counts_gateway {
         outliers.note(
-            GATEWAY,
+            GATEWAY_KEY,
             "has no effect without enforcing_consecutive_gateway_failure",
         );
     }
-    let gateway = counts_gateway.then(|| gateway.unwrap_or(5));
-    let [errors, gateway] = [errors, gateway].map(|count| count.filter(|count| *count > 0));
+    let gateway_threshold = counts_gateway.then(|| gateway_threshold.unwrap_or(5));
+    let [error_threshold, gateway_threshold] =
+        [error_threshold, gateway_threshold].map(|count| count.filter(|count| *count > 0));
     let max_share = outliers.percent("max_ejection_percent");
     let max_time = outliers.duration("max_ejection_time");
     let ejects_one = outliers.flag("always_eject_one_host");
-    if policy.set_ejection_threshold(&outliers, errors, (GATEWAY, gateway)) {
+    if policy.set_ejection_threshold(&outliers, error_threshold, (GATEWAY_KEY, gateway_threshold)) {
         policy.set_ejection_times(&mut outliers, max_time);
         let max_share = policy.or(max_share, Share(0.1), "max_ejection_percent is 10");
         policy.call.set("eject.most", Some(max_share));
@@ -333,8 +339,12 @@ fn read_failure_percentage(outliers: &mut Fields<'_>, policy: &mut Policy) {
     if min_hosts.unwrap_or(5) > 1 || !is_enforced(outliers, "enforcing_failure_percentage", 0) {
         return;
     }
-    let share = outliers.percent("failure_percentage_threshold");
-    let share = policy.or(share, Share(0.85), "failure_percentage_threshold is 85");
+    let failure_ratio = outliers.percent("failure_percentage_threshold");
+    let failure_ratio = policy.or(
+        failure_ratio,
+        Share(0.85),
+        "failure_percentage_threshold is 85",
+    );
     let volume = outliers.uint("failure_percentage_request_volume");
     let volume = policy.or(volume, 50, "failure_percentage_request_volume is 50");
     let window = outliers.duration("interval");
@@ -343,10 +353,16 @@ fn read_failure_percentage(outliers: &mut Fields<'_>, policy: &mut Policy) {
         Span::from_millis(10_000),
         "the detection interval is 10s",
     );
-    let open = outliers.duration("base_ejection_time");
-    let open = policy.or(open, Span::from_millis(30_000), "an ejection lasts 30s");
-    policy.call.set("breaker.rate.failures", Some(share));
+    let ejection_time = outliers.duration("base_ejection_time");
+    let ejection_time = policy.or(
+        ejection_time,
+        Span::from_millis(30_000),
+        "an ejection lasts 30s",
+    );
+    policy
+        .call
+        .set("breaker.rate.failures", Some(failure_ratio));
     policy.call.set("breaker.rate.minimum", Some(volume));
     policy.call.set("breaker.rate.window", Some(window));
-    policy.call.set("breaker.open", Some(open));
+    policy.call.set("breaker.open", Some(ejection_time));
 }

@@ -1,4 +1,4 @@
-//! Envoy: bootstrap files, xDS resources, config dumps, and fragments of them.
+//! Imports Envoy bootstrap files, xDS resources, config dumps, and fragments of any of these.
 //!
 //! Routes and clusters are collected separately, then joined by cluster name.
 
@@ -20,27 +20,27 @@ use super::proxy::Policy;
 use crate::input::Refusal;
 use cluster::Cluster;
 use rate_limit::RateLimit;
-use route::{Inherited, Route};
+use route::{InheritedSettings, Route};
 
-/// Keys that lead to listeners, route configurations and clusters: in a bootstrap file, an xDS response, a config dump, a listener
-/// and an Istio `EnvoyFilter`.
-const CONTAINERS: &str = "static_resources listeners resources resource configs bootstrap \
+/// Keys under which listeners, route configurations and clusters are nested in a bootstrap file, an xDS response, a config dump, a listener or an
+/// Istio `EnvoyFilter`.
+const CONTAINER_KEYS: &str = "static_resources listeners resources resource configs bootstrap \
     static_listeners dynamic_listeners active_state listener static_clusters dynamic_active_clusters \
     static_route_configs dynamic_route_configs filter_chains default_filter_chain api_listener \
     typed_config config spec configPatches patch value";
 
 /// Keys that only Envoy configuration has at its top level.
-const MARKERS: &str = "static_resources filter_chains virtual_hosts route_config http_filters typed_config \
+const MARKER_KEYS: &str = "static_resources filter_chains virtual_hosts route_config http_filters typed_config \
     lb_policy circuit_breakers load_assignment connect_timeout token_bucket hedge_policy weighted_clusters \
     num_retries typed_per_filter_config dynamic_active_clusters dynamic_route_configs dynamic_listeners";
 
-/// Parts of the names of filters that limit, delay or retry calls.
+/// Substrings that identify, by name, the filters that limit, delay or retry calls.
 const POLICY_FILTERS: &str = "ratelimit rate_limit adaptive_concurrency admission_control fault \
     bandwidth_limit connection_limit redis_proxy thrift_proxy";
 
 /// Whether the text is Envoy configuration.
 pub(super) fn is_match(text: &str) -> bool {
-    // Beside a `VirtualService` or `DestinationRule`, an `EnvoyFilter` is part of Istio's configuration.
+    // An `EnvoyFilter` counts as Istio configuration if the text also has a `VirtualService` or `DestinationRule`.
     let is_filter = |document: &Value| document["kind"] == "EnvoyFilter";
     documents(text).is_ok_and(|documents| {
         documents.iter().any(is_envoy)
@@ -49,21 +49,22 @@ pub(super) fn is_match(text: &str) -> bool {
 }
 
 fn is_envoy(value: &Value) -> bool {
-    let lists = ["resources", "configs", "listeners", "clusters", "routes"];
-    let mut items = (lists.iter())
+    let list_keys = ["resources", "configs", "listeners", "clusters", "routes"];
+    let mut items = (list_keys.iter())
         .filter_map(|key| value[key].as_array())
         .flatten();
-    let retries = get(value, "retry_policy");
-    has_any(value, MARKERS)
+    let retry_policy = get(value, "retry_policy");
+    has_any(value, MARKER_KEYS)
         || (value["@type"].as_str()).is_some_and(|url| url.contains("/envoy."))
         || value["route"].is_object()
         || value["outlier_detection"].is_object()
         || has_any(value, "name") && has_any(value, "outlier_detection")
-        || retries.is_some_and(|policy| has_any(policy, "retry_on num_retries per_try_timeout"))
+        || retry_policy
+            .is_some_and(|policy| has_any(policy, "retry_on num_retries per_try_timeout"))
         || items.any(is_envoy)
 }
 
-/// The call policies by cluster and route.
+/// Reads the call policies, keyed by cluster and route.
 pub(super) fn read(
     text: &str,
     _: &ImportOptions,
@@ -88,30 +89,30 @@ struct Config {
 }
 
 impl Config {
-    /// Adds a message, whose type follows from its fields.
+    /// Adds a Protocol Buffers message, inferring its type from its fields.
     fn add(&mut self, mut fields: Fields<'_>) {
         for cluster in fields.messages("clusters") {
             self.add_cluster(cluster, None);
         }
-        let url = fields.peek("type_url").or_else(|| fields.peek("@type"));
-        let url = url.and_then(Value::as_str).unwrap_or_default();
-        let is_filter = url.contains(".filter") && !fields.has_any("value");
+        let type_url = fields.peek("type_url").or_else(|| fields.peek("@type"));
+        let type_url = type_url.and_then(Value::as_str).unwrap_or_default();
+        let is_filter = type_url.contains(".filter") && !fields.has_any("value");
         let is_object = |key| fields.peek(key).is_some_and(Value::is_object);
         let is_cluster_dump = is_object("cluster");
         if fields.has_any("route_config http_filters rds") {
             self.add_connection_manager(fields);
         } else if fields.has_any("virtual_hosts") {
-            route::read_configuration(fields, &Inherited::default(), &mut self.routes);
+            route::read_configuration(fields, &InheritedSettings::default(), &mut self.routes);
         } else if fields.has_any("routes") {
-            route::read_virtual_host(fields, &Inherited::default(), &mut self.routes);
+            route::read_virtual_host(fields, &InheritedSettings::default(), &mut self.routes);
         } else if is_object("route") || fields.has_any("typed_per_filter_config") {
-            route::read_route(fields, &Inherited::default(), &mut self.routes);
+            route::read_route(fields, &InheritedSettings::default(), &mut self.routes);
         } else if fields.has_any("token_bucket") {
             let limit = rate_limit::read(fields);
             self.detached_limits.insert(String::new(), limit);
         } else if is_filter || fields.has_any("stat_prefix domain") {
-            // The timeouts and clusters of other filters are not those of HTTP routes.
-            if is_policy_filter(url) {
+            // Other filters also have timeout and cluster fields, which must not be read as an HTTP route.
+            if is_policy_filter(type_url) {
                 fields.note("@type", "this filter is not modelled");
             } else {
                 unmodelled::report(&fields);
@@ -149,7 +150,7 @@ impl Config {
             return;
         }
         unmodelled::report_top_level(&fields);
-        for key in CONTAINERS.split(' ') {
+        for key in CONTAINER_KEYS.split(' ') {
             if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
                 for child in fields.messages(key) {
                     self.add(child);
@@ -163,7 +164,7 @@ impl Config {
         let (path, notes) = (fields.path_of("name"), fields.notes);
         let cluster = cluster::read(fields, !name.is_empty());
         match self.clusters.get(&name) {
-            Some(first) if first.differs_from(&cluster) => {
+            Some(existing) if existing.differs_from(&cluster) => {
                 let name = shorten(&name);
                 let problem = format!("found two clusters named \"{name}\"; the first is used");
                 notes.add(&path, &problem);
@@ -174,7 +175,7 @@ impl Config {
     }
 
     fn add_connection_manager(&mut self, mut manager: Fields<'_>) {
-        let mut inherited = Inherited::default();
+        let mut inherited = InheritedSettings::default();
         for filter in manager.messages("http_filters") {
             if rate_limit::is_filter(&filter) {
                 inherited.limit = rate_limit::read_filter(filter);
@@ -201,18 +202,19 @@ impl Config {
     /// Joins routes and clusters.
     fn entries(self, notes: &Notes) -> Vec<Entry> {
         let mut entries = Vec::new();
-        let mut routed = BTreeSet::new();
-        let mut limit_users = BTreeMap::<&str, usize>::new();
+        let mut routed_clusters = BTreeSet::new();
+        let mut routes_per_limit = BTreeMap::<&str, usize>::new();
         for route in &self.routes {
             let mut policy = route.policy.clone();
             if let Some(cluster) = self.clusters.get(&route.cluster) {
                 policy.merge(&cluster.policy(route.is_high_priority, route.is_retried));
-                routed.insert((&route.cluster, route.is_high_priority));
+                routed_clusters.insert((&route.cluster, route.is_high_priority));
             }
-            let detached = self.detached_limits.get(&route.configuration);
-            if let Some(limit) = route.limit.as_ref().or(detached) {
+            let detached_limit = self.detached_limits.get(&route.configuration);
+            if let Some(limit) = route.limit.as_ref().or(detached_limit) {
                 policy.call.set("limit", limit.policy.clone());
-                *limit_users.entry(&limit.path).or_default() += usize::from(limit.policy.is_some());
+                *routes_per_limit.entry(&limit.path).or_default() +=
+                    usize::from(limit.policy.is_some());
             }
             entries.push(Entry {
                 callee: route.cluster.clone(),
@@ -224,26 +226,26 @@ impl Config {
         }
         for (name, cluster) in &self.clusters {
             for (is_high, label) in [(false, ""), (true, "HIGH")] {
-                let is_wanted =
+                let needs_entry =
                     cluster.is_configured(is_high) || self.routes.is_empty() && !is_high;
-                let is_routed =
-                    routed.contains(&(name, is_high)) || !is_high && routed.contains(&(name, true));
-                if is_wanted && !is_routed {
+                let is_routed = routed_clusters.contains(&(name, is_high))
+                    || !is_high && routed_clusters.contains(&(name, true));
+                if needs_entry && !is_routed {
                     let policy = cluster.policy(is_high, true).completed();
-                    entries.push(unrouted(name, label, policy));
+                    entries.push(unrouted_entry(name, label, policy));
                 }
             }
         }
         for limit in self.detached_limits.values() {
-            if limit.policy.is_none() || limit_users.contains_key(limit.path.as_str()) {
+            if limit.policy.is_none() || routes_per_limit.contains_key(limit.path.as_str()) {
                 continue;
             }
             if entries.is_empty() {
-                entries.push(unrouted("", "", Policy::default()));
+                entries.push(unrouted_entry("", "", Policy::default()));
             }
             match entries.as_mut_slice() {
-                [only] if !only.policy.call.0["limit"].is_object() => {
-                    only.policy.call.set("limit", limit.policy.clone());
+                [only_entry] if !only_entry.policy.call.0["limit"].is_object() => {
+                    only_entry.policy.call.set("limit", limit.policy.clone());
                 }
                 _ => notes.add(
                     &limit.path,
@@ -251,9 +253,12 @@ impl Config {
                 ),
             }
         }
-        for (path, users) in limit_users.into_iter().filter(|(_, users)| *users > 1) {
+        for (path, route_count) in routes_per_limit
+            .into_iter()
+            .filter(|(_, route_count)| *route_count > 1)
+        {
             let problem = format!(
-                "{users} routes share this token bucket, but each imported route gets its own"
+                "{route_count} routes share this token bucket, but each imported route gets its own"
             );
             notes.add(path, &problem);
         }
@@ -261,7 +266,7 @@ impl Config {
     }
 }
 
-fn unrouted(cluster: &str, label: &str, policy: Policy) -> Entry {
+fn unrouted_entry(cluster: &str, label: &str, policy: Policy) -> Entry {
     Entry {
         callee: cluster.to_owned(),
         label: label.to_owned(),
@@ -276,7 +281,7 @@ fn is_policy_filter(name: &str) -> bool {
     POLICY_FILTERS.split(' ').any(|word| name.contains(word)) && !name.contains("default")
 }
 
-/// Reports a filter that affects calls. Returns whether it did.
+/// Adds a note if the filter affects calls. Returns whether a note was added.
 fn report_filter(filter: &Fields<'_>) -> bool {
     let name = filter.peek("name").and_then(Value::as_str);
     let name = name.filter(|name| is_policy_filter(name));

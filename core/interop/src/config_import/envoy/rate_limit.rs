@@ -8,7 +8,7 @@ use super::is_policy_filter;
 use crate::config_import::fields::{Fields, number};
 use crate::config_import::message::{NOT_MODELLED, get, has_any};
 
-/// One configuration of the filter.
+/// One configuration of the local rate limit filter.
 #[derive(Clone)]
 pub(super) struct RateLimit {
     /// The `limit` of a call; none if the filter is off.
@@ -52,12 +52,12 @@ pub(super) fn read(mut config: Fields<'_>) -> RateLimit {
         return read(wrapped);
     }
     let path = config.path_of("token_bucket");
-    // A bucket by itself is a fragment. A whole filter is off unless both switches are set.
+    // A token bucket without filter settings is a fragment. A complete filter is off unless both `filter_enabled` and `filter_enforced` are set.
     let is_fragment = !config.has_any("@type stat_prefix filter_enabled filter_enforced");
     let mut policy = config.message("token_bucket").and_then(bucket);
     for key in ["filter_enabled", "filter_enforced"] {
-        let share = config.take(key).and_then(fraction).unwrap_or(0.0);
-        if share < 1.0 && !is_fragment && policy.take().is_some() {
+        let ratio = config.take(key).and_then(fraction).unwrap_or(0.0);
+        if ratio < 1.0 && !is_fragment && policy.take().is_some() {
             let problem = "the rate limit is not imported, because it applies to less than 100% of requests (Envoy's default is 0%)";
             config.note(key, problem);
         }
@@ -86,13 +86,13 @@ fn bucket(mut bucket: Fields<'_>) -> Option<Value> {
     let burst = bucket.uint("max_tokens");
     let tokens = bucket.uint("tokens_per_fill").unwrap_or(1);
     let interval = bucket.duration("fill_interval");
-    let required = burst.zip(interval.filter(|time| *time > Span::ZERO));
-    if required.is_none() {
+    let required_fields = burst.zip(interval.filter(|time| *time > Span::ZERO));
+    if required_fields.is_none() {
         let problem = "the rate limit is not imported, because it needs max_tokens and a fill_interval above 0";
         bucket.notes.add(&bucket.path, problem);
     }
     bucket.finish("", "");
-    let (burst, interval) = required?;
+    let (burst, interval) = required_fields?;
     let rate = Rate(f64::from(tokens) / interval.as_secs());
     Some(json!({ "by": "token-bucket", "rate": rate.to_string(), "burst": burst }))
 }

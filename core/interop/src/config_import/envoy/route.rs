@@ -9,12 +9,12 @@ use crate::config_import::fields::{Fields, number};
 use crate::config_import::message::{NOT_MODELLED, get};
 use crate::config_import::proxy::{Policy, Retries, split};
 
-/// Keys that identify a route action or a retry policy given by itself.
+/// Keys that identify a standalone route action or retry policy.
 pub(super) const FRAGMENT_KEYS: &str =
     "timeout retry_policy hedge_policy weighted_clusters retry_on num_retries";
 
 /// Keys of route configurations, virtual hosts and routes that do not affect call policies.
-const UNRELATED: &str = "name domains metadata cors decorator tracing stat_prefix require_tls virtual_clusters \
+const UNRELATED_KEYS: &str = "name domains metadata cors decorator tracing stat_prefix require_tls virtual_clusters \
     request_headers_to_add request_headers_to_remove response_headers_to_add response_headers_to_remove \
     include_request_attempt_count include_attempt_count_in_response include_is_timeout_retry_header \
     per_request_buffer_limit_bytes request_body_buffer_limit per_filter_config validate_clusters \
@@ -24,7 +24,7 @@ const UNRELATED: &str = "name domains metadata cors decorator tracing stat_prefi
 
 /// A route to one cluster.
 pub(super) struct Route {
-    /// Empty if the cluster is not named.
+    /// The cluster's name; empty if the route does not name a cluster.
     pub(super) cluster: String,
     pub(super) name: Option<String>,
     /// The path or prefix that the route matches.
@@ -38,9 +38,9 @@ pub(super) struct Route {
     pub(super) limit: Option<RateLimit>,
 }
 
-/// The settings that a route takes from the messages around it.
+/// The settings that a route inherits from its enclosing messages.
 #[derive(Clone, Default)]
-pub(super) struct Inherited {
+pub(super) struct InheritedSettings {
     pub(super) limit: Option<RateLimit>,
     configuration: String,
     virtual_host: String,
@@ -54,13 +54,13 @@ pub(super) struct Inherited {
     retry_section: Option<String>,
 }
 
-impl Inherited {
-    /// These settings with the rate limit of a nested message.
+impl InheritedSettings {
+    /// Returns the settings that apply inside a nested message, which may override the rate limit.
     fn entering(&self, fields: &mut Fields<'_>) -> Self {
-        let mut inner = self.clone();
-        inner.sections.push(fields.section());
-        inner.limit = read_override(fields).or(inner.limit);
-        inner
+        let mut settings = self.clone();
+        settings.sections.push(fields.section());
+        settings.limit = read_override(fields).or(settings.limit);
+        settings
     }
 
     /// Reads the retry and hedge policies. Each replaces the inherited policy as a whole.
@@ -79,41 +79,53 @@ impl Inherited {
 }
 
 /// Reads a `RouteConfiguration`.
-pub(super) fn read_configuration(mut fields: Fields<'_>, outer: &Inherited, into: &mut Vec<Route>) {
-    let mut inherited = outer.entering(&mut fields);
+pub(super) fn read_configuration(
+    mut fields: Fields<'_>,
+    parent: &InheritedSettings,
+    routes: &mut Vec<Route>,
+) {
+    let mut inherited = parent.entering(&mut fields);
     inherited.configuration = shorten(&fields.string("name").unwrap_or_default());
     for host in fields.messages("virtual_hosts") {
-        read_virtual_host(host, &inherited, into);
+        read_virtual_host(host, &inherited, routes);
     }
-    fields.finish(UNRELATED, "vhds request_mirror_policies");
+    fields.finish(UNRELATED_KEYS, "vhds request_mirror_policies");
 }
 
 /// Reads a `VirtualHost`.
-pub(super) fn read_virtual_host(mut fields: Fields<'_>, outer: &Inherited, into: &mut Vec<Route>) {
-    let mut inherited = outer.entering(&mut fields);
+pub(super) fn read_virtual_host(
+    mut fields: Fields<'_>,
+    parent: &InheritedSettings,
+    routes: &mut Vec<Route>,
+) {
+    let mut inherited = parent.entering(&mut fields);
     inherited.virtual_host = shorten(&fields.string("name").unwrap_or_default());
     inherited.override_retries(&mut fields);
     for route in fields.messages("routes") {
-        read_route(route, &inherited, into);
+        read_route(route, &inherited, routes);
     }
     let not_modelled = "matcher rate_limits request_mirror_policies retry_policy_typed_config";
-    fields.finish(UNRELATED, not_modelled);
+    fields.finish(UNRELATED_KEYS, not_modelled);
 }
 
 /// Reads a `Route`. Redirects and direct responses make no calls.
-pub(super) fn read_route(mut fields: Fields<'_>, outer: &Inherited, into: &mut Vec<Route>) {
-    let mut inherited = outer.entering(&mut fields);
+pub(super) fn read_route(
+    mut fields: Fields<'_>,
+    parent: &InheritedSettings,
+    routes: &mut Vec<Route>,
+) {
+    let mut inherited = parent.entering(&mut fields);
     let name = fields.string("name").filter(|name| !name.is_empty());
     inherited.name = name.as_deref().map(shorten);
     let matcher = fields.take("match");
     inherited.path = shorten(matcher.and_then(matched_path).unwrap_or_default());
     if let Some(mut action) = fields.message("route") {
-        read_action(&mut action, inherited, into);
+        read_action(&mut action, inherited, routes);
         finish_action(action);
     } else if matcher.is_none() && inherited.limit.is_some() {
-        read_action(&mut fields, inherited, into);
+        read_action(&mut fields, inherited, routes);
     }
-    fields.finish(UNRELATED, "");
+    fields.finish(UNRELATED_KEYS, "");
 }
 
 fn matched_path(matcher: &Value) -> Option<&str> {
@@ -128,26 +140,26 @@ fn matched_path(matcher: &Value) -> Option<&str> {
     path.get("regex").unwrap_or(path).as_str()
 }
 
-/// Reads a route action or a retry policy given by itself, and returns the name of its cluster.
-pub(super) fn read_fragment(fields: &mut Fields<'_>, into: &mut Vec<Route>) -> Option<String> {
-    let inherited = Inherited {
+/// Reads a standalone route action or retry policy, and returns the name of its cluster.
+pub(super) fn read_fragment(fields: &mut Fields<'_>, routes: &mut Vec<Route>) -> Option<String> {
+    let inherited = InheritedSettings {
         retries: (fields.has_any("retry_on num_retries")).then(|| retries(fields)),
-        ..Inherited::default()
+        ..InheritedSettings::default()
     };
-    read_action(fields, inherited, into);
-    let route = into.last_mut()?;
+    read_action(fields, inherited, routes);
+    let route = routes.last_mut()?;
     if route.cluster.is_empty() {
         route.cluster = fields.string("name").unwrap_or_default();
     }
     Some(route.cluster.clone())
 }
 
-fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec<Route>) {
+fn read_action(action: &mut Fields<'_>, mut inherited: InheritedSettings, routes: &mut Vec<Route>) {
     inherited.override_retries(action);
     let mut targets = Vec::new();
     targets.extend(action.string("cluster").map(|name| (name, None)));
-    if let Some(mut weighted) = action.message("weighted_clusters") {
-        for mut cluster in weighted.messages("clusters") {
+    if let Some(mut weighted_clusters) = action.message("weighted_clusters") {
+        for mut cluster in weighted_clusters.messages("clusters") {
             let name = cluster.string("name").unwrap_or_default();
             targets.push((name, read_override(&mut cluster)));
         }
@@ -158,7 +170,7 @@ fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec
     }
     let mut defaults = Policy::default();
     let mut timeout = action.duration("timeout");
-    // Without a cluster this is a fragment, whose route may have its timeout elsewhere.
+    // An action without a cluster is a fragment. It gets no default timeout, because its route may set one elsewhere.
     if !targets.is_empty() || action.has_any("cluster_header cluster_specifier_plugin") {
         let description = "the route timeout is 15s";
         timeout = Some(defaults.or(timeout, Span::from_millis(15_000), description));
@@ -176,7 +188,7 @@ fn read_action(action: &mut Fields<'_>, mut inherited: Inherited, into: &mut Vec
         action.note("hedge_policy", problem);
     }
     let is_high_priority = is_high_priority(action);
-    into.extend(targets.into_iter().map(|(cluster, limit)| Route {
+    routes.extend(targets.into_iter().map(|(cluster, limit)| Route {
         cluster,
         name: inherited.name.clone(),
         path: inherited.path.clone(),
@@ -229,15 +241,16 @@ fn retries(fields: &mut Fields<'_>) -> Retries {
     let retry_after = fields.take("rate_limited_retry_back_off").is_some();
     policy.call.set("retry.retry_after", Some(retry_after));
     let headers = fields.values("retriable_request_headers");
-    if !headers.iter().all(matches_reads) {
+    if !headers.iter().all(matches_safe_method) {
         fields.note("retriable_request_headers", NOT_MODELLED);
     } else if !headers.is_empty() {
         policy.call.set("retry.idempotent_only", Some(true));
     }
     let mut predicates = fields.values("retry_host_predicate").iter();
-    let avoids = predicates.any(|predicate| predicate.to_string().contains("previous_hosts"));
+    let avoids_tried_hosts =
+        predicates.any(|predicate| predicate.to_string().contains("previous_hosts"));
     let description = "without previous_hosts, a retry may pick the host that just failed";
-    let host = policy.or(avoids.then_some("other"), "any", description);
+    let host = policy.or(avoids_tried_hosts.then_some("other"), "any", description);
     policy.call.set("retry.host", Some(host));
     fields.take("host_selection_retry_max_attempts");
     for key in [
@@ -257,26 +270,26 @@ fn retries(fields: &mut Fields<'_>) -> Retries {
     }
 }
 
-fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retries: u32) {
-    const CODES: &str = "retriable_status_codes";
-    let list = fields.string("retry_on").unwrap_or_default();
-    let conditions = split(&list);
-    if conditions.is_empty() && retries > 0 {
+fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retry_count: u32) {
+    const STATUS_CODES_KEY: &str = "retriable_status_codes";
+    let retry_on = fields.string("retry_on").unwrap_or_default();
+    let conditions = split(&retry_on);
+    if conditions.is_empty() && retry_count > 0 {
         fields.note(
             "retry_on",
             "no retry condition is set, so Envoy does not retry",
         );
     }
     let mut statuses = Vec::new();
-    for code in fields.values(CODES) {
+    for code in fields.values(STATUS_CODES_KEY) {
         match number(code) {
             Some(status) => statuses.push(status as u64),
-            None => fields.refuse(CODES, code, "an HTTP status"),
+            None => fields.refuse(STATUS_CODES_KEY, code, "an HTTP status"),
         }
     }
     if !statuses.is_empty() && !conditions.contains(&"retriable-status-codes") {
         fields.note(
-            CODES,
+            STATUS_CODES_KEY,
             "has no effect unless retry_on includes retriable-status-codes",
         );
         statuses.clear();
@@ -285,9 +298,9 @@ fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retries: u32) {
 }
 
 /// Whether a `HeaderMatcher` selects a safe HTTP method.
-fn matches_reads(header: &Value) -> bool {
-    let exact = get(header, "string_match").and_then(|matcher| matcher.get("exact"));
-    let method = exact.or_else(|| get(header, "exact_match"));
+fn matches_safe_method(header: &Value) -> bool {
+    let exact_match = get(header, "string_match").and_then(|matcher| matcher.get("exact"));
+    let method = exact_match.or_else(|| get(header, "exact_match"));
     header["name"] == ":method"
         && get(header, "invert_match").is_none_or(|inverted| *inverted == false)
         && matches!(

@@ -1,11 +1,11 @@
-//! Timeouts, limits and balancing settings in Envoy messages that are otherwise unrelated to call policies.
+//! Reports timeouts, limits and balancing settings in Envoy messages that are otherwise unrelated to call policies.
 
 use serde_json::Value;
 
-use crate::config_import::fields::{Fields, is_same};
+use crate::config_import::fields::{Fields, is_same_key};
 use crate::config_import::message::{NOT_MODELLED, is_listed, is_off};
 
-/// Keys of the bootstrap, listeners, filters, protocol options, endpoints and load balancer extensions.
+/// The unmodelled keys of the bootstrap, listeners, filters, protocol options, endpoints and load balancer extensions.
 const KEYS: &str = "overload_manager listener_filters_timeout transport_socket_connect_timeout \
     connection_balance_config tcp_backlog_size scoped_routes request_timeout request_headers_timeout \
     stream_idle_timeout stream_flush_timeout drain_timeout delayed_close_timeout idle_timeout max_stream_duration \
@@ -16,12 +16,12 @@ const KEYS: &str = "overload_manager listener_filters_timeout transport_socket_c
 
 /// Whether a field has one of [`KEYS`], with a value that differs from the simulation's behaviour.
 fn is_unmodelled(key: &str, value: &Value) -> bool {
-    let is_neutral = is_same(key, "choice_count") && *value == 2
-        || is_same(key, "load_balancing_weight") && *value == 1;
-    is_listed(key, KEYS) && !is_off(value) && !is_neutral
+    let matches_simulation = is_same_key(key, "choice_count") && *value == 2
+        || is_same_key(key, "load_balancing_weight") && *value == 1;
+    is_listed(key, KEYS) && !is_off(value) && !matches_simulation
 }
 
-/// Reports the message's own fields.
+/// Reports the unmodelled fields at the top level of a message.
 pub(super) fn report_top_level(fields: &Fields<'_>) {
     for (key, value) in &fields.left {
         if is_unmodelled(key, value) {
@@ -30,7 +30,7 @@ pub(super) fn report_top_level(fields: &Fields<'_>) {
     }
 }
 
-/// Reports the fields of a message at any depth.
+/// Reports the unmodelled fields of a message at any depth.
 pub(super) fn report(fields: &Fields<'_>) {
     report_top_level(fields);
     for (key, value) in &fields.left {
@@ -40,7 +40,7 @@ pub(super) fn report(fields: &Fields<'_>) {
     }
 }
 
-/// Reports the fields of the nested messages at `keys`, at any depth.
+/// Reports the unmodelled fields of the nested messages at `keys`, at any depth.
 pub(super) fn report_nested(fields: &Fields<'_>, keys: &str) {
     for (key, value) in fields.left.iter().filter(|(key, _)| is_listed(key, keys)) {
         report_value(fields, fields.path_of(key), value);

@@ -1,4 +1,4 @@
-//! HAProxy: a whole `haproxy.cfg`, or the lines of one backend. Directives follow the configuration manual of HAProxy 2.6 to 3.2.
+//! Imports a complete `haproxy.cfg`, or the lines of one backend. Directives follow the configuration manual of HAProxy 2.6 to 3.2.
 //!
 //! Each `backend` and `listen` section yields one policy. Frontends add only their connection limits and their names.
 
@@ -19,7 +19,7 @@ use proxy::Proxy;
 use server::Options;
 
 /// Sections that hold proxy settings.
-const PROXIES: &str = "defaults frontend backend listen";
+const PROXY_SECTIONS: &str = "defaults frontend backend listen";
 
 /// Sections that do not affect calls.
 const OTHER_SECTIONS: &str = "resolvers peers userlist mailers cache program http-errors ring log-forward log-profile \
@@ -33,7 +33,7 @@ const NOT_MODELLED: &str = "cookie stick* appsession use-server rate-limit fullc
     option+http-server-close option+forceclose timeout+tunnel *+deny *+reject *+tarpit *+silent-drop *+cache-use *+set-timeout \
     *+disable-l7-retry *+set-retries *+set-priority-class http-request+track-* maxconnrate maxsessrate";
 
-const UNRELATED: &str = "option+* no+* timeout+* http-request+* http-response+* http-check+* tcp-check+* tcp-request+* \
+const UNRELATED_DIRECTIVES: &str = "option+* no+* timeout+* http-request+* http-response+* http-check+* tcp-check+* tcp-request+* \
     tcp-response http-after-response http-error http-send-name-header bind* acl log* stats error* capture declare compression \
     description id guid redirect monitor* unique-id-* filter hash-* source backlog enabled email-alert req* rsp* \
     clitimeout clitcpka-* srvtcpka-* load-server-state-from-file server-state-* dynamic-cookie-key *-persist";
@@ -56,7 +56,7 @@ pub(super) fn is_match(text: &str) -> bool {
     })
 }
 
-/// The call policies by backend.
+/// Reads the call policies, keyed by backend.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let directives = syntax::parse(&unwrap_config_maps(text, is_match))?;
     let report = Report {
@@ -66,10 +66,10 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJso
     };
     let is_header = |directive: &Directive| {
         directive.name == "global"
-            || is_among(&directive.name, PROXIES)
+            || is_among(&directive.name, PROXY_SECTIONS)
             || is_among(&directive.name, OTHER_SECTIONS)
     };
-    let mut file = File::default();
+    let mut file = ConfigFile::default();
     for section in directives.chunk_by(|_, next| !is_header(next)) {
         let (header, body) = match section {
             [header, body @ ..] if is_header(header) => (Some(header), body),
@@ -84,14 +84,14 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJso
 }
 
 #[derive(Default)]
-struct File {
+struct ConfigFile {
     /// The latest `defaults` section.
     defaults: Option<Proxy>,
     named_defaults: BTreeMap<String, Proxy>,
     /// The global `maxconn`.
     max_connections: Option<u32>,
     backends: Vec<Section>,
-    /// By backend, the names and connection limits of the frontends that use it.
+    /// Maps each backend to the names and connection limits of the frontends that use it.
     frontends: BTreeMap<String, Vec<(String, Option<u32>)>>,
 }
 
@@ -102,29 +102,31 @@ struct Section {
     proxy: Proxy,
     /// Each server's options, with the number of servers that have them.
     servers: Vec<(Options, usize)>,
-    /// The backends that it sends requests to.
+    /// The backends that this section sends requests to.
     targets: Vec<String>,
     /// Whether any directive was applied.
     is_configured: bool,
 }
 
-impl File {
+impl ConfigFile {
     /// Reads a section. Lines before the first header are read as a backend without a name.
     fn add_section(&mut self, header: Option<&Directive>, body: &[Directive], report: &Report<'_>) {
         let kind = header.map_or("", |header| header.name.as_str());
         if kind == "global" {
             return self.read_global(body, report);
         }
-        let at = header.map(|directive| Located {
+        let statement = header.map(|directive| Located {
             directive,
             section: "",
             report,
         });
-        if let Some(at) = at.filter(|_| !is_among(kind, PROXIES)) {
-            return at.skip(OTHER_SECTIONS, "");
+        if let Some(statement) = statement.filter(|_| !is_among(kind, PROXY_SECTIONS)) {
+            return statement.skip(OTHER_SECTIONS, "");
         }
-        let mut section = at.map(|at| self.open(at)).unwrap_or_default();
-        // A fragment does not show the mode of its section.
+        let mut section = statement
+            .map(|statement| self.open_section(statement))
+            .unwrap_or_default();
+        // A fragment may omit its section's `mode`, so HTTP is assumed.
         section.proxy.is_http |= header.is_none();
         for directive in body {
             let path = section.path.clone();
@@ -153,18 +155,22 @@ impl File {
     }
 
     /// Starts a section with the settings that it inherits.
-    fn open(&self, at: Located<'_>) -> Section {
-        let header = at.directive;
-        let from = header.args.iter().position(|word| word == "from");
-        let parent = from.map(|index| header.arg(index + 1));
-        let inherited = match parent {
+    fn open_section(&self, statement: Located<'_>) -> Section {
+        let header = statement.directive;
+        let from_index = header.args.iter().position(|word| word == "from");
+        let parent = from_index.map(|index| header.arg(index + 1));
+        let parent_settings = match parent {
             Some(parent) => self.named_defaults.get(&shorten(parent)),
             None => self.defaults.as_ref().filter(|_| header.name != "defaults"),
         };
-        if let Some(parent) = parent.filter(|_| inherited.is_none()) {
-            at.refuse("the name of an earlier defaults section", parent);
+        if let Some(parent) = parent.filter(|_| parent_settings.is_none()) {
+            statement.refuse("the name of an earlier defaults section", parent);
         }
-        let name = shorten(if from == Some(0) { "" } else { header.arg(0) });
+        let name = shorten(if from_index == Some(0) {
+            ""
+        } else {
+            header.arg(0)
+        });
         let path = match name.as_str() {
             "" => header.name.clone(),
             name => format!("{}[{name}]", header.name),
@@ -172,22 +178,22 @@ impl File {
         Section {
             name,
             path,
-            proxy: inherited.cloned().unwrap_or_default(),
+            proxy: parent_settings.cloned().unwrap_or_default(),
             ..Section::default()
         }
     }
 
     fn read_global(&mut self, body: &[Directive], report: &Report<'_>) {
         for directive in body {
-            let at = Located {
+            let statement = Located {
                 directive,
                 section: "global",
                 report,
             };
             if directive.name == "maxconn" {
-                self.max_connections = at.count(directive.arg(0)).filter(|max| *max > 0);
+                self.max_connections = statement.count(directive.arg(0)).filter(|max| *max > 0);
             } else {
-                at.skip("*", NOT_MODELLED);
+                statement.skip("*", NOT_MODELLED);
             }
         }
     }
@@ -200,13 +206,17 @@ impl File {
                 ..Section::default()
             });
         }
-        let entry = |backend: &Section| {
+        let to_entry = |backend: &Section| {
             let frontends = self.frontends.get(&backend.name);
             let frontends = frontends.map_or(&[][..], Vec::as_slice);
             let limits: BTreeMap<_, _> = frontends.iter().cloned().collect();
             let limits = limits.into_values();
-            let sum = limits.reduce(|sum, limit| Some(sum?.saturating_add(limit?)));
-            let max_clients = sum.flatten().into_iter().chain(self.max_connections).min();
+            let total_limit = limits.reduce(|sum, limit| Some(sum?.saturating_add(limit?)));
+            let max_clients = total_limit
+                .flatten()
+                .into_iter()
+                .chain(self.max_connections)
+                .min();
             let servers = backend.servers.iter();
             let servers =
                 servers.flat_map(|(options, count)| std::iter::repeat_n(*options, *count));
@@ -221,30 +231,30 @@ impl File {
                 policy,
             }
         };
-        self.backends.iter().map(entry).collect()
+        self.backends.iter().map(to_entry).collect()
     }
 }
 
 impl Section {
-    fn apply(&mut self, at: Located<'_>) {
-        let (directive, defaults) = (at.directive, self.proxy.default_server);
+    fn apply(&mut self, statement: Located<'_>) {
+        let (directive, defaults) = (statement.directive, self.proxy.default_server);
         match directive.name.as_str() {
             "server" if directive.args.len() < 2 => {
-                at.refuse("a name and an address", directive.arg(0));
+                statement.refuse("a name and an address", directive.arg(0));
             }
-            "server" => self.servers.push((defaults.with(at, 2), 1)),
+            "server" => self.servers.push((defaults.with(statement, 2), 1)),
             "server-template" => {
                 let range = directive.arg(1);
                 let (first, last) = range.split_once('-').unwrap_or(("1", range));
-                if let Some((first, last)) = at.count(first).zip(at.count(last)) {
+                if let Some((first, last)) = statement.count(first).zip(statement.count(last)) {
                     let count = last.saturating_sub(first).saturating_add(1);
-                    self.servers.push((defaults.with(at, 3), count as usize));
+                    self.servers.push((defaults.with(statement, 3), count as usize));
                 }
             }
             "default_backend" | "use_backend" => self.targets.push(shorten(directive.arg(0))),
-            ".if" => at.note("the condition is not evaluated; only the first branch of this .if block is imported"),
-            _ if self.proxy.apply(at) => self.is_configured = true,
-            _ => at.skip(UNRELATED, NOT_MODELLED),
+            ".if" => statement.note("the condition is not evaluated; only the first branch of this .if block is imported"),
+            _ if self.proxy.apply(statement) => self.is_configured = true,
+            _ => statement.skip(UNRELATED_DIRECTIVES, NOT_MODELLED),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The settings of an HAProxy `defaults`, `frontend`, `backend` or `listen` section, and the call policies that they amount to.
+//! Converts the settings of an HAProxy `defaults`, `frontend`, `backend` or `listen` section into call policies.
 
 use netsplit_base::time::Span;
 use serde_json::Value;
@@ -11,9 +11,9 @@ use crate::config_import::proxy::{MAX_QUEUE, MAX_WAIT, Policy, UNLIMITED};
 use crate::config_import::servers::Servers;
 
 /// The longest delay before a retry on the same server.
-const TURN_AROUND: Span = Span::from_millis(1000);
+const MAX_RETRY_DELAY: Span = Span::from_millis(1000);
 
-/// Directives that make a health check wait for a response of the application.
+/// Options that make a health check wait for an application-level response.
 const RESPONSE_CHECKS: &str =
     "httpchk mysql-check pgsql-check redis-check smtpchk ldap-check ssl-hello-chk";
 
@@ -57,37 +57,40 @@ struct Timeouts {
 
 impl Proxy {
     /// Applies a proxy directive, such as `timeout server` or `retries`. Returns false if the directive is not recognised.
-    pub(super) fn apply(&mut self, at: Located<'_>) -> bool {
-        let (name, value) = (at.directive.name.as_str(), at.directive.arg(0));
+    pub(super) fn apply(&mut self, statement: Located<'_>) -> bool {
+        let (name, value) = (
+            statement.directive.name.as_str(),
+            statement.directive.arg(0),
+        );
         // A timeout of zero is infinite, like a missing one.
-        let time = || syntax::time(at, value).filter(|time| *time > Span::ZERO);
+        let parse_timeout = || syntax::time(statement, value).filter(|time| *time > Span::ZERO);
         match name {
             "timeout server" | "srvtimeout" => {
-                self.timeouts.server = time();
-                self.timeouts.is_server_unknown = syntax::time(at, value).is_none();
+                self.timeouts.server = parse_timeout();
+                self.timeouts.is_server_unknown = syntax::time(statement, value).is_none();
             }
-            "timeout queue" => self.timeouts.queue = time(),
-            "timeout check" => self.timeouts.check = time(),
-            "timeout connect" | "contimeout" => self.timeouts.connect = time(),
-            "retries" => self.retries = at.count(value).or(self.retries),
-            "retry-on" => self.set_retry_on(at),
+            "timeout queue" => self.timeouts.queue = parse_timeout(),
+            "timeout check" => self.timeouts.check = parse_timeout(),
+            "timeout connect" | "contimeout" => self.timeouts.connect = parse_timeout(),
+            "retries" => self.retries = statement.count(value).or(self.retries),
+            "retry-on" => self.set_retry_on(statement),
             "option redispatch" | "redispatch" if value.is_empty() => self.redispatch = -1,
             "option redispatch" => match value.parse() {
                 Ok(interval) => self.redispatch = interval,
-                Err(_) => at.refuse("an interval such as 1 or -1", value),
+                Err(_) => statement.refuse("an interval such as 1 or -1", value),
             },
             "no option redispatch" => self.redispatch = 0,
             "option allbackups" => self.uses_all_backups = true,
             "no option allbackups" => self.uses_all_backups = false,
-            "balance" => self.balance = balance(at),
+            "balance" => self.balance = balance(statement),
             "hash-type" => self.hashing.is_consistent = value == "consistent",
-            "hash-balance-factor" => match at.count(value) {
-                Some(1..=100) => at.refuse("0 or a percentage above 100", value),
+            "hash-balance-factor" => match statement.count(value) {
+                Some(1..=100) => statement.refuse("0 or a percentage above 100", value),
                 factor => self.hashing.factor = factor.unwrap_or(self.hashing.factor),
             },
             "mode" => self.is_http = value == "http",
-            "maxconn" => self.max_connections = at.count(value).filter(|max| *max > 0),
-            "default-server" => self.default_server = self.default_server.with(at, 0),
+            "maxconn" => self.max_connections = statement.count(value).filter(|max| *max > 0),
+            "default-server" => self.default_server = self.default_server.with(statement, 0),
             "option tcp-check" => self.checks_response = false,
             "tcp-check expect" => self.checks_response = true,
             _ if (name.strip_prefix("option "))
@@ -100,12 +103,18 @@ impl Proxy {
         true
     }
 
-    fn set_retry_on(&mut self, at: Located<'_>) {
-        let has = |names| at.directive.args.iter().any(|word| is_among(word, names));
-        self.retry_on = Some(retry_on(at));
-        self.retries_resets = has("empty-response all-retryable-errors");
-        if self.retries_resets && !has("conn-failure all-retryable-errors") {
-            at.note("the simulation also retries connection failures, although conn-failure is not listed");
+    fn set_retry_on(&mut self, statement: Located<'_>) {
+        let has_condition = |names| {
+            statement
+                .directive
+                .args
+                .iter()
+                .any(|word| is_among(word, names))
+        };
+        self.retry_on = Some(retry_on(statement));
+        self.retries_resets = has_condition("empty-response all-retryable-errors");
+        if self.retries_resets && !has_condition("conn-failure all-retryable-errors") {
+            statement.note("the simulation also retries connection failures, although conn-failure is not listed");
         }
     }
 
@@ -140,23 +149,28 @@ impl Proxy {
         policy
     }
 
-    /// Sets the connect timeout, unless the pool that it needs would make the simulation less accurate.
+    /// Sets the connect timeout. This requires a connection pool, so the timeout is skipped if a pool would make the simulation less accurate.
     fn set_connect_timeout(&self, policy: &mut Policy, section: &str, notes: &Notes) {
-        let Some(connect) = self.timeouts.connect else {
+        let Some(connect_timeout) = self.timeouts.connect else {
             return;
         };
         let call = &policy.call.0;
-        // A retry that waits for the same server keeps its slot there only on a call without a pool.
-        let retries_same = call["retry"]["host"] == "same" || call["retry"]["redispatch"].is_u64();
-        let counts_slots = matches!(self.balance, Some("least-outstanding" | "two-choices"))
+        // A request that waits to retry the same server counts towards that server's load only if the call has no connection pool.
+        let retries_same_server =
+            call["retry"]["host"] == "same" || call["retry"]["redispatch"].is_u64();
+        let tracks_server_load = matches!(self.balance, Some("least-outstanding" | "two-choices"))
             || call["bulkhead"]["instance_permits"].is_array()
             || call["balance_factor"].is_number();
-        let reason = if self.timeouts.server.is_some_and(|server| server <= connect) {
+        let reason = if self
+            .timeouts
+            .server
+            .is_some_and(|server| server <= connect_timeout)
+        {
             "it is not shorter than `timeout server`"
-        } else if retries_same && counts_slots {
+        } else if retries_same_server && tracks_server_load {
             "retries stay on one server and count towards its load"
         } else {
-            return policy.set_connect_timeout(connect, self.is_http);
+            return policy.set_connect_timeout(connect_timeout, self.is_http);
         };
         let problem = format!(
             "`timeout connect` limits only the retry delay and the queue wait, because {reason}; `timeout server` ends the wait for an unreachable server"
@@ -170,7 +184,7 @@ impl Proxy {
 
     /// `maxqueue` bounds only a server's own queue, where hashed requests wait. The backend's queue is unbounded.
     fn queue_length(&self, server_options: &[Options], section: &str, notes: &Notes) -> u32 {
-        let Some(shortest) = server_options
+        let Some(lowest_limit) = server_options
             .iter()
             .map(|options| options.max_queue)
             .filter(|max| *max > 0)
@@ -184,14 +198,14 @@ impl Proxy {
         }
         if server_options
             .iter()
-            .any(|options| options.max_queue != shortest)
+            .any(|options| options.max_queue != lowest_limit)
         {
             notes.add(
                 section,
                 "the servers differ in maxqueue; the lowest value is used for all servers",
             );
         }
-        shortest.min(MAX_QUEUE)
+        lowest_limit.min(MAX_QUEUE)
     }
 
     fn set_bulkhead(
@@ -201,14 +215,14 @@ impl Proxy {
         queue: u32,
         policy: &mut Policy,
     ) {
-        let of_servers = servers.set_limits(false, policy);
+        let server_capacity = servers.set_limits(false, policy);
         let max_clients = max_clients.filter(|max| *max < UNLIMITED);
-        let Some(mut permits) = of_servers.into_iter().chain(max_clients).min() else {
+        let Some(mut permits) = server_capacity.into_iter().chain(max_clients).min() else {
             return;
         };
-        let is_sticky = of_servers.is_some() && self.is_hashed() && servers.count() > 1;
-        // An unlimited backup makes the sum unlimited, but requests still queue for the other servers.
-        let is_queued = of_servers.is_some_and(|sum| sum == permits || sum == UNLIMITED);
+        let is_sticky = server_capacity.is_some() && self.is_hashed() && servers.count() > 1;
+        // An unlimited backup server makes the total capacity unlimited, but requests still queue for the other servers.
+        let is_queued = server_capacity.is_some_and(|sum| sum == permits || sum == UNLIMITED);
         let (queue, wait) = if is_sticky || is_queued {
             (queue, self.timeouts.queue.or(self.timeouts.connect))
         } else {
@@ -216,7 +230,7 @@ impl Proxy {
             (MAX_QUEUE, None)
         };
         if is_sticky {
-            // The requests in the servers' queues count towards the total.
+            // Requests in the per-server queues also hold bulkhead permits.
             permits = max_clients.unwrap_or(UNLIMITED);
             policy.call.set("bulkhead.sticky", Some(true));
         }
@@ -241,13 +255,13 @@ impl Proxy {
 
     fn set_retries(&self, servers: &Servers, policy: &mut Policy, section: &str, notes: &Notes) {
         let retries = policy.or(self.retries, 3, "retries is 3");
-        let mut listed = self.retry_on.clone();
-        if let Some(listed) = listed.as_mut().filter(|_| !self.is_http) {
+        let mut configured_failures = self.retry_on.clone();
+        if let Some(failures) = configured_failures.as_mut().filter(|_| !self.is_http) {
             notes.add(section, "without `mode http` this section is in TCP mode, where retry-on can retry only connection failures");
-            listed.retain(|failure| *failure == "refused");
+            failures.retain(|failure| *failure == "refused");
         }
         let failures = policy.or(
-            listed,
+            configured_failures,
             vec!["refused"],
             "only connection failures are retried",
         );
@@ -268,7 +282,8 @@ impl Proxy {
         if host == "other" && interval.is_none() || !failures.contains(&"refused") {
             return call.set("retry.backoff", Some("none"));
         }
-        let delay = (self.timeouts.connect).map_or(TURN_AROUND, |time| time.min(TURN_AROUND));
+        let delay =
+            (self.timeouts.connect).map_or(MAX_RETRY_DELAY, |time| time.min(MAX_RETRY_DELAY));
         call.set("retry.backoff", Some("exponential"));
         call.set("retry.base", Some(delay));
         call.set("retry.cap", Some(delay));
@@ -295,10 +310,12 @@ impl Proxy {
             return ("any", None);
         }
         // A negative interval counts back from the last retry.
-        let from_last = retries
+        let interval_from_end = retries
             .saturating_add(1)
             .saturating_add_signed(self.redispatch);
-        let interval = u32::try_from(self.redispatch).unwrap_or(from_last).min(100);
+        let interval = u32::try_from(self.redispatch)
+            .unwrap_or(interval_from_end)
+            .min(100);
         (
             "other",
             (self.is_hashed() && interval > 1).then_some(interval),
@@ -317,8 +334,8 @@ impl Proxy {
             .map(|options| options.check)
             .find(|check| check.is_enabled)
         else {
-            let off = (!server_options.is_empty()).then_some(Value::Null);
-            return policy.call.set("health_check", off);
+            let disabled_check = (!server_options.is_empty()).then_some(Value::Null);
+            return policy.call.set("health_check", disabled_check);
         };
         if server_options.iter().any(|options| options.check != check) {
             let problem = "the servers' health checks differ; the first server's health check is used for all servers";
@@ -346,36 +363,38 @@ impl Proxy {
     }
 }
 
-fn balance(at: Located<'_>) -> Option<&'static str> {
-    let algorithm = at.directive.arg(0);
+fn balance(statement: Located<'_>) -> Option<&'static str> {
+    let algorithm = statement.directive.arg(0);
     match algorithm.split('(').next().unwrap_or_default() {
         "" | "roundrobin" | "static-rr" => Some("round-robin"),
         "leastconn" => Some("least-outstanding"),
         "random" if algorithm == "random(1)" => Some("random"),
         "random" => {
             if !matches!(algorithm, "random" | "random(2)") {
-                at.note("not modelled; the simulated load balancer always compares two instances");
+                statement.note(
+                    "not modelled; the simulated load balancer always compares two instances",
+                );
             }
             Some("two-choices")
         }
         "source" | "uri" | "url_param" | "hdr" | "hash" | "rdp-cookie" => {
-            at.note("imported as consistent hashing of the request's key");
+            statement.note("imported as consistent hashing of the request's key");
             Some("consistent-hash")
         }
         "first" | "sticky" | "log-hash" => {
-            at.not_modelled(algorithm);
+            statement.not_modelled(algorithm);
             None
         }
         _ => {
-            at.refuse("an algorithm such as roundrobin or leastconn", algorithm);
+            statement.refuse("an algorithm such as roundrobin or leastconn", algorithm);
             None
         }
     }
 }
 
-fn retry_on(at: Located<'_>) -> Vec<&'static str> {
+fn retry_on(statement: Located<'_>) -> Vec<&'static str> {
     let mut failures = Vec::new();
-    for word in &at.directive.args {
+    for word in &statement.directive.args {
         match (word.as_str(), word.parse()) {
             ("conn-failure" | "empty-response", _) => failures.push("refused"),
             ("response-timeout", _) => failures.push("timeout"),
@@ -389,9 +408,11 @@ fn retry_on(at: Located<'_>) -> Vec<&'static str> {
             }
             // Simulated responses are always well formed, and there is no early data.
             ("none" | "junk-response" | "0rtt-rejected", _) => {}
-            (_, Ok(status)) if failures_of_status(status).is_empty() => at.not_modelled(word),
+            (_, Ok(status)) if failures_of_status(status).is_empty() => {
+                statement.not_modelled(word)
+            }
             (_, Ok(status)) => failures.extend(failures_of_status(status)),
-            (_, Err(_)) => at.refuse("a condition such as conn-failure or 503", word),
+            (_, Err(_)) => statement.refuse("a condition such as conn-failure or 503", word),
         }
     }
     failures.sort_unstable();

@@ -10,11 +10,11 @@ const UNRELATED_FLAGS: &str = "ssl no-* force-* send-proxy* check-ssl check-send
     allow-0rtt tfo stick non-stick";
 
 /// Options with one value that do not affect calls.
-const UNRELATED: &str = "addr port id guid cookie verify verifyhost ca-file crl-file crt sni alpn npn proto check-sni check-alpn \
+const UNRELATED_OPTIONS: &str = "addr port id guid cookie verify verifyhost ca-file crl-file crt sni alpn npn proto check-sni check-alpn \
     check-proto ciphers ciphersuites curves ssl-min-ver ssl-max-ver resolvers resolve-* init-addr source usesrc namespace \
     proxy-v2-options socks4 ws tcp-ut log-proto";
 
-/// Options with one value that the simulation does not have.
+/// Options that take one value and that the simulation does not model.
 const NOT_MODELLED: &str = "fastinter downinter slowstart minconn observe error-limit on-error on-marked-up track agent-* \
     pool-* max-reuse redir init-state hash-key";
 
@@ -22,7 +22,7 @@ const NOT_MODELLED: &str = "fastinter downinter slowstart minconn observe error-
 pub(super) struct Options {
     pub(super) server: Server,
     pub(super) check: Check,
-    /// Zero means unlimited.
+    /// The server's `maxqueue`; zero means unlimited.
     pub(super) max_queue: u32,
 }
 
@@ -37,33 +37,40 @@ pub(super) struct Check {
 }
 
 impl Options {
-    /// These options, overridden by the arguments of a directive from the index `first` on.
-    pub(super) fn with(mut self, at: Located<'_>, first: usize) -> Self {
-        let mut words = at.directive.args.iter().skip(first).map(String::as_str);
+    /// Returns these options, overridden by the directive's arguments starting at index `first_arg`.
+    pub(super) fn with(mut self, statement: Located<'_>, first_arg: usize) -> Self {
+        let mut words = statement
+            .directive
+            .args
+            .iter()
+            .skip(first_arg)
+            .map(String::as_str);
         while let Some(key) = words.next() {
-            let mut value = || words.next().unwrap_or_default();
+            let mut next_value = || words.next().unwrap_or_default();
             match key {
                 "check" | "no-check" => self.check.is_enabled = key == "check",
                 "backup" | "no-backup" => self.server.is_backup = key == "backup",
                 "disabled" | "enabled" => self.server.is_disabled = key == "disabled",
-                "inter" => self.check.interval = super::syntax::time(at, value()),
-                "rise" => self.check.rise = at.count(value()),
-                "fall" => self.check.fall = at.count(value()),
-                "on-marked-down" => match value() {
+                "inter" => self.check.interval = super::syntax::time(statement, next_value()),
+                "rise" => self.check.rise = statement.count(next_value()),
+                "fall" => self.check.fall = statement.count(next_value()),
+                "on-marked-down" => match next_value() {
                     "shutdown-sessions" => self.check.shuts_down_sessions = true,
-                    other => at.refuse("shutdown-sessions", other),
+                    other => statement.refuse("shutdown-sessions", other),
                 },
-                "weight" => self.server.weight = at.count(value()).unwrap_or(1),
-                "maxconn" => self.server.max_connections = at.count(value()).unwrap_or(0),
-                "maxqueue" => self.max_queue = at.count(value()).unwrap_or(0),
-                "agent-check" | "strict-maxconn" => at.not_modelled(key),
-                _ if is_among(key, UNRELATED_FLAGS) => {}
-                _ if is_among(key, UNRELATED) => _ = value(),
-                _ if is_among(key, NOT_MODELLED) => {
-                    value();
-                    at.not_modelled(key);
+                "weight" => self.server.weight = statement.count(next_value()).unwrap_or(1),
+                "maxconn" => {
+                    self.server.max_connections = statement.count(next_value()).unwrap_or(0)
                 }
-                _ => at.refuse("a server option", key),
+                "maxqueue" => self.max_queue = statement.count(next_value()).unwrap_or(0),
+                "agent-check" | "strict-maxconn" => statement.not_modelled(key),
+                _ if is_among(key, UNRELATED_FLAGS) => {}
+                _ if is_among(key, UNRELATED_OPTIONS) => _ = next_value(),
+                _ if is_among(key, NOT_MODELLED) => {
+                    next_value();
+                    statement.not_modelled(key);
+                }
+                _ => statement.refuse("a server option", key),
             }
         }
         self

@@ -18,31 +18,31 @@ const PREFIXES: [&str; 8] = [
     "tcp-request",
 ];
 
-/// The directives of a text. Of each conditional block, only the `.if` line and the first branch are kept.
+/// Parses the text into directives. Only the `.if` line and the first branch of each conditional block are kept.
 pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
     let mut directives = Vec::new();
-    // The open conditional blocks, and the number of them that was open when skipping began.
-    let (mut open, mut skipped_from) = (Vec::new(), None);
+    // `skip_depth` is the nesting depth of the conditional block whose later branches are being skipped.
+    let (mut open_blocks, mut skip_depth) = (Vec::new(), None);
     for (index, line) in text.lines().enumerate() {
         let Some(directive) = directive(line, index + 1)? else {
             continue;
         };
         match directive.name.as_str() {
-            ".elif" | ".else" | ".endif" if open.is_empty() => {
+            ".elif" | ".else" | ".endif" if open_blocks.is_empty() => {
                 return Err(directive.position.refuse("a preceding .if", "none"));
             }
-            ".elif" | ".else" => skipped_from = skipped_from.or(Some(open.len())),
+            ".elif" | ".else" => skip_depth = skip_depth.or(Some(open_blocks.len())),
             ".endif" => {
-                skipped_from = skipped_from.filter(|depth| *depth < open.len());
-                open.pop();
+                skip_depth = skip_depth.filter(|depth| *depth < open_blocks.len());
+                open_blocks.pop();
             }
             name => {
-                open.extend((name == ".if").then_some(directive.position));
-                directives.extend(skipped_from.is_none().then_some(directive));
+                open_blocks.extend((name == ".if").then_some(directive.position));
+                directives.extend(skip_depth.is_none().then_some(directive));
             }
         }
     }
-    match open.pop() {
+    match open_blocks.pop() {
         Some(position) => Err(position.refuse("a matching .endif", "the end of the file")),
         None => Ok(directives),
     }
@@ -53,11 +53,11 @@ fn directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal> {
     let Some(mut name) = words.next() else {
         return Ok(None);
     };
-    while (name.rsplit(' ').next()).is_some_and(|last| PREFIXES.contains(&last))
-        && let Some(next) = words.next()
+    while (name.rsplit(' ').next()).is_some_and(|last_word| PREFIXES.contains(&last_word))
+        && let Some(next_word) = words.next()
     {
         name.push(' ');
-        name.push_str(&next);
+        name.push_str(&next_word);
     }
     let column = text.chars().take_while(|c| c.is_whitespace()).count() + 1;
     let mut directive = Directive::new(name, Position { line, column });
@@ -70,31 +70,31 @@ fn words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
     // The open quote and its column.
     let mut quote = None;
     let mut chars = text.chars().zip(1..);
-    while let Some((next, column)) = chars.next() {
-        match (next, quote) {
+    while let Some((character, column)) = chars.next() {
+        match (character, quote) {
             ('#', None) => break,
-            (_, None) if next.is_whitespace() => words.extend(word.take()),
+            (_, None) if character.is_whitespace() => words.extend(word.take()),
             ('"' | '\'', None) => {
-                quote = Some((next, column));
+                quote = Some((character, column));
                 word.get_or_insert_default();
             }
-            (_, Some((open, _))) if next == open => quote = None,
+            (_, Some((opening_quote, _))) if character == opening_quote => quote = None,
             ('\\', None | Some(('"', _))) => {
                 let escaped = chars.next().map(|(escaped, _)| escaped);
                 word.get_or_insert_default().extend(escaped);
             }
-            _ => word.get_or_insert_default().push(next),
+            _ => word.get_or_insert_default().push(character),
         }
     }
     if let Some((_, column)) = quote {
         return Err(Position { line, column }.refuse("a closing quote", "the end of the line"));
     }
     words.extend(word);
-    Ok(words.into_iter().map(with_default).collect())
+    Ok(words.into_iter().map(expand_default).collect())
 }
 
-/// The default of an environment variable that has one, such as `${RETRIES-3}`, or else the word itself.
-fn with_default(word: String) -> String {
+/// Replaces an environment variable that has a default, such as `${RETRIES-3}`, with that default. Other words are unchanged.
+fn expand_default(word: String) -> String {
     let variable = word
         .strip_prefix("${")
         .and_then(|rest| rest.strip_suffix('}'));
@@ -103,19 +103,19 @@ fn with_default(word: String) -> String {
     default.unwrap_or(word)
 }
 
-/// A time. HAProxy 2.6 ignores whatever follows the unit, so `15min` is 15 minutes and `1m30s` is one minute.
-pub(super) fn time(at: Located<'_>, text: &str) -> Option<Span> {
+/// Parses a duration. HAProxy 2.6 ignores any text after the unit, so `15min` is 15 minutes and `1m30s` is one minute.
+pub(super) fn time(statement: Located<'_>, text: &str) -> Option<Span> {
     let suffix = text.trim_start_matches(|c: char| c.is_ascii_digit());
     let mut units = ["us", "ms", "s", "m", "h", "d"].into_iter();
-    let rest = units
+    let ignored_suffix = units
         .find_map(|unit| suffix.strip_prefix(unit))
         .filter(|_| suffix != text);
-    let read = &text[..text.len() - rest.map_or(0, str::len)];
-    if read != text {
-        let (text, read) = (shorten(text), shorten(read));
-        at.note(&format!(
-            "{text} is read as {read}, because HAProxy 2.6 ignores the characters after the unit"
+    let parsed_part = &text[..text.len() - ignored_suffix.map_or(0, str::len)];
+    if parsed_part != text {
+        let (text, parsed_part) = (shorten(text), shorten(parsed_part));
+        statement.note(&format!(
+            "{text} is read as {parsed_part}, because HAProxy 2.6 ignores the characters after the unit"
         ));
     }
-    at.time(read)
+    statement.time(parsed_part)
 }

@@ -10,7 +10,7 @@ use crate::config_import::fields::{Fields, Notes};
 use crate::config_import::message::get;
 use crate::config_import::proxy::{Policy, Pool};
 
-/// Keys that identify a rule or a traffic policy given by itself.
+/// Keys that identify a standalone rule or traffic policy.
 pub(super) const KEYS: &str = "trafficPolicy subsets loadBalancer connectionPool outlierDetection retryBudget portLevelSettings";
 
 pub(super) struct Rule {
@@ -37,19 +37,19 @@ type Sections = [Option<Policy>; 4];
 
 impl Rule {
     /// Adds a later rule for the same host. Istio merges their subsets and uses the first traffic policy.
-    pub(super) fn absorb(&mut self, later: Self, notes: &Notes) {
-        notes.merge_section(&later.section, &self.section);
+    pub(super) fn absorb(&mut self, later_rule: Self, notes: &Notes) {
+        notes.merge_section(&later_rule.section, &self.section);
         if self.policy.is_none() {
-            self.policy = later.policy;
-        } else if later.policy.is_some() {
+            self.policy = later_rule.policy;
+        } else if later_rule.policy.is_some() {
             let name = &self.resource.name;
-            notes.merge_section(&later.path, &self.section);
+            notes.merge_section(&later_rule.path, &self.section);
             notes.add(
-                &later.path,
+                &later_rule.path,
                 &format!("this traffic policy is not imported, because the earlier rule \"{name}\" has the same host"),
             );
         }
-        for (name, policy) in later.subsets {
+        for (name, policy) in later_rule.subsets {
             self.subsets.entry(name).or_insert(policy);
         }
     }
@@ -68,31 +68,39 @@ impl Rule {
         let levels: Vec<_> = (self.subsets.get(subset).into_iter())
             .chain(&self.policy)
             .collect();
-        let mut variants = vec![(String::new(), self.effective(&levels, port))];
+        let mut variants = vec![(String::new(), self.effective_policy(&levels, port))];
         if port.is_none() {
             let ports: BTreeSet<_> = levels.iter().flat_map(|level| level.ports.keys()).collect();
-            let variant =
-                |port: &u32| (format!("port-{port}"), self.effective(&levels, Some(*port)));
+            let variant = |port: &u32| {
+                (
+                    format!("port-{port}"),
+                    self.effective_policy(&levels, Some(*port)),
+                )
+            };
             variants.extend(ports.into_iter().map(variant));
         }
         variants
     }
 
-    /// Takes each section from the first level that has it. Port-level settings inherit nothing.
-    fn effective(&self, levels: &[&TrafficPolicy], port: Option<u32>) -> Policy {
-        let mut chosen: [Option<&Policy>; 4] = [None; 4];
+    /// Builds the effective policy by taking each section from the most specific level (subset, then host) that has it. Port-level settings inherit
+    /// nothing.
+    fn effective_policy(&self, levels: &[&TrafficPolicy], port: Option<u32>) -> Policy {
+        let mut chosen_sections: [Option<&Policy>; 4] = [None; 4];
         for level in levels {
-            let of_port = port.and_then(|port| level.ports.get(&port));
-            for (slot, section) in chosen.iter_mut().zip(of_port.unwrap_or(&level.sections)) {
+            let port_sections = port.and_then(|port| level.ports.get(&port));
+            for (slot, section) in chosen_sections
+                .iter_mut()
+                .zip(port_sections.unwrap_or(&level.sections))
+            {
                 *slot = slot.or(section.as_ref());
             }
-            if of_port.is_some() {
+            if port_sections.is_some() {
                 break;
             }
         }
         // A fragment without a host may have its load balancer elsewhere.
-        let is_default = chosen[0].is_none() && self.host != Host::default();
-        let mut policy = if is_default {
+        let uses_default_balance = chosen_sections[0].is_none() && self.host != Host::default();
+        let mut policy = if uses_default_balance {
             default_balance()
         } else {
             Policy::default()
@@ -101,14 +109,14 @@ impl Rule {
         policy
             .sections
             .extend(levels.iter().map(|level| level.path.clone()));
-        for section in chosen.into_iter().flatten() {
+        for section in chosen_sections.into_iter().flatten() {
             policy.merge(section);
         }
         policy
     }
 }
 
-/// Reads the `spec` of a `DestinationRule`, or a traffic policy by itself.
+/// Reads the `spec` of a `DestinationRule`, or a standalone traffic policy.
 pub(super) fn read(mut spec: Fields<'_>, resource: &Resource) -> Rule {
     let host = spec.string("host");
     let selector = spec.take("workloadSelector");
@@ -159,7 +167,7 @@ fn traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
 }
 
 fn sections(mut fields: Fields<'_>) -> Sections {
-    let mut section = |key, read: fn(Fields<'_>) -> Policy| {
+    let mut read_section = |key, read: fn(Fields<'_>) -> Policy| {
         let message = fields.message(key)?;
         let path = message.section();
         let mut policy = read(message);
@@ -167,10 +175,10 @@ fn sections(mut fields: Fields<'_>) -> Sections {
         Some(policy)
     };
     let sections = [
-        section("loadBalancer", load_balancer),
-        section("connectionPool", connection_pool),
-        section("outlierDetection", outlier_detection),
-        section("retryBudget", retry_budget),
+        read_section("loadBalancer", load_balancer),
+        read_section("connectionPool", connection_pool),
+        read_section("outlierDetection", outlier_detection),
+        read_section("retryBudget", retry_budget),
     ];
     fields.finish("tls tunnel proxyProtocol", "");
     sections
@@ -198,7 +206,7 @@ fn load_balancer(mut fields: Fields<'_>) -> Policy {
 }
 
 /// Reads a number for which zero means "not set".
-fn positive(fields: &mut Fields<'_>, key: &str) -> Option<u32> {
+fn positive_uint(fields: &mut Fields<'_>, key: &str) -> Option<u32> {
     fields.uint(key).filter(|number| *number > 0)
 }
 
@@ -206,17 +214,17 @@ fn connection_pool(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
     let (mut connections, mut requests, mut pending, mut is_http2) = (None, None, None, false);
     if let Some(mut tcp) = fields.message("tcp") {
-        connections = positive(&mut tcp, "maxConnections");
+        connections = positive_uint(&mut tcp, "maxConnections");
         policy.connect_timeout = tcp.duration("connectTimeout");
         tcp.finish("tcpKeepalive idleTimeout maxConnectionDuration", "");
     }
     if let Some(mut http) = fields.message("http") {
-        requests = positive(&mut http, "http2MaxRequests");
-        pending = positive(&mut http, "http1MaxPendingRequests");
+        requests = positive_uint(&mut http, "http2MaxRequests");
+        pending = positive_uint(&mut http, "http1MaxPendingRequests");
         is_http2 = http
             .string("h2UpgradePolicy")
             .is_some_and(|mode| mode == "UPGRADE");
-        if let Some(max) = positive(&mut http, "maxRetries") {
+        if let Some(max) = positive_uint(&mut http, "maxRetries") {
             policy.set_max_retries(max);
         }
         http.finish(
@@ -248,21 +256,29 @@ fn connection_pool(mut fields: Fields<'_>) -> Policy {
 }
 
 fn outlier_detection(mut fields: Fields<'_>) -> Policy {
-    const GATEWAY: &str = "consecutiveGatewayErrors";
+    const GATEWAY_KEY: &str = "consecutiveGatewayErrors";
     let mut policy = Policy::default();
-    let errors = fields.uint("consecutive5xxErrors");
-    let errors = policy.or(errors, 5, "5 consecutive errors eject a host");
-    let gateway = positive(&mut fields, GATEWAY);
+    let error_threshold = fields.uint("consecutive5xxErrors");
+    let error_threshold = policy.or(error_threshold, 5, "5 consecutive errors eject a host");
+    let gateway_threshold = positive_uint(&mut fields, GATEWAY_KEY);
     if fields.take("consecutiveErrors").is_some() {
         fields.note(
             "consecutiveErrors",
             "deprecated, and ignored by current Istio; use consecutive5xxErrors",
         );
     }
-    if policy.set_ejection_threshold(&fields, (errors > 0).then_some(errors), (GATEWAY, gateway)) {
+    if policy.set_ejection_threshold(
+        &fields,
+        (error_threshold > 0).then_some(error_threshold),
+        (GATEWAY_KEY, gateway_threshold),
+    ) {
         policy.set_ejection_times(&mut fields, None);
         let description = "maxEjectionPercent is 10, so Istio ejects no host of a service with fewer than 10 hosts";
-        let percent = policy.or(positive(&mut fields, "maxEjectionPercent"), 10, description);
+        let percent = policy.or(
+            positive_uint(&mut fields, "maxEjectionPercent"),
+            10,
+            description,
+        );
         policy
             .call
             .set("eject.most", Some(Share(f64::from(percent) / 100.0)));
@@ -279,7 +295,7 @@ fn outlier_detection(mut fields: Fields<'_>) -> Policy {
 fn retry_budget(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
     let share = fields.percent("percent");
-    policy.set_retry_budget(share, positive(&mut fields, "minRetryConcurrency"));
+    policy.set_retry_budget(share, positive_uint(&mut fields, "minRetryConcurrency"));
     fields.finish("", "budgetInterval");
     policy
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Maximum length of a DNS name.
 const MAX_LENGTH: usize = 253;
 
-/// A Kubernetes service, or an external host or wildcard, which has no namespace.
+/// A Kubernetes service, an external host or a wildcard. Only services have a namespace.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub(super) struct Host {
     name: String,
@@ -13,7 +13,7 @@ pub(super) struct Host {
 }
 
 impl Host {
-    /// Parses a host that a resource in `namespace` names.
+    /// Parses a host name that appears in a resource of the given `namespace`.
     pub(super) fn parse(text: &str, namespace: Option<&str>) -> Self {
         let text: String = text.chars().take(MAX_LENGTH).collect();
         let (name, namespace) = match text.split('.').collect::<Vec<_>>()[..] {
@@ -29,13 +29,15 @@ impl Host {
 
     /// This host, then the wildcards that match it, the most specific first.
     pub(super) fn with_wildcards(&self) -> Vec<Self> {
-        let full = if self.name.contains('.') {
+        let full_name = if self.name.contains('.') {
             self.name.clone()
         } else {
             let namespace = self.namespace.as_deref().unwrap_or("default");
             format!("{}.{namespace}.svc.cluster.local", self.name)
         };
-        let suffixes = full.match_indices('.').map(|(at, _)| &full[at..]);
+        let suffixes = full_name
+            .match_indices('.')
+            .map(|(dot_index, _)| &full_name[dot_index..]);
         let wildcards = suffixes.chain([""]).map(|suffix| Self {
             name: format!("*{suffix}"),
             namespace: None,
@@ -44,7 +46,7 @@ impl Host {
     }
 }
 
-/// The namespaces in which a file names each service.
+/// Maps each service name to the namespaces that the file mentions it in.
 pub(super) struct Hosts(BTreeMap<String, BTreeSet<String>>);
 
 impl Hosts {
@@ -57,7 +59,7 @@ impl Hosts {
         Self(by_service)
     }
 
-    /// Gives a service without a namespace the only namespace that the file has for it, or else `default`.
+    /// Fills in a missing namespace: the service's only namespace in the file, or `default` if it has several.
     pub(super) fn resolve(&self, host: &Host) -> Host {
         let mut host = host.clone();
         if let (None, Some(namespaces)) = (&host.namespace, self.0.get(&host.name)) {
@@ -69,14 +71,14 @@ impl Hosts {
         host
     }
 
-    /// The name of a host, with its namespace if the file has the service in several.
+    /// The host's name, qualified with its namespace if the service appears in several namespaces.
     pub(super) fn name(&self, host: &Host) -> String {
-        let is_shared = self
+        let is_ambiguous = self
             .0
             .get(&host.name)
             .is_some_and(|namespaces| namespaces.len() > 1);
         match &host.namespace {
-            Some(namespace) if is_shared => format!("{}.{namespace}", host.name),
+            Some(namespace) if is_ambiguous => format!("{}.{namespace}", host.name),
             _ => host.name.clone(),
         }
     }

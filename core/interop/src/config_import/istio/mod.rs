@@ -1,4 +1,4 @@
-//! Istio: `VirtualService` and `DestinationRule` resources, and fragments of them.
+//! Imports Istio `VirtualService` and `DestinationRule` resources, and fragments of them.
 //!
 //! Routes and rules are collected separately, then joined by host, caller, subset and port.
 
@@ -51,12 +51,12 @@ fn is_networking(document: &Value) -> bool {
     group.starts_with("networking.istio.io") && !has_no_policies
 }
 
-fn unknown_kind(kind: &str) -> String {
+fn unknown_kind_note(kind: &str) -> String {
     let found = shorten(kind);
     format!("expected the kind VirtualService or DestinationRule, found \"{found}\"")
 }
 
-/// The kind of a resource. Other service meshes have a `VirtualService` too.
+/// The resource's `kind`, or `foreign` for a `VirtualService` that belongs to another service mesh.
 fn kind(document: &Value) -> &str {
     let kind = document["kind"].as_str().unwrap_or_default();
     let group = document["apiVersion"].as_str().unwrap_or("istio.io");
@@ -66,7 +66,7 @@ fn kind(document: &Value) -> &str {
     kind
 }
 
-/// The call policies by host and route.
+/// Reads the call policies, keyed by host and route.
 pub(super) fn read(
     text: &str,
     _: &ImportOptions,
@@ -104,7 +104,7 @@ pub(super) fn read(
             "" if spec.has_any("http timeout retries route") => {
                 virtual_service::read(spec, &resource, &mut routes);
             }
-            _ if is_networking(document) => notes.add(&spec.path, &unknown_kind(kind)),
+            _ if is_networking(document) => notes.add(&spec.path, &unknown_kind_note(kind)),
             _ => {}
         }
     }
@@ -127,29 +127,29 @@ fn caller(labels: &Value) -> Option<String> {
     (!name.is_empty()).then(|| shorten(&name))
 }
 
-/// A host, and the caller if a rule or route applies to only one.
-type Key = (Host, Option<String>);
+/// A host, plus the caller's name if the rule or route applies to a single caller.
+type RuleKey = (Host, Option<String>);
 
 struct Mesh {
     hosts: Hosts,
     routes: Vec<Route>,
     /// Rules by the namespace of their resource.
-    rules: BTreeMap<Key, BTreeMap<Option<String>, Rule>>,
+    rules: BTreeMap<RuleKey, BTreeMap<Option<String>, Rule>>,
 }
 
 impl Mesh {
-    fn new(mut routes: Vec<Route>, listed: Vec<Rule>, notes: &Notes) -> Self {
-        let named = routes.iter().map(|route| &route.host);
-        let hosts = Hosts::new(named.chain(listed.iter().map(|rule| &rule.host)));
+    fn new(mut routes: Vec<Route>, rule_list: Vec<Rule>, notes: &Notes) -> Self {
+        let route_hosts = routes.iter().map(|route| &route.host);
+        let hosts = Hosts::new(route_hosts.chain(rule_list.iter().map(|rule| &rule.host)));
         for route in &mut routes {
             route.host = hosts.resolve(&route.host);
         }
-        let mut rules = BTreeMap::<Key, BTreeMap<_, Rule>>::new();
-        for rule in listed {
+        let mut rules = BTreeMap::<RuleKey, BTreeMap<_, Rule>>::new();
+        for rule in rule_list {
             let key = (hosts.resolve(&rule.host), rule.caller.clone());
             let namespaces = rules.entry(key).or_default();
             match namespaces.get_mut(&rule.resource.namespace) {
-                Some(first) => first.absorb(rule, notes),
+                Some(earlier_rule) => earlier_rule.absorb(rule, notes),
                 None => drop(namespaces.insert(rule.resource.namespace.clone(), rule)),
             }
         }
@@ -161,7 +161,7 @@ impl Mesh {
     }
 
     /// The most specific rule for a route and a caller.
-    fn rule(&self, route: &Route, caller: Option<&String>) -> Option<(&Key, &Rule)> {
+    fn rule(&self, route: &Route, caller: Option<&String>) -> Option<(&RuleKey, &Rule)> {
         let hosts = route.host.with_wildcards();
         let keys = hosts
             .into_iter()
@@ -183,10 +183,10 @@ impl Mesh {
     /// The callers of each host that have their own rule but no route of their own.
     fn callers_of_shared_routes(&self) -> BTreeMap<&Host, Vec<&String>> {
         let routes = self.routes.iter();
-        let routed: BTreeSet<_> = routes.map(|route| (&route.host, &route.caller)).collect();
+        let routed_pairs: BTreeSet<_> = routes.map(|route| (&route.host, &route.caller)).collect();
         let mut callers = BTreeMap::<_, Vec<_>>::new();
         for (host, caller) in self.rules.keys() {
-            if !routed.contains(&(host, caller)) {
+            if !routed_pairs.contains(&(host, caller)) {
                 callers.entry(host).or_default().extend(caller);
             }
         }
@@ -195,22 +195,29 @@ impl Mesh {
 
     /// Joins routes and rules.
     fn entries(&self) -> Result<Vec<Entry>, Refusal> {
-        let shared = self.callers_of_shared_routes();
+        let shared_route_callers = self.callers_of_shared_routes();
         let mut entries = Vec::new();
-        let mut routed = BTreeMap::<_, BTreeSet<&str>>::new();
+        let mut routed_subsets = BTreeMap::<_, BTreeSet<&str>>::new();
         for route in &self.routes {
-            let others = shared.get(&route.host).filter(|_| route.caller.is_none());
-            let others = others.into_iter().flatten().map(|caller| Some(*caller));
-            for caller in others.chain([route.caller.as_ref()]) {
+            let other_callers = shared_route_callers
+                .get(&route.host)
+                .filter(|_| route.caller.is_none());
+            let other_callers = other_callers
+                .into_iter()
+                .flatten()
+                .map(|caller| Some(*caller));
+            for caller in other_callers.chain([route.caller.as_ref()]) {
                 let mut variants = vec![(String::new(), Policy::default())];
                 if let Some((key, rule)) = self.rule(route, caller) {
-                    let subsets = routed.entry((key, &rule.resource.namespace)).or_default();
+                    let subsets = routed_subsets
+                        .entry((key, &rule.resource.namespace))
+                        .or_default();
                     subsets.insert(&route.subset);
                     variants = rule.variants(&route.subset, route.port);
                 }
-                for (port, upstream) in variants {
+                for (port, rule_policy) in variants {
                     let mut policy = route.policy.clone();
-                    policy.merge(&upstream);
+                    policy.merge(&rule_policy);
                     entries.push(Entry {
                         callee: self.callee(&route.host, caller),
                         label: label(&[route.label(), &route.subset, &port]),
@@ -224,10 +231,10 @@ impl Mesh {
         }
         for (key, rules) in &self.rules {
             for (namespace, rule) in rules {
-                let routed = routed.get(&(key, namespace));
-                let whole_host = (routed.is_none() && !rule.has_only_subsets()).then_some("");
+                let used_subsets = routed_subsets.get(&(key, namespace));
+                let whole_host = (used_subsets.is_none() && !rule.has_only_subsets()).then_some("");
                 let is_unrouted =
-                    |subset: &&str| routed.is_none_or(|subsets| !subsets.contains(subset));
+                    |subset: &&str| used_subsets.is_none_or(|subsets| !subsets.contains(subset));
                 for subset in whole_host
                     .into_iter()
                     .chain(rule.subsets().filter(is_unrouted))

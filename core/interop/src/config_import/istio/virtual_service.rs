@@ -39,17 +39,17 @@ impl Route {
 }
 
 /// Reads the `spec` of a `VirtualService`, or a single route.
-pub(super) fn read(mut spec: Fields<'_>, resource: &Resource, into: &mut Vec<Route>) {
+pub(super) fn read(mut spec: Fields<'_>, resource: &Resource, routes: &mut Vec<Route>) {
     if spec.has_any("route timeout retries") && !spec.has_any("http hosts") {
-        read_route(&mut spec, 0, resource, into);
+        read_route(&mut spec, 0, resource, routes);
         return finish_route(spec);
     }
     for (index, mut route) in spec.messages("http").into_iter().enumerate() {
-        let first = into.len();
-        read_route(&mut route, index, resource, into);
+        let first_new_index = routes.len();
+        read_route(&mut route, index, resource, routes);
         let sections = [spec.section(), route.section()];
-        for added in &mut into[first..] {
-            added.policy.sections.extend_from_slice(&sections);
+        for new_route in &mut routes[first_new_index..] {
+            new_route.policy.sections.extend_from_slice(&sections);
         }
         finish_route(route);
     }
@@ -57,9 +57,9 @@ pub(super) fn read(mut spec: Fields<'_>, resource: &Resource, into: &mut Vec<Rou
 }
 
 /// Reads the route settings in a fragment that also has a traffic policy.
-pub(super) fn read_fragment(spec: &mut Fields<'_>, resource: &Resource, into: &mut Vec<Route>) {
+pub(super) fn read_fragment(spec: &mut Fields<'_>, resource: &Resource, routes: &mut Vec<Route>) {
     if spec.has_any("timeout retries") {
-        read_route(spec, 0, resource, into);
+        read_route(spec, 0, resource, routes);
     }
 }
 
@@ -70,7 +70,7 @@ fn finish_route(route: Fields<'_>) {
     );
 }
 
-fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: &mut Vec<Route>) {
+fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, routes: &mut Vec<Route>) {
     let name = fields.string("name").as_deref().map(shorten);
     let matches = fields.values("match");
     let destinations = fields.messages("route");
@@ -83,11 +83,11 @@ fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: 
     {
         return;
     }
-    // The route is a caller's own only if every alternative selects that caller.
+    // The route is specific to a caller only if every `match` entry selects that caller.
     let mut callers = matches
         .iter()
         .map(|matcher| get(matcher, "sourceLabels").and_then(caller));
-    let first = callers.next().flatten();
+    let first_caller = callers.next().flatten();
     let uri = matches
         .iter()
         .find_map(|matcher| matcher["uri"].as_object()?.values().find_map(Value::as_str));
@@ -100,8 +100,8 @@ fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: 
             None => format!("route-{index}"),
         },
         caller: callers
-            .all(|other| other == first)
-            .then_some(first)
+            .all(|other| other == first_caller)
+            .then_some(first_caller)
             .flatten(),
         host: Host::default(),
         subset: String::new(),
@@ -109,14 +109,14 @@ fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: 
         policy: Policy::route(timeout, retries.as_ref(), false),
     };
     if destinations.is_empty() {
-        into.push(route);
+        routes.push(route);
         return;
     }
-    for mut weighted in destinations {
-        if let Some(mut destination) = weighted.message("destination") {
+    for mut weighted_entry in destinations {
+        if let Some(mut destination) = weighted_entry.message("destination") {
             let host = destination.string("host").unwrap_or_default();
             let port = destination.message("port");
-            into.push(Route {
+            routes.push(Route {
                 host: Host::parse(&host, resource.namespace.as_deref()),
                 subset: shorten(&destination.string("subset").unwrap_or_default()),
                 port: port.and_then(|mut port| port.uint("number")),
@@ -124,7 +124,7 @@ fn read_route(fields: &mut Fields<'_>, index: usize, resource: &Resource, into: 
             });
             destination.finish("", "");
         }
-        weighted.finish("weight headers", "");
+        weighted_entry.finish("weight headers", "");
     }
 }
 
@@ -175,9 +175,9 @@ fn retries(mut fields: Fields<'_>) -> Retries {
 }
 
 /// Sets the failures to retry. Unlike Envoy, Istio accepts HTTP statuses among the conditions.
-fn set_conditions(policy: &mut Policy, fields: &Fields<'_>, list: Option<&str>) {
+fn set_conditions(policy: &mut Policy, fields: &Fields<'_>, retry_on: Option<&str>) {
     let description = "retryOn is connect-failure,refused-stream,unavailable,cancelled; Istio 1.24 and later do not retry HTTP 503";
-    let mut conditions = split(policy.or(list, DEFAULT_CONDITIONS, description));
+    let mut conditions = split(policy.or(retry_on, DEFAULT_CONDITIONS, description));
     let statuses: Vec<u64> = conditions
         .iter()
         .filter_map(|condition| condition.parse().ok())

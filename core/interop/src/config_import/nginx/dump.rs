@@ -1,4 +1,4 @@
-//! The output of `nginx -T`: the main file, then each included file once, each below a comment with its path.
+//! Parses the output of `nginx -T`, which lists the main file and then each included file. A comment with the path precedes each file.
 
 use glob::Pattern;
 use netsplit_base::params::shorten;
@@ -14,11 +14,11 @@ const MAX_DEPTH: usize = 48;
 /// Maximum size of the text that all includes expand to, in bytes.
 const MAX_BYTES: usize = 8_000_000;
 
-/// Maximum number of bytes of paths that are compared with includes.
-const MAX_COMPARED: usize = 200_000_000;
+/// Limits the work of matching `include` directives against file paths, measured in bytes compared.
+const MAX_COMPARED_BYTES: usize = 200_000_000;
 
 /// Maximum length of a path with wildcards.
-const MAX_PATTERN: usize = 255;
+const MAX_PATTERN_LENGTH: usize = 255;
 
 struct File<'a> {
     path: &'a str,
@@ -30,13 +30,13 @@ struct File<'a> {
 #[derive(Default)]
 struct Dump<'a> {
     files: Vec<File<'a>>,
-    /// The folder of the main file, where relative paths start.
+    /// The directory of the main file, against which relative paths are resolved.
     prefix: &'a str,
     expanded: usize,
     compared: usize,
 }
 
-/// The directives of a text. In a dump, each file takes the place of its `include`.
+/// Parses the text into directives. In a dump, each `include` is replaced by the directives of the included files.
 pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal> {
     let mut dump = Dump {
         files: split(text)?,
@@ -61,15 +61,15 @@ pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal
     Ok(directives)
 }
 
-/// The text before the first header, then the files.
+/// Splits a dump into files. The first entry holds any text before the first file header.
 fn split(text: &str) -> Result<Vec<File<'_>>, Refusal> {
     let mut parts = vec![("", 1, String::new())];
-    for (line, number) in text.lines().zip(1..) {
+    for (line, line_number) in text.lines().zip(1..) {
         let header = line.trim().strip_prefix("# configuration file ");
         if let Some(path) = header.and_then(|rest| rest.strip_suffix(':')) {
-            parts.push((path, number + 1, String::new()));
+            parts.push((path, line_number + 1, String::new()));
         } else if let Some((_, _, body)) = parts.last_mut() {
-            // A terminal also shows the messages on standard error.
+            // Output copied from a terminal also contains nginx's messages on standard error; skip those lines.
             body.extend([
                 if line.starts_with("nginx: ") {
                     ""
@@ -108,7 +108,7 @@ impl Dump<'_> {
                     position.refuse(&expected, "more; check whether a file includes itself")
                 );
             }
-            if self.expanded > MAX_BYTES || self.compared > MAX_COMPARED {
+            if self.expanded > MAX_BYTES || self.compared > MAX_COMPARED_BYTES {
                 return Err(position.refuse(
                     "a smaller configuration",
                     "too many includes; import a part of the file",
@@ -128,7 +128,7 @@ impl Dump<'_> {
         Ok(expanded)
     }
 
-    /// The files of an `include`, unless the input lacks them. In a dump, a wildcard may match no file.
+    /// The indices of the files that an `include` names, or `None` if the input lacks them. A wildcard may yield an empty list.
     fn included_by(&mut self, directive: &Directive) -> Option<Vec<usize>> {
         if directive.name != "include" || self.files.len() == 1 {
             return None;
@@ -150,11 +150,11 @@ impl Dump<'_> {
         self.compared += self.files.iter().map(|file| file.path.len()).sum::<usize>();
         let pattern = Pattern::new(&path)
             .ok()
-            .filter(|_| path.len() <= MAX_PATTERN)?;
+            .filter(|_| path.len() <= MAX_PATTERN_LENGTH)?;
         // `require_literal_separator` would make backtracking exponential, so the separators are counted instead.
-        let separators = path.matches('/').count();
+        let separator_count = path.matches('/').count();
         let is_match = |candidate: &str| {
-            candidate.matches('/').count() == separators && pattern.matches(candidate)
+            candidate.matches('/').count() == separator_count && pattern.matches(candidate)
         };
         Some(
             (1..self.files.len())

@@ -19,7 +19,7 @@ const CLIENT_KEYS: &str = "binary_remote_addr remote_addr remote_user realip_rem
 /// A shared memory zone.
 pub(super) struct Zone {
     key: String,
-    /// The value of a key that `map` or `geo` defines, for a request that matches no pattern. An empty key is not limited.
+    /// If `map` or `geo` defines the key, its value for a request that matches no pattern. nginx does not limit requests whose key is empty.
     default_value: Option<String>,
     is_per_user: bool,
     /// Requests per second; none for `limit_conn_zone`.
@@ -28,7 +28,7 @@ pub(super) struct Zone {
 
 pub(super) type Zones = BTreeMap<String, Zone>;
 
-/// A `limit_req` as a call's `limit`.
+/// A `limit_req` directive converted to a call's `limit` policy.
 #[derive(Clone)]
 pub(super) struct RequestLimit {
     pub(super) rate: f64,
@@ -36,25 +36,25 @@ pub(super) struct RequestLimit {
     pub(super) policy: Value,
 }
 
-fn parameter<'a>(at: Located<'a>, key: &str) -> Option<&'a str> {
-    let mut arguments = at.directive.args.iter();
+fn parameter<'a>(statement: Located<'a>, key: &str) -> Option<&'a str> {
+    let mut arguments = statement.directive.args.iter();
     arguments.find_map(|argument| argument.strip_prefix(key)?.strip_prefix('='))
 }
 
 /// Reads a `limit_req_zone` or a `limit_conn_zone`.
-pub(super) fn read_zone(at: Located<'_>, maps: &Maps, zones: &mut Zones) {
-    let zone = parameter(at, "zone").unwrap_or_default();
+pub(super) fn read_zone(statement: Located<'_>, maps: &Maps, zones: &mut Zones) {
+    let zone = parameter(statement, "zone").unwrap_or_default();
     let (name, _) = zone.split_once(':').unwrap_or((zone, ""));
-    let text = parameter(at, "rate").unwrap_or_default();
-    let (count, seconds) = match text.strip_suffix("r/m") {
+    let rate_text = parameter(statement, "rate").unwrap_or_default();
+    let (count, seconds) = match rate_text.strip_suffix("r/m") {
         Some(count) => (count, 60.0),
-        None => (text.strip_suffix("r/s").unwrap_or(text), 1.0),
+        None => (rate_text.strip_suffix("r/s").unwrap_or(rate_text), 1.0),
     };
     let count = count.parse::<u32>().ok().filter(|count| *count > 0);
-    if count.is_none() && at.directive.name == "limit_req_zone" {
-        at.refuse("a rate such as 10r/s", text);
+    if count.is_none() && statement.directive.name == "limit_req_zone" {
+        statement.refuse("a rate such as 10r/s", rate_text);
     }
-    let key = at.directive.arg(0);
+    let key = statement.directive.arg(0);
     let value = maps.default_value(key);
     let zone = Zone {
         is_per_user: identifies_client(&value)
@@ -78,22 +78,22 @@ fn identifies_client(key: &str) -> bool {
     names.any(|name| is_among(name, CLIENT_KEYS))
 }
 
-/// Says how the key of a zone is imported. Returns false if ordinary requests are exempt from the limit.
-fn report_key(at: Located<'_>, zone: &Zone) -> bool {
+/// Adds notes that explain how the zone's key is imported. Returns false if ordinary requests are exempt from the limit.
+fn report_key(statement: Located<'_>, zone: &Zone) -> bool {
     let key = &zone.key;
     match zone.default_value.as_deref() {
         Some("") if !zone.is_per_user => {
-            at.note(&format!("not imported; {key} is empty unless a request matches a pattern of its map or geo block, and nginx does not limit an empty key"));
+            statement.note(&format!("not imported; {key} is empty unless a request matches a pattern of its map or geo block, and nginx does not limit an empty key"));
             return false;
         }
-        Some(_) => at.note(&format!("the simulation limits every request, although a map or geo block may exempt some from {key} or group them differently")),
+        Some(_) => statement.note(&format!("the simulation limits every request, although a map or geo block may exempt some from {key} or group them differently")),
         None => {}
     }
     let value = zone.default_value.as_ref().unwrap_or(key);
     if zone.is_per_user {
-        at.note(&format!("nginx limits each value of {key} separately, so the limit is imported per user; the workload's `users` sets the number of clients"));
+        statement.note(&format!("nginx limits each value of {key} separately, so the limit is imported per user; the workload's `users` sets the number of clients"));
     } else if value.contains('$') && !is_among(value, CONSTANT_KEYS) {
-        at.note(&format!(
+        statement.note(&format!(
             "nginx limits each value of {key} separately; the simulation counts all requests together"
         ));
     }
@@ -101,24 +101,24 @@ fn report_key(at: Located<'_>, zone: &Zone) -> bool {
 }
 
 /// Reads a `limit_req`. The first `delay` excess requests pass at once, and the rest of the `burst` waits.
-pub(super) fn read_requests(at: Located<'_>, zones: &Zones) -> Option<RequestLimit> {
-    let name = parameter(at, "zone").unwrap_or_default();
+pub(super) fn read_requests(statement: Located<'_>, zones: &Zones) -> Option<RequestLimit> {
+    let name = parameter(statement, "zone").unwrap_or_default();
     let Some((zone, rate)) = zones.get(name).and_then(|zone| Some((zone, zone.rate?))) else {
-        at.refuse(
+        statement.refuse(
             "a zone with a rate, from a limit_req_zone in this file",
             name,
         );
         return None;
     };
-    report_key(at, zone).then_some(())?;
+    report_key(statement, zone).then_some(())?;
     let (mut burst, mut delay) = (0, 0);
-    for argument in &at.directive.args {
+    for argument in &statement.directive.args {
         match argument.split_once('=').unwrap_or((argument, "")) {
             ("zone", _) => {}
-            ("burst", value) => burst = at.count(value)?,
-            ("delay", value) => delay = at.count(value)?,
+            ("burst", value) => burst = statement.count(value)?,
+            ("delay", value) => delay = statement.count(value)?,
             ("nodelay", _) => delay = u32::MAX,
-            _ => at.refuse("zone, burst, delay or nodelay", argument),
+            _ => statement.refuse("zone, burst, delay or nodelay", argument),
         }
     }
     let delay = delay.min(burst);
@@ -141,16 +141,16 @@ pub(super) fn read_requests(at: Located<'_>, zones: &Zones) -> Option<RequestLim
 }
 
 /// Reads a `limit_conn`.
-pub(super) fn read_connections(at: Located<'_>, zones: &Zones) -> Option<u32> {
-    let name = at.directive.arg(0);
+pub(super) fn read_connections(statement: Located<'_>, zones: &Zones) -> Option<u32> {
+    let name = statement.directive.arg(0);
     let Some(zone) = zones.get(name) else {
-        at.refuse("a zone from a limit_conn_zone in this file", name);
+        statement.refuse("a zone from a limit_conn_zone in this file", name);
         return None;
     };
     if zone.is_per_user {
-        at.note("not modelled; nginx limits the connections of each client separately, and a bulkhead would limit all clients together");
+        statement.note("not modelled; nginx limits the connections of each client separately, and a bulkhead would limit all clients together");
         return None;
     }
-    report_key(at, zone).then_some(())?;
-    at.count(at.directive.arg(1))
+    report_key(statement, zone).then_some(())?;
+    statement.count(statement.directive.arg(1))
 }

@@ -1,4 +1,5 @@
-//! nginx: the output of `nginx -T`, a whole `nginx.conf`, an included file, or a fragment. Directives follow the documentation of nginx 1.22 to 1.28.
+//! Imports the output of `nginx -T`, a complete `nginx.conf`, an included file, or a fragment. Directives follow the documentation of nginx 1.22 to
+//! 1.28.
 //!
 //! Upstreams and zones are collected first, because a location may precede them. Each `proxy_pass` then yields one policy.
 
@@ -27,19 +28,19 @@ use upstream::Upstream;
 use variables::{Maps, Variables};
 
 /// Directives that identify an nginx file.
-const MARKERS: &str = "upstream proxy_pass grpc_pass fastcgi_pass uwsgi_pass scgi_pass proxy_read_timeout \
+const MARKER_DIRECTIVES: &str = "upstream proxy_pass grpc_pass fastcgi_pass uwsgi_pass scgi_pass proxy_read_timeout \
     proxy_next_upstream* limit_req limit_req_zone worker_processes server_name location";
 
 /// Blocks that inherit settings.
-const NESTED: &str = "http stream server location if limit_except";
+const NESTED_BLOCKS: &str = "http stream server location if limit_except";
 
-/// nginx fails a request that needs more internal redirects.
+/// The maximum number of internal redirects that nginx allows for one request.
 const MAX_REDIRECTS: usize = 10;
 
 const NOT_MODELLED: &str = "proxy_cache fastcgi_cache uwsgi_cache scgi_cache *_cache_use_stale *_limit_rate limit_rate* mirror \
     auth_request health_check error_page *_intercept_errors *_ignore_client_abort *_by_lua *_by_lua_block *_by_lua_file js_*";
 
-const UNRELATED: &str = "proxy_* grpc_* fastcgi_* uwsgi_* scgi_* memcached_* ssl* gzip* brotli* worker_* client_* server_* types* \
+const UNRELATED_DIRECTIVES: &str = "proxy_* grpc_* fastcgi_* uwsgi_* scgi_* memcached_* ssl* gzip* brotli* worker_* client_* server_* types* \
     open_* log_* lua_* auth_* real_ip_* sub_filter* more_* http2* http3* quic_* keepalive_* lingering_* variables_* map* geo* \
     limit_req_* limit_conn_* resolver* autoindex* charset* tcp_* sendfile* send_timeout user pid daemon env events mail \
     load_module master_process pcre_jit error_log access_log listen root alias index try_files return rewrite* set break \
@@ -55,12 +56,12 @@ pub(super) fn is_match(text: &str) -> bool {
         let mut words = statement.split_whitespace();
         words
             .next()
-            .is_some_and(|name| is_among(name, MARKERS) && !name.ends_with(':'))
+            .is_some_and(|name| is_among(name, MARKER_DIRECTIVES) && !name.ends_with(':'))
             && words.next().is_some_and(|value| value != "=")
     })
 }
 
-/// The call policies by upstream and location.
+/// Reads the call policies, keyed by upstream and location.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let directives = dump::parse(&unwrap_config_maps(text, is_match), notes)?;
     let report = Report {
@@ -80,15 +81,15 @@ pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJso
     file.maps.read(&directives);
     file.collect(&directives, settings.is_stream, &report);
     check_count(file.upstreams.len())?;
-    let mut place = Place::default();
-    place.variables.read(&directives);
-    file.read_block(&directives, settings, &place, &report)?;
+    let mut context = BlockContext::default();
+    context.variables.read(&directives);
+    file.read_block(&directives, settings, &context, &report)?;
     let entries = file.finish();
     report.finish();
     Ok(assign(entries, notes))
 }
 
-/// Only the TCP proxy has a `proxy_pass` without a scheme directly in a `server`.
+/// Whether this is a TCP proxy's `server` block. Only such a block directly contains a `proxy_pass` without a scheme.
 fn is_stream_server(server: &Directive) -> bool {
     let is_tcp =
         |directive: &Directive| directive.name == "proxy_pass" && !directive.arg(0).contains("://");
@@ -104,14 +105,14 @@ fn fallback(block: &[Directive]) -> Option<&str> {
     target.starts_with('@').then_some(target)
 }
 
-/// Puts each named location before the one that it falls back to.
-fn sort_by_fallback(named: &mut [&Directive]) {
-    let next: BTreeMap<_, _> = named
+/// Sorts named locations so that each comes before its fallback location.
+fn sort_by_fallback(named_locations: &mut [&Directive]) {
+    let fallbacks: BTreeMap<_, _> = named_locations
         .iter()
         .filter_map(|location| Some((location.arg(0), fallback(&location.block)?)))
         .collect();
-    named.sort_by_cached_key(|location| {
-        let chain = successors(next.get(location.arg(0)), |name| next.get(*name));
+    named_locations.sort_by_cached_key(|location| {
+        let chain = successors(fallbacks.get(location.arg(0)), |name| fallbacks.get(*name));
         Reverse(chain.take(MAX_REDIRECTS).count())
     });
 }
@@ -128,40 +129,41 @@ struct File {
     entries: Vec<Entry>,
     /// The host and port, or the socket, of each entry.
     addresses: Vec<String>,
-    /// By named location of the current server: the locations whose `try_files` falls back to it, with their settings.
+    /// Maps each named location of the current server to the locations whose `try_files` falls back to it, with their settings.
     referrers: BTreeMap<String, Vec<(String, Settings)>>,
     has_variable_upstream: bool,
-    /// The settings beside the upstreams of `http` and of `stream`.
+    /// The settings of the `http` and `stream` blocks that contain the upstreams, in that order.
     outer: [Settings; 2],
-    /// The last block with settings, for a fragment without `proxy_pass`.
+    /// The settings of the last block that had any. Used for a fragment without `proxy_pass`.
     fragment: Option<Settings>,
 }
 
 /// The position of a block in the file's structure.
 #[derive(Clone, Default)]
-struct Place {
+struct BlockContext {
     path: String,
     server: String,
     location: String,
     variables: Variables,
 }
 
-impl Place {
+impl BlockContext {
     fn entering(&self, block: &Directive) -> Self {
-        let mut inner = self.clone();
+        let mut child = self.clone();
         let mut name = block.name.clone();
         if name == "server" {
-            let first = |name: &str| block.block.iter().find(|directive| directive.name == name);
-            let label = first("server_name").or_else(|| first("listen"));
-            inner.server = shorten(label.map_or("", |directive| directive.arg(0)));
-            name = format!("server[{}]", inner.server);
+            let find_directive =
+                |name: &str| block.block.iter().find(|directive| directive.name == name);
+            let label = find_directive("server_name").or_else(|| find_directive("listen"));
+            child.server = shorten(label.map_or("", |directive| directive.arg(0)));
+            name = format!("server[{}]", child.server);
         } else if name == "location" {
-            inner.location = shorten(block.args.last().map_or("", String::as_str));
-            name = format!("location[{}]", inner.location);
+            child.location = shorten(block.args.last().map_or("", String::as_str));
+            name = format!("location[{}]", child.location);
         }
-        inner.variables.read(&block.block);
-        inner.path = child_path(&self.path, &name);
-        inner
+        child.variables.read(&block.block);
+        child.path = child_path(&self.path, &name);
+        child
     }
 }
 
@@ -169,7 +171,7 @@ impl File {
     /// Reads the upstreams and zones.
     fn collect(&mut self, block: &[Directive], is_stream: bool, report: &Report<'_>) {
         for directive in block {
-            let at = Located {
+            let statement = Located {
                 directive,
                 section: "",
                 report,
@@ -178,7 +180,7 @@ impl File {
                 "http" => self.collect(&directive.block, false, report),
                 "stream" => self.collect(&directive.block, true, report),
                 "limit_req_zone" | "limit_conn_zone" => {
-                    limits::read_zone(at, &self.maps, &mut self.zones);
+                    limits::read_zone(statement, &self.maps, &mut self.zones);
                 }
                 "upstream" => {
                     let name = shorten(directive.arg(0));
@@ -189,7 +191,7 @@ impl File {
                         report,
                     );
                     if self.upstreams.insert((is_stream, name), upstream).is_some() {
-                        at.note("this upstream name is repeated, which nginx rejects; the last definition is used");
+                        statement.note("this upstream name is repeated, which nginx rejects; the last definition is used");
                     }
                 }
                 _ => {}
@@ -197,35 +199,35 @@ impl File {
         }
     }
 
-    /// Reads a block. Its settings apply to all of it, whatever their order.
+    /// Reads a block. Each setting applies to the whole block, regardless of its position.
     fn read_block(
         &mut self,
         block: &[Directive],
         mut settings: Settings,
-        place: &Place,
+        context: &BlockContext,
         report: &Report<'_>,
     ) -> Result<(), Refusal> {
-        let (mut passes, mut is_configured) = (Vec::new(), false);
+        let (mut pass_directives, mut is_configured) = (Vec::new(), false);
         for directive in block {
-            let at = Located {
+            let statement = Located {
                 directive,
-                section: &place.path,
+                section: &context.path,
                 report,
             };
             let name = directive.name.as_str();
             if let Some((module, "pass")) = module_of(name) {
-                passes.push((module, at));
-            } else if settings.apply(at, &self.zones) {
+                pass_directives.push((module, statement));
+            } else if settings.apply(statement, &self.zones) {
                 is_configured = true;
             } else if name == "include" && !directive.arg(0).ends_with("mime.types") {
                 let file = shorten(directive.arg(0));
-                at.note(&format!(
+                statement.note(&format!(
                     "the included file {file} is not read; to include it, import the output of `nginx -T`"
                 ));
-            } else if !is_among(name, NESTED)
+            } else if !is_among(name, NESTED_BLOCKS)
                 && !is_among(name, "upstream include limit_req_zone limit_conn_zone")
             {
-                at.skip(UNRELATED, NOT_MODELLED);
+                statement.skip(UNRELATED_DIRECTIVES, NOT_MODELLED);
             }
         }
         if is_configured {
@@ -234,14 +236,14 @@ impl File {
         if block.iter().any(|directive| directive.name == "upstream") {
             self.outer[usize::from(settings.is_stream)] = settings.clone();
         }
-        if passes.is_empty() {
-            self.add_referrer(block, &settings, place, report);
+        if pass_directives.is_empty() {
+            self.add_referrer(block, &settings, context, report);
         }
-        for (module, at) in passes {
-            self.add_pass(at, module, &settings, place);
+        for (module, statement) in pass_directives {
+            self.add_pass(statement, module, &settings, context);
             check_count(self.entries.len())?;
         }
-        self.read_nested(block, &settings, place, report)
+        self.read_nested(block, &settings, context, report)
     }
 
     /// Reads the blocks inside a block. Named locations come last, after the locations that refer to them.
@@ -249,82 +251,89 @@ impl File {
         &mut self,
         block: &[Directive],
         settings: &Settings,
-        place: &Place,
+        context: &BlockContext,
         report: &Report<'_>,
     ) -> Result<(), Refusal> {
         let blocks = block
             .iter()
-            .filter(|directive| is_among(&directive.name, NESTED));
-        let (mut named, others): (Vec<_>, Vec<_>) =
+            .filter(|directive| is_among(&directive.name, NESTED_BLOCKS));
+        let (mut named_locations, other_blocks): (Vec<_>, Vec<_>) =
             blocks.partition(|directive| directive.arg(0).starts_with('@'));
-        sort_by_fallback(&mut named);
-        for nested in others.into_iter().chain(named) {
-            let place = place.entering(nested);
-            let mut inner = settings.entering(report.notes.section(&place.path));
-            inner.is_stream |= nested.name == "stream";
+        sort_by_fallback(&mut named_locations);
+        for nested in other_blocks.into_iter().chain(named_locations) {
+            let context = context.entering(nested);
+            let mut nested_settings = settings.entering(report.notes.section(&context.path));
+            nested_settings.is_stream |= nested.name == "stream";
             if nested.name == "server" {
                 self.referrers.clear();
             }
-            self.read_block(&nested.block, inner, &place, report)?;
+            self.read_block(&nested.block, nested_settings, &context, report)?;
         }
         Ok(())
     }
 
-    /// Notes a block that hands its requests to another location. Its limits apply first.
+    /// Records a block that redirects its requests to another location. The redirecting block's limits apply first.
     fn add_referrer(
         &mut self,
         block: &[Directive],
         settings: &Settings,
-        place: &Place,
+        context: &BlockContext,
         report: &Report<'_>,
     ) {
         if let Some(target) = fallback(block) {
-            let routes = self.routes(settings, place);
-            // Moving the referrers on keeps a cycle of named locations from multiplying them.
-            self.referrers.remove(&place.location);
+            let routes = self.routes(settings, context);
+            // Move the referrers to the target instead of copying them, so that a cycle of named locations cannot multiply them.
+            self.referrers.remove(&context.location);
             return self
                 .referrers
                 .entry(shorten(target))
                 .or_default()
                 .extend(routes);
         }
-        let has = |names| {
+        let find_any = |names| {
             block
                 .iter()
                 .find(|directive| is_among(&directive.name, names))
         };
-        if let Some(directive) = has("limit_req limit_conn")
-            && !place.location.is_empty()
-            && has("try_files rewrite error_page index").is_some()
+        if let Some(directive) = find_any("limit_req limit_conn")
+            && !context.location.is_empty()
+            && find_any("try_files rewrite error_page index").is_some()
         {
             // The note has no section, because any other location may be the target.
-            let at = Located {
+            let statement = Located {
                 directive,
                 section: "",
                 report,
             };
-            at.note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", place.location));
+            statement.note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", context.location));
         }
     }
 
-    /// The locations through which requests reach a block, each with the settings that apply on the way.
-    fn routes(&self, settings: &Settings, place: &Place) -> Vec<(String, Settings)> {
-        let through = |(label, first): &(String, Settings)| (label.clone(), settings.after(first));
-        match self.referrers.get(&place.location) {
-            Some(referrers) => referrers.iter().map(through).collect(),
-            None => vec![(place.location.clone(), settings.clone())],
+    /// The locations through which requests reach a block, each with the combined settings for that route.
+    fn routes(&self, settings: &Settings, context: &BlockContext) -> Vec<(String, Settings)> {
+        let route_via =
+            |(label, referrer): &(String, Settings)| (label.clone(), settings.after(referrer));
+        match self.referrers.get(&context.location) {
+            Some(referrers) => referrers.iter().map(route_via).collect(),
+            None => vec![(context.location.clone(), settings.clone())],
         }
     }
 
-    fn add_pass(&mut self, at: Located<'_>, module: usize, settings: &Settings, place: &Place) {
-        let url = place.variables.substitute(at.directive.arg(0));
-        if let Some(extra) = at.directive.args.get(1) {
-            at.refuse("\";\" after the address", extra);
+    fn add_pass(
+        &mut self,
+        statement: Located<'_>,
+        module: usize,
+        settings: &Settings,
+        context: &BlockContext,
+    ) {
+        let url = context.variables.substitute(statement.directive.arg(0));
+        if let Some(extra) = statement.directive.args.get(1) {
+            statement.refuse("\";\" after the address", extra);
         }
         let address = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest);
         let host = match address.split(['/', ':', '$']).next() {
             Some("") | None => {
-                at.note("the variable has no constant value, so the upstream is unknown");
+                statement.note("the variable has no constant value, so the upstream is unknown");
                 self.has_variable_upstream = true;
                 "variable"
             }
@@ -336,20 +345,20 @@ impl File {
         };
         let address = shorten(&address[..end.unwrap_or(address.len())]);
         let key = (settings.is_stream, shorten(host));
-        for (label, settings) in self.routes(settings, place) {
+        for (label, settings) in self.routes(settings, context) {
             self.addresses.push(address.clone());
             self.entries.push(Entry {
                 callee: key.1.clone(),
                 label,
-                scope: place.server.clone(),
-                aliases: vec![place.location.clone()],
+                scope: context.server.clone(),
+                aliases: vec![context.location.clone()],
                 policy: settings.policy(module, self.upstreams.get(&key)),
             });
         }
         self.used.insert(key);
     }
 
-    /// Names the callees that share a host after their addresses.
+    /// Renames callees that share a host name, using their full addresses to distinguish them.
     fn separate_ports(&mut self) {
         let mut by_host = BTreeMap::<_, BTreeSet<_>>::new();
         for (entry, address) in self.entries.iter().zip(&self.addresses) {
@@ -365,10 +374,10 @@ impl File {
         }
     }
 
-    /// The policies of the locations, then those of the upstreams that no location uses.
+    /// Returns the policies of all locations, followed by the policies of the upstreams that no location uses.
     fn finish(mut self) -> Vec<Entry> {
         self.separate_ports();
-        let unrouted = |callee: &str, policy| Entry {
+        let unrouted_entry = |callee: &str, policy| Entry {
             callee: callee.to_owned(),
             label: String::new(),
             scope: String::new(),
@@ -378,16 +387,20 @@ impl File {
         let fragment = self.fragment.filter(|_| self.entries.is_empty());
         for (key, upstream) in &self.upstreams {
             if !self.used.contains(key) {
-                let outer = &self.outer[usize::from(key.0)];
-                let mut policy = fragment.as_ref().unwrap_or(outer).policy(0, Some(upstream));
+                let outer_settings = &self.outer[usize::from(key.0)];
+                let mut policy = fragment
+                    .as_ref()
+                    .unwrap_or(outer_settings)
+                    .policy(0, Some(upstream));
                 if self.has_variable_upstream {
                     policy.defaults.push("no location's settings are applied, although a variable may select this upstream");
                 }
-                self.entries.push(unrouted(&key.1, policy));
+                self.entries.push(unrouted_entry(&key.1, policy));
             }
         }
         if let Some(settings) = fragment.filter(|_| self.entries.is_empty()) {
-            self.entries.push(unrouted("", settings.policy(0, None)));
+            self.entries
+                .push(unrouted_entry("", settings.policy(0, None)));
         }
         self.entries
     }

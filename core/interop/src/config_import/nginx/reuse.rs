@@ -8,16 +8,16 @@ pub(super) struct Reuse {
     is_persistent: Option<bool>,
     /// The `Connection` header in lower case, if it is set.
     header: Option<String>,
-    /// Whether the current block has a `proxy_set_header`, which discards all inherited ones.
+    /// Whether the current block has a `proxy_set_header`, which discards all inherited headers.
     pub(super) sets_headers: bool,
     fastcgi_keep_conn: bool,
 }
 
 impl Reuse {
     /// Applies `proxy_http_version`, `fastcgi_keep_conn` or `proxy_set_header Connection`. Returns false for any other directive.
-    pub(super) fn apply(&mut self, at: Located<'_>) -> bool {
-        let value = at.directive.arg(0);
-        match at.directive.name.as_str() {
+    pub(super) fn apply(&mut self, statement: Located<'_>) -> bool {
+        let value = statement.directive.arg(0);
+        match statement.directive.name.as_str() {
             "proxy_http_version" => self.is_persistent = Some(value != "1.0"),
             "fastcgi_keep_conn" => self.fastcgi_keep_conn = value == "on",
             "proxy_set_header" => {
@@ -27,9 +27,11 @@ impl Reuse {
                 if !value.eq_ignore_ascii_case("connection") {
                     return false;
                 }
-                let header = self.header.insert(at.directive.arg(1).to_lowercase());
+                let header = self
+                    .header
+                    .insert(statement.directive.arg(1).to_lowercase());
                 if header.contains('$') {
-                    at.note("the Connection header is a variable, which is taken to keep the connection open; if it is `close`, set `connections.reuse: false`");
+                    statement.note("the Connection header is a variable, which is taken to keep the connection open; if it is `close`, set `connections.reuse: false`");
                 }
             }
             _ => return false,

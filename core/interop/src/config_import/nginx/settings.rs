@@ -1,4 +1,4 @@
-//! The settings that nginx's `http`, `server` and `location` blocks inherit, and the call policies that they amount to.
+//! Converts the inheritable settings of nginx's `http`, `server` and `location` blocks into call policies.
 
 use netsplit_base::time::Span;
 use serde_json::Value;
@@ -17,7 +17,7 @@ const MODULES: [&str; 6] = ["proxy", "grpc", "fastcgi", "uwsgi", "scgi", "memcac
 const STATUSES: [u64; 7] = [403, 404, 429, 500, 502, 503, 504];
 
 /// The default of `proxy_connect_timeout`.
-const CONNECT_TIMEOUT: Span = Span::from_millis(60_000);
+const DEFAULT_CONNECT_TIMEOUT: Span = Span::from_millis(60_000);
 
 /// Maximum number of attempts that a call may have.
 const MAX_ATTEMPTS: u32 = 100;
@@ -28,7 +28,7 @@ pub(super) struct Settings {
     reuse: Reuse,
     request_limit: Option<RequestLimit>,
     connection_limit: Option<u32>,
-    /// `limit_req_dry_run` and `limit_conn_dry_run`.
+    /// The values of `limit_req_dry_run` and `limit_conn_dry_run`, in that order.
     is_dry_run: [bool; 2],
     /// Whether the current block has its own `limit_req` and `limit_conn`, which replace the inherited ones.
     has_own_limit: [bool; 2],
@@ -63,44 +63,47 @@ pub(super) fn module_of(name: &str) -> Option<(usize, &str)> {
 impl Settings {
     /// The settings that a nested block starts with.
     pub(super) fn entering(&self, section: String) -> Self {
-        let mut inner = self.clone();
-        inner.has_own_limit = [false; 2];
-        inner.reuse.sets_headers = false;
-        inner.sections.push(section);
-        inner
+        let mut child = self.clone();
+        child.has_own_limit = [false; 2];
+        child.reuse.sets_headers = false;
+        child.sections.push(section);
+        child
     }
 
-    /// These settings for a request that has passed through the location `first`. nginx applies each kind of limit once per request.
-    pub(super) fn after(&self, first: &Self) -> Self {
-        let mut both = self.clone();
-        both.sections.extend_from_slice(&first.sections);
-        if first.request_limit.is_some() {
-            both.request_limit.clone_from(&first.request_limit);
-            both.is_dry_run[0] = first.is_dry_run[0];
+    /// Returns the settings for a request that first passed through the location `referrer`. nginx applies each kind of limit once per request.
+    pub(super) fn after(&self, referrer: &Self) -> Self {
+        let mut combined = self.clone();
+        combined.sections.extend_from_slice(&referrer.sections);
+        if referrer.request_limit.is_some() {
+            combined.request_limit.clone_from(&referrer.request_limit);
+            combined.is_dry_run[0] = referrer.is_dry_run[0];
         }
-        if first.connection_limit.is_some() {
-            both.connection_limit = first.connection_limit;
-            both.is_dry_run[1] = first.is_dry_run[1];
+        if referrer.connection_limit.is_some() {
+            combined.connection_limit = referrer.connection_limit;
+            combined.is_dry_run[1] = referrer.is_dry_run[1];
         }
-        both
+        combined
     }
 
     /// Applies a timeout, retry, limit or connection reuse directive. Returns false for any other directive.
-    pub(super) fn apply(&mut self, at: Located<'_>, zones: &Zones) -> bool {
-        let (name, value) = (at.directive.name.as_str(), at.directive.arg(0));
-        if self.reuse.apply(at) {
+    pub(super) fn apply(&mut self, statement: Located<'_>, zones: &Zones) -> bool {
+        let (name, value) = (
+            statement.directive.name.as_str(),
+            statement.directive.arg(0),
+        );
+        if self.reuse.apply(statement) {
             return true;
         }
         if let Some((index, rest)) = module_of(name) {
-            return self.modules[index].apply(at, rest);
+            return self.modules[index].apply(statement, rest);
         }
         match name {
-            "limit_req" => self.add_request_limit(at, zones),
+            "limit_req" => self.add_request_limit(statement, zones),
             "limit_conn" => {
-                let is_second = std::mem::replace(&mut self.has_own_limit[1], true);
-                let earlier = self.connection_limit.filter(|_| is_second);
-                let limit = limits::read_connections(at, zones);
-                self.connection_limit = earlier.into_iter().chain(limit).min();
+                let is_repeated = std::mem::replace(&mut self.has_own_limit[1], true);
+                let previous_limit = self.connection_limit.filter(|_| is_repeated);
+                let limit = limits::read_connections(statement, zones);
+                self.connection_limit = previous_limit.into_iter().chain(limit).min();
             }
             "limit_req_dry_run" => self.is_dry_run[0] = value == "on",
             "limit_conn_dry_run" => self.is_dry_run[1] = value == "on",
@@ -109,13 +112,15 @@ impl Settings {
         true
     }
 
-    fn add_request_limit(&mut self, at: Located<'_>, zones: &Zones) {
-        let is_second = std::mem::replace(&mut self.has_own_limit[0], true);
-        if is_second {
-            at.note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used, preferring one that all clients share");
+    fn add_request_limit(&mut self, statement: Located<'_>, zones: &Zones) {
+        let is_repeated = std::mem::replace(&mut self.has_own_limit[0], true);
+        if is_repeated {
+            statement.note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used, preferring one that all clients share");
         }
-        let earlier = self.request_limit.take().filter(|_| is_second);
-        let candidates = earlier.into_iter().chain(limits::read_requests(at, zones));
+        let previous_limit = self.request_limit.take().filter(|_| is_repeated);
+        let candidates = previous_limit
+            .into_iter()
+            .chain(limits::read_requests(statement, zones));
         self.request_limit = candidates.min_by(|left, right| {
             left.is_per_user
                 .cmp(&right.is_per_user)
@@ -138,32 +143,35 @@ impl Settings {
         let default = Span::from_millis(seconds * 1000);
         let timeout = policy.or(module.read_timeout, default, description);
         policy.call.set("timeout", Some(timeout));
-        let reuses = self
+        let reuse_setting = self
             .reuse
             .of(name, upstream.and_then(|upstream| upstream.keepalive));
-        let is_closed = reuses == Some(false) && !self.is_stream;
-        let reuses = !self.is_stream && upstream.is_some() && policy.or(reuses, true, "connections are reused, as since nginx 1.29.7 (for an older version, set `connections.reuse: false`)");
-        if module.connect_timeout.is_some() || is_closed || timeout > CONNECT_TIMEOUT {
-            let connect = policy.or(
+        let closes_connections = reuse_setting == Some(false) && !self.is_stream;
+        let reuses_connections = !self.is_stream && upstream.is_some() && policy.or(reuse_setting, true, "connections are reused, as since nginx 1.29.7 (for an older version, set `connections.reuse: false`)");
+        if module.connect_timeout.is_some()
+            || closes_connections
+            || timeout > DEFAULT_CONNECT_TIMEOUT
+        {
+            let connect_timeout = policy.or(
                 module.connect_timeout,
-                CONNECT_TIMEOUT,
+                DEFAULT_CONNECT_TIMEOUT,
                 "the connect timeout is 60s",
             );
-            policy.set_connect_timeout(connect, reuses);
-        } else if timeout < CONNECT_TIMEOUT {
+            policy.set_connect_timeout(connect_timeout, reuses_connections);
+        } else if timeout < DEFAULT_CONNECT_TIMEOUT {
             let description = "the connect timeout of 60s is not imported, so the read timeout also ends the wait for an unreachable server";
             policy.defaults.push(description);
         }
-        let servers = upstream
+        let server_count = upstream
             .map(|upstream| upstream.servers)
             .filter(|count| *count > 0);
-        self.set_retries(module, servers, timeout, &mut policy);
+        self.set_retries(module, server_count, timeout, &mut policy);
         if let Some(limit) = self.request_limit.as_ref().filter(|_| !self.is_dry_run[0]) {
             policy.call.set("limit", Some(limit.policy.clone()));
         }
-        let of_location = self.connection_limit.filter(|_| !self.is_dry_run[1]);
-        let of_servers = upstream.and_then(|upstream| upstream.max_connections);
-        if let Some(permits) = of_location.into_iter().chain(of_servers).min() {
+        let location_limit = self.connection_limit.filter(|_| !self.is_dry_run[1]);
+        let server_limit = upstream.and_then(|upstream| upstream.max_connections);
+        if let Some(permits) = location_limit.into_iter().chain(server_limit).min() {
             policy.call.set("bulkhead.permits", Some(permits));
             policy.call.set("bulkhead.queue", Some(0));
         }
@@ -173,13 +181,13 @@ impl Settings {
     fn set_retries(
         &self,
         module: &Module,
-        servers: Option<u32>,
+        server_count: Option<u32>,
         timeout: Span,
         policy: &mut Policy,
     ) {
         let tries = Some(module.tries).filter(|tries| *tries > 0);
-        let attempts = servers.into_iter().chain(tries).min();
-        if servers.is_none() {
+        let attempts = server_count.into_iter().chain(tries).min();
+        if server_count.is_none() {
             let description =
                 "no upstream block lists the servers, so their number and max_fails are unknown";
             policy.defaults.push(description);
@@ -187,19 +195,21 @@ impl Settings {
                 return;
             }
         }
-        let mut always = vec!["refused"];
-        always.extend((!self.is_stream).then_some("timeout"));
+        let mut counted_failures = vec!["refused"];
+        counted_failures.extend((!self.is_stream).then_some("timeout"));
         let default = Conditions {
-            failures: always.clone(),
+            failures: counted_failures.clone(),
             non_idempotent: self.is_stream,
         };
         let description = "errors and timeouts are retried on the next server";
         let conditions = policy.or(module.conditions.clone(), default, description);
         if policy.call.0["eject"].is_object() {
-            let listed = conditions.failures.iter().copied();
-            always.extend(listed.filter(|failure| !matches!(*failure, "forbidden" | "not found")));
-            policy.call.failures("eject.on", &always);
-            let has_status = always
+            let retried_failures = conditions.failures.iter().copied();
+            counted_failures.extend(
+                retried_failures.filter(|failure| !matches!(*failure, "forbidden" | "not found")),
+            );
+            policy.call.failures("eject.on", &counted_failures);
+            let has_status = counted_failures
                 .iter()
                 .any(|failure| !matches!(*failure, "refused" | "timeout"));
             policy
@@ -209,9 +219,10 @@ impl Settings {
         if conditions.failures.is_empty() || attempts == Some(1) {
             return policy.call.set("retry.attempts", Some(1));
         }
-        let retries = |failure| conditions.failures.contains(&failure);
-        let differs = !self.is_stream && retries("refused") != retries("timeout");
-        if differs && policy.call.0["connections"].is_object() {
+        let is_retried = |failure| conditions.failures.contains(&failure);
+        let distinguishes_timeouts =
+            !self.is_stream && is_retried("refused") != is_retried("timeout");
+        if distinguishes_timeouts && policy.call.0["connections"].is_object() {
             let description =
                 "a connect timeout is retried like an error, although nginx treats it as a timeout";
             policy.defaults.push(description);
@@ -227,9 +238,9 @@ impl Settings {
         call.set("retry.idempotent_only", Some(!conditions.non_idempotent));
         call.set("retry.retry_after", Some(false));
         if module.retry_timeout > Span::ZERO {
-            // nginx starts no attempt after this time, but lets the one in flight finish.
-            let timeouts = module.retry_timeout.0.div_ceil(timeout.0.max(1));
-            call.set("deadline", Some(timeout * timeouts));
+            // nginx starts no attempt after `retry_timeout`, but lets the attempt in flight finish.
+            let timeout_count = module.retry_timeout.0.div_ceil(timeout.0.max(1));
+            call.set("deadline", Some(timeout * timeout_count));
         } else {
             call.set("deadline", Some(Value::Null));
         }
@@ -237,23 +248,28 @@ impl Settings {
 }
 
 impl Module {
-    fn apply(&mut self, at: Located<'_>, name: &str) -> bool {
-        let value = at.directive.arg(0);
-        if let Some(extra) = at.directive.args.get(1)
+    fn apply(&mut self, statement: Located<'_>, name: &str) -> bool {
+        let value = statement.directive.arg(0);
+        if let Some(extra) = statement.directive.args.get(1)
             && (name.ends_with("timeout") || name.ends_with("tries"))
         {
-            at.refuse("\";\" after one value", extra);
+            statement.refuse("\";\" after one value", extra);
         }
         match name {
-            "read_timeout" | "timeout" => self.read_timeout = at.time(value).or(self.read_timeout),
-            "next_upstream" => self.conditions = Some(conditions(at)),
-            "next_upstream_tries" => self.tries = at.count(value).unwrap_or(self.tries),
-            "next_upstream_timeout" => {
-                self.retry_timeout = at.time(value).unwrap_or(self.retry_timeout);
+            "read_timeout" | "timeout" => {
+                self.read_timeout = statement.time(value).or(self.read_timeout)
             }
-            "connect_timeout" => self.connect_timeout = at.time(value).or(self.connect_timeout),
+            "next_upstream" => self.conditions = Some(conditions(statement)),
+            "next_upstream_tries" => self.tries = statement.count(value).unwrap_or(self.tries),
+            "next_upstream_timeout" => {
+                self.retry_timeout = statement.time(value).unwrap_or(self.retry_timeout);
+            }
+            "connect_timeout" => {
+                self.connect_timeout = statement.time(value).or(self.connect_timeout)
+            }
             "send_timeout" => {
-                at.note("not modelled; the simulation applies the read timeout to sending too");
+                statement
+                    .note("not modelled; the simulation applies the read timeout to sending too");
             }
             _ => return false,
         }
@@ -261,9 +277,9 @@ impl Module {
     }
 }
 
-fn conditions(at: Located<'_>) -> Conditions {
+fn conditions(statement: Located<'_>) -> Conditions {
     let mut conditions = Conditions::default();
-    for word in &at.directive.args {
+    for word in &statement.directive.args {
         let status = word
             .strip_prefix("http_")
             .and_then(|code| code.parse().ok());
@@ -284,7 +300,7 @@ fn conditions(at: Located<'_>) -> Conditions {
             ("invalid_header" | "invalid_response", _) => &[],
             (_, Some(status)) if STATUSES.contains(&status) => failures_of_status(status),
             _ => {
-                at.refuse("a condition such as error, timeout or http_503", word);
+                statement.refuse("a condition such as error, timeout or http_503", word);
                 &[]
             }
         };

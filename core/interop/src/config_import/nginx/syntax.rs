@@ -13,7 +13,7 @@ const MAX_DEPTH: usize = 32;
 
 const END_OF_FILE: &str = "the end of the file";
 
-/// The top-level directives of a text that starts at this line of the input.
+/// Parses the top-level directives of `text`, which starts at line number `line` of the input.
 pub(super) fn parse(text: &str, line: usize) -> Result<Vec<Directive>, Refusal> {
     let mut parser = Parser {
         chars: text.chars().peekable(),
@@ -54,13 +54,17 @@ impl Parser<'_> {
         }
     }
 
-    /// The directives up to the end of the block that starts at `opened`, or up to the end of the file.
-    fn block(&mut self, opened: Option<Position>, depth: usize) -> Result<Vec<Directive>, Refusal> {
+    /// Parses directives up to the end of the block that starts at `block_start`, or up to the end of the file.
+    fn block(
+        &mut self,
+        block_start: Option<Position>,
+        depth: usize,
+    ) -> Result<Vec<Directive>, Refusal> {
         let mut directives = Vec::new();
         loop {
-            match (self.peek_token(), opened) {
+            match (self.peek_token(), block_start) {
                 (None, None) => return Ok(directives),
-                (None, Some(opened)) => return Err(unclosed(opened)),
+                (None, Some(start)) => return Err(unclosed_block_error(start)),
                 (Some('}'), Some(_)) => {
                     self.advance();
                     return Ok(directives);
@@ -76,7 +80,7 @@ impl Parser<'_> {
     fn directive(&mut self, depth: usize) -> Result<Directive, Refusal> {
         let position = self.position;
         let mut directive = Directive::new(self.word()?, position);
-        let end = loop {
+        let terminator = loop {
             match self.peek_token() {
                 Some(end @ (';' | '{')) => break end,
                 found @ (None | Some('}')) => {
@@ -87,11 +91,12 @@ impl Parser<'_> {
             }
         };
         self.advance();
-        if end == '{' && directive.name.ends_with("_by_lua_block") {
-            self.skip_lua().ok_or_else(|| unclosed(position))?;
-        } else if end == '{' && depth == MAX_DEPTH {
+        if terminator == '{' && directive.name.ends_with("_by_lua_block") {
+            self.skip_lua()
+                .ok_or_else(|| unclosed_block_error(position))?;
+        } else if terminator == '{' && depth == MAX_DEPTH {
             return Err(position.refuse(&format!("at most {MAX_DEPTH} nested blocks"), "more"));
-        } else if end == '{' {
+        } else if terminator == '{' {
             directive.block = self.block(Some(position), depth + 1)?;
         }
         Ok(directive)
@@ -101,12 +106,12 @@ impl Parser<'_> {
         let start = self.position;
         if let Some(quote @ ('"' | '\'')) = self.chars.peek().copied() {
             self.advance();
-            let word = self.quoted(quote);
+            let word = self.read_quoted(quote);
             return word.ok_or_else(|| start.refuse("a closing quote", END_OF_FILE));
         }
         let mut word = String::new();
         while let Some(&next) = self.chars.peek() {
-            // The brace of `${name}` opens no block.
+            // The brace in `${name}` does not open a block.
             if next.is_whitespace() || next == ';' || next == '{' && !word.ends_with('$') {
                 break;
             }
@@ -118,8 +123,8 @@ impl Parser<'_> {
         Ok(word)
     }
 
-    /// The text up to the closing quote.
-    fn quoted(&mut self, quote: char) -> Option<String> {
+    /// Reads the text up to the closing quote.
+    fn read_quoted(&mut self, quote: char) -> Option<String> {
         let mut word = String::new();
         loop {
             match self.advance()? {
@@ -137,7 +142,7 @@ impl Parser<'_> {
             match self.advance()? {
                 '{' => depth += 1,
                 '}' => depth -= 1,
-                quote @ ('"' | '\'') => _ = self.quoted(quote)?,
+                quote @ ('"' | '\'') => _ = self.read_quoted(quote)?,
                 '-' if self.chars.peek() == Some(&'-') => self.skip_line(),
                 '[' if self.chars.peek() == Some(&'[') => {
                     while self.advance()? != ']' || self.chars.peek() != Some(&']') {}
@@ -149,6 +154,6 @@ impl Parser<'_> {
     }
 }
 
-fn unclosed(opened: Position) -> Refusal {
-    opened.refuse("\"}\" to close this block", END_OF_FILE)
+fn unclosed_block_error(block_start: Position) -> Refusal {
+    block_start.refuse("\"}\" to close this block", END_OF_FILE)
 }

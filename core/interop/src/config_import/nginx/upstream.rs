@@ -18,7 +18,7 @@ pub(super) struct Upstream {
     pub(super) keepalive: Option<bool>,
 }
 
-/// `max_fails` and `fail_timeout`.
+/// A server's `max_fails` and `fail_timeout` parameters.
 #[derive(Clone, Copy, PartialEq, Default)]
 struct FailureLimit {
     count: Option<u32>,
@@ -36,24 +36,24 @@ pub(super) fn read(
     policy.sections.push(report.notes.section(section));
     let (mut peers, mut balance) = (Vec::new(), "round-robin");
     for directive in block {
-        let at = Located {
+        let statement = Located {
             directive,
             section,
             report,
         };
         match directive.name.as_str() {
-            "server" => peers.push(server(at)),
+            "server" => peers.push(server(statement)),
             "least_conn" => balance = "least-outstanding",
             "random" if directive.arg(0) == "two" => balance = "two-choices",
             "random" => balance = "random",
             "hash" | "ip_hash" => {
-                at.note("imported as consistent hashing of the request's key");
+                statement.note("imported as consistent hashing of the request's key");
                 balance = "consistent-hash";
             }
-            "keepalive" => at.note(
+            "keepalive" => statement.note(
                 "not modelled as a limit on idle connections; an imported connection pool reuses all its connections",
             ),
-            _ => at.skip(
+            _ => statement.skip(
                 "zone resolver resolver_timeout state ntlm",
                 "keepalive_* least_time queue sticky include fair check check_* balancer_by_lua*",
             ),
@@ -64,34 +64,30 @@ pub(super) fn read(
     }
     let servers = Servers::new(peers.iter().map(|(server, _)| *server));
     servers.set_balance(balance, &mut policy, section, report.notes);
-    let is_resolved = block.iter().any(|directive| {
+    let uses_dns = block.iter().any(|directive| {
         directive.name == "server" && directive.args.iter().skip(1).any(|arg| arg == "resolve")
     });
-    let enabled = peers.iter().filter(|(server, _)| !server.is_disabled);
-    let mut limits = enabled.map(|(_, limit)| *limit);
+    let enabled_peers = peers.iter().filter(|(server, _)| !server.is_disabled);
+    let mut limits = enabled_peers.map(|(_, limit)| *limit);
     match limits.next() {
-        // nginx never marks the only server as unavailable.
-        Some(_) if peers.len() == 1 && !is_resolved => policy.call.set("eject", Some(Value::Null)),
-        Some(first) => {
-            if limits.any(|other| other != first) {
+        // If an upstream has a single server, nginx never marks it as unavailable.
+        Some(_) if peers.len() == 1 && !uses_dns => policy.call.set("eject", Some(Value::Null)),
+        Some(first_limit) => {
+            if limits.any(|other| other != first_limit) {
                 let problem = "the servers differ in max_fails or fail_timeout; the first server's values are used";
                 report.notes.add(section, problem);
             }
-            set_ejection(first, &mut policy);
+            set_ejection(first_limit, &mut policy);
         }
         None => {}
     }
     Upstream {
-        servers: if is_resolved {
-            u32::MAX
-        } else {
-            servers.count()
-        },
+        servers: if uses_dns { u32::MAX } else { servers.count() },
         keepalive: block
             .iter()
             .find(|directive| directive.name == "keepalive")
             .map(|directive| directive.arg(0) != "0"),
-        max_connections: servers.set_limits(is_resolved, &mut policy),
+        max_connections: servers.set_limits(uses_dns, &mut policy),
         policy,
     }
 }
@@ -121,20 +117,20 @@ fn limit_each_worker(
     }
 }
 
-fn server(at: Located<'_>) -> (Server, FailureLimit) {
+fn server(statement: Located<'_>) -> (Server, FailureLimit) {
     let (mut server, mut limit) = (Server::default(), FailureLimit::default());
-    for argument in at.directive.args.iter().skip(1) {
+    for argument in statement.directive.args.iter().skip(1) {
         let (key, value) = argument.split_once('=').unwrap_or((argument, ""));
         match key {
-            "weight" => server.weight = at.count(value).unwrap_or(1),
-            "max_conns" => server.max_connections = at.count(value).unwrap_or(0),
-            "max_fails" => limit.count = at.count(value),
-            "fail_timeout" => limit.time = at.time(value),
+            "weight" => server.weight = statement.count(value).unwrap_or(1),
+            "max_conns" => server.max_connections = statement.count(value).unwrap_or(0),
+            "max_fails" => limit.count = statement.count(value),
+            "fail_timeout" => limit.time = statement.time(value),
             "backup" => server.is_backup = true,
             "down" | "drain" => server.is_disabled = true,
-            "resolve" => at.note("the name stands for all instances of the callee; to simulate DNS caching, set `dns` on the call"),
-            "slow_start" | "service" | "route" => at.not_modelled(key),
-            _ => at.refuse("a server parameter, or \";\"", argument),
+            "resolve" => statement.note("the name stands for all instances of the callee; to simulate DNS caching, set `dns` on the call"),
+            "slow_start" | "service" | "route" => statement.not_modelled(key),
+            _ => statement.refuse("a server parameter, or \";\"", argument),
         }
     }
     (server, limit)
@@ -142,14 +138,14 @@ fn server(at: Located<'_>) -> (Server, FailureLimit) {
 
 /// nginx may mark every server as unavailable, and then answers "no live upstreams".
 fn set_ejection(limit: FailureLimit, policy: &mut Policy) {
-    let count = policy.or(limit.count, 1, "max_fails is 1");
-    let time = policy.or(limit.time, Span::from_millis(10_000), "fail_timeout is 10s");
-    if count == 0 || time == Span::ZERO {
+    let max_fails = policy.or(limit.count, 1, "max_fails is 1");
+    let fail_timeout = policy.or(limit.time, Span::from_millis(10_000), "fail_timeout is 10s");
+    if max_fails == 0 || fail_timeout == Span::ZERO {
         return policy.call.set("eject", Some(Value::Null));
     }
-    policy.call.set("eject.failures", Some(count));
+    policy.call.set("eject.failures", Some(max_fails));
     for key in ["eject.lasts", "eject.longest", "eject.window"] {
-        policy.call.set(key, Some(time));
+        policy.call.set(key, Some(fail_timeout));
     }
     policy.call.set("eject.most", Some(Share(1.0)));
     policy.call.set("eject.panic", Some(Share(0.0)));

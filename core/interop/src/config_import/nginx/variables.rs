@@ -1,11 +1,11 @@
-//! The variables to which `set` gives a constant value, and those that `map` and `geo` define.
+//! Evaluates nginx variables that `set` assigns a constant value, or that `map` and `geo` define.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use crate::config_import::directive::Directive;
 
-/// Maximum number of assignments in scope, and of bytes in a value.
+/// Limits both the number of assignments in scope and the length of a value, in bytes.
 const MAX_SIZE: usize = 256;
 
 /// Maximum number of maps that are evaluated for one text. Maps may refer to each other in a cycle.
@@ -59,9 +59,9 @@ fn substitute(text: &str, mut value_of: impl FnMut(&str) -> Option<String>) -> S
     let mut parts = text.splitn(MAX_SIZE, '$');
     let mut result = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let end = part.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        let name_end = part.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let braced = part.strip_prefix('{').and_then(|rest| rest.split_once('}'));
-        let (name, rest) = braced.unwrap_or(part.split_at(end.unwrap_or(part.len())));
+        let (name, rest) = braced.unwrap_or(part.split_at(name_end.unwrap_or(part.len())));
         match value_of(name) {
             Some(value) => result.extend([&value, rest]),
             None => result.extend(["$", part]),
@@ -78,7 +78,7 @@ struct Map {
     source: String,
     /// The values by pattern, including `default`.
     values: BTreeMap<String, String>,
-    /// The start of all distinct values that contain a variable, joined.
+    /// All distinct values that contain a variable, joined with spaces and truncated.
     variables: String,
 }
 
@@ -100,37 +100,38 @@ impl Maps {
         }
     }
 
-    /// The text for a request that matches no pattern.
+    /// Expands the mapped variables in `text` as for a request that matches no pattern.
     pub(super) fn default_value(&self, text: &str) -> String {
         self.expand(text, false, &mut { MAX_LOOKUPS })
     }
 
-    /// A text with all the variables of nginx that can be part of this one.
+    /// Expands the mapped variables in `text` into all the nginx variables that their values may contain.
     pub(super) fn possible_variables(&self, text: &str) -> String {
         self.expand(text, true, &mut { MAX_LOOKUPS })
     }
 
-    fn expand(&self, text: &str, takes_all: bool, lookups: &mut usize) -> String {
+    fn expand(&self, text: &str, uses_all_values: bool, lookups_left: &mut usize) -> String {
         substitute(text, |name| {
             let map = self.0.get(name)?;
-            *lookups = lookups.checked_sub(1)?;
-            if takes_all {
-                return Some(self.expand(&map.variables, true, lookups));
+            *lookups_left = lookups_left.checked_sub(1)?;
+            if uses_all_values {
+                return Some(self.expand(&map.variables, true, lookups_left));
             }
-            let source = self.expand(&map.source, false, lookups);
+            let source = self.expand(&map.source, false, lookups_left);
             let value = map.values.get(&source).or(map.values.get("default"));
-            Some(self.expand(value.map_or("", String::as_str), false, lookups))
+            Some(self.expand(value.map_or("", String::as_str), false, lookups_left))
         })
     }
 }
 
 impl Map {
     fn new(source: String, entries: &[Directive]) -> Self {
-        let entry = |entry: &Directive| {
+        let parse_entry = |entry: &Directive| {
             let (pattern, value) = (entry.name.as_str(), entry.arg(0));
-            // A capture of a regular expression is a part of the source.
-            let captures = pattern.starts_with('~') && pattern.contains('(') && value.contains('$');
-            let value = if captures {
+            // A regular expression capture contains part of the map's source variable.
+            let uses_capture =
+                pattern.starts_with('~') && pattern.contains('(') && value.contains('$');
+            let value = if uses_capture {
                 format!("{value} {source}")
             } else {
                 value.to_owned()
@@ -142,7 +143,7 @@ impl Map {
             };
             (pattern.to_owned(), truncated(&value))
         };
-        let values: BTreeMap<_, _> = entries.iter().map(entry).collect();
+        let values: BTreeMap<_, _> = entries.iter().map(parse_entry).collect();
         let variables = values.values().filter(|value| value.contains('$'));
         let variables: BTreeSet<_> = variables.map(String::as_str).collect();
         Self {

@@ -7,7 +7,7 @@ use super::predicate::Clause;
 use super::syntax::Step;
 use super::value::{Arguments, Object, Value};
 
-/// Maximum number of strategies in a pipeline, and the most clauses in a predicate.
+/// Maximum number of strategies in a pipeline, and of clauses in a predicate.
 const MAX_PARTS: usize = 32;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -38,11 +38,11 @@ pub(super) struct Pipeline<'a> {
     /// Method names, each with the reason why its call was not imported.
     pub(super) problems: Vec<(&'a str, &'static str)>,
     pub(super) is_http: bool,
-    /// Whether it is a part of another pipeline.
+    /// Whether this pipeline is nested in another pipeline.
     pub(super) is_nested: bool,
-    /// The number of unknown conditions around the code that created it.
+    /// The number of enclosing conditions with an unknown value at the point where this pipeline was created.
     pub(super) conditions: usize,
-    /// Whether it is an HTTP client's, which `ConfigureHttpClientDefaults` applies to.
+    /// Whether this pipeline belongs to an HTTP client, so that `ConfigureHttpClientDefaults` applies to it.
     is_client: bool,
     /// Whether the first strategy is `HttpClient.Timeout`.
     has_client_timeout: bool,
@@ -50,7 +50,7 @@ pub(super) struct Pipeline<'a> {
     removes_defaults: bool,
 }
 
-pub(super) const UNKNOWN: &str =
+pub(super) const UNKNOWN_ARGUMENT_NOTE: &str =
     "not imported; the argument's value cannot be determined from this file";
 
 impl<'a> Interpreter<'a> {
@@ -97,7 +97,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// Whether the running code depends on an unknown condition that the pipeline as a whole does not.
+    /// Whether the current code is guarded by an unknown condition that did not guard the pipeline's creation.
     fn is_conditional(&self, pipeline: usize) -> bool {
         self.conditions + self.early_returns > self.pipelines[pipeline].conditions
     }
@@ -123,7 +123,7 @@ impl<'a> Interpreter<'a> {
         pipeline
     }
 
-    /// Puts the default handlers around each client's own. A client's `Timeout` replaces the default one and stays outermost.
+    /// Wraps each client's handlers in the default handlers. A client's `Timeout` replaces the default timeout and stays outermost.
     pub(super) fn apply_client_defaults(&mut self) {
         let Some(defaults) = self.client_defaults else {
             return;
@@ -138,8 +138,10 @@ impl<'a> Interpreter<'a> {
             .filter(|pipeline| pipeline.is_client)
         {
             if !client.removes_defaults {
-                let at = usize::from(client.has_client_timeout);
-                client.strategies.splice(at..at, handlers.iter().copied());
+                let index = usize::from(client.has_client_timeout);
+                client
+                    .strategies
+                    .splice(index..index, handlers.iter().copied());
                 client.problems.extend(&defaults.problems);
             }
             if !client.has_client_timeout {
@@ -151,7 +153,7 @@ impl<'a> Interpreter<'a> {
     /// Appends the strategies of another pipeline or policy.
     pub(super) fn nest(&mut self, pipeline: usize, method: &'a str, inner: &Value<'a>) {
         let Value::Pipeline(inner) = *inner else {
-            return self.problem(pipeline, method, UNKNOWN);
+            return self.problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE);
         };
         self.pipelines[inner].is_nested = inner != pipeline;
         let inner = self.pipelines[inner].clone();
@@ -165,7 +167,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// Makes a pipeline of each options object, for a file that defines options but adds them elsewhere.
+    /// Creates a pipeline for each options object. This supports files that define options but do not add them to a pipeline.
     pub(super) fn adopt_options(&mut self) {
         for options in 0..self.objects.len() {
             let class = self.objects[options].class;
@@ -228,7 +230,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// The result of a Polly method, or `None` if the method is not one.
+    /// Evaluates a call to a Polly method. Returns `None` if the method is not part of Polly.
     pub(super) fn polly_method(
         &mut self,
         receiver: &Value<'a>,
@@ -294,7 +296,8 @@ impl<'a> Interpreter<'a> {
         Some(Value::Pipeline(pipeline))
     }
 
-    /// The pipeline that a method extends. A builder may be a parameter, or be declared outside a fragment.
+    /// Returns the pipeline that a method call extends. Creates one if the builder is unknown, for example a parameter or a variable declared outside
+    /// the fragment.
     fn receiver_pipeline(&mut self, receiver: &Value<'a>, scope: usize) -> usize {
         if let Value::Pipeline(pipeline) = receiver {
             return *pipeline;
@@ -307,22 +310,22 @@ impl<'a> Interpreter<'a> {
     }
 
     fn builder_method(&mut self, pipeline: usize, name: &'a str, arguments: &Arguments<'a>) {
-        let first = arguments.first();
+        let first_argument = arguments.first();
         self.pipelines[pipeline].is_http |= name.contains("Handler") || name.contains("Http");
         let kind = match name {
             "AddResilienceHandler" => {
-                self.name_pipeline(&Value::Pipeline(pipeline), text(&first));
+                self.name_pipeline(&Value::Pipeline(pipeline), text(&first_argument));
                 return self.configure(pipeline, name, arguments);
             }
             "AddPipeline" | "AddPolicyHandler" | "AddTransientHttpErrorPolicy" => {
                 let argument = Some(transient_http_error()).filter(|_| name.contains("Transient"));
-                let is_callback = matches!(first, Value::Closure(..));
-                let inner = if is_callback {
-                    self.apply(&first, argument)
+                let is_callback = matches!(first_argument, Value::Closure(..));
+                let nested_policy = if is_callback {
+                    self.apply(&first_argument, argument)
                 } else {
-                    first
+                    first_argument
                 };
-                return self.nest(pipeline, name, &inner);
+                return self.nest(pipeline, name, &nested_policy);
             }
             "AddStandardResilienceHandler" | "AddStandardHedgingHandler" => {
                 let is_hedging = name.contains("Hedging");
@@ -342,18 +345,18 @@ impl<'a> Interpreter<'a> {
             "AddFallback" => Kind::Fallback,
             _ => Kind::RateLimiter,
         };
-        let options = match (name, first) {
+        let options = match (name, first_argument) {
             (_, Value::Object(options)) => options,
             ("AddTimeout", timeout) => self.object("", [("Timeout", timeout)]),
             ("AddConcurrencyLimiter", _) => {
                 self.positional("", &["permitLimit", "queueLimit"], arguments)
             }
-            _ => return self.problem(pipeline, name, UNKNOWN),
+            _ => return self.problem(pipeline, name, UNKNOWN_ARGUMENT_NOTE),
         };
         self.add(pipeline, name, Strategy { kind, options });
     }
 
-    /// An options object with a field for each of the parameters that has an argument.
+    /// Creates an options object with one field for each of the `parameters` that was given an argument.
     pub(super) fn positional(
         &mut self,
         class: &'a str,
@@ -374,7 +377,7 @@ impl<'a> Interpreter<'a> {
             .find(|value| matches!(value, Value::Closure(..)))
         {
             Some(callback) => drop(self.apply(callback, [Value::Pipeline(pipeline)])),
-            None => self.problem(pipeline, method, UNKNOWN),
+            None => self.problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE),
         }
     }
 
@@ -400,7 +403,7 @@ impl<'a> Interpreter<'a> {
         }
         if let Some(timeout) = self.objects[client].get("Timeout").cloned() {
             let options = self.object("", [("Timeout", timeout)]);
-            let count = self.pipelines[pipeline].strategies.len();
+            let previous_count = self.pipelines[pipeline].strategies.len();
             self.add(
                 pipeline,
                 "Timeout",
@@ -410,7 +413,7 @@ impl<'a> Interpreter<'a> {
                 },
             );
             let target = &mut self.pipelines[pipeline];
-            if target.strategies.len() > count {
+            if target.strategies.len() > previous_count {
                 // The last assignment wins.
                 target
                     .strategies
@@ -421,7 +424,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// A method that is neither Polly's nor declared in the file. It may change the options that it receives.
+    /// Evaluates a call to a method that is neither part of Polly nor declared in the file. Such a method may modify the options objects passed to it.
     pub(super) fn unknown_method(
         &mut self,
         receiver: Value<'a>,
@@ -434,14 +437,14 @@ impl<'a> Interpreter<'a> {
             }
             self.explore(value);
         }
-        // A registry names the policies that it stores.
+        // A call such as `registry.Add(key, policy)` gives the policy its name.
         if let [(_, key), (_, policy)] = &arguments.0[..] {
             self.name_pipeline(policy, text(key));
         }
         match receiver {
             Value::Pipeline(_) if name.starts_with("Execute") => Value::Unknown,
             Value::Pipeline(pipeline) => {
-                let is_neutral = [
+                let harmless_name_parts = [
                     "MessageHandler",
                     "Logger",
                     "Typed",
@@ -450,7 +453,8 @@ impl<'a> Interpreter<'a> {
                     "Header",
                 ];
                 if name.starts_with("Remove")
-                    || name.starts_with("Add") && !is_neutral.iter().any(|part| name.contains(part))
+                    || name.starts_with("Add")
+                        && !harmless_name_parts.iter().any(|part| name.contains(part))
                 {
                     self.problem(pipeline, name, "not understood");
                 }
@@ -466,7 +470,7 @@ pub(super) fn is_builder_method(name: &str) -> bool {
     const METHODS: &str = "Retry Timeout CircuitBreaker Hedging Fallback RateLimiter ConcurrencyLimiter Pipeline ResilienceHandler \
         StandardResilienceHandler StandardHedgingHandler PolicyHandler TransientHttpErrorPolicy";
     name.strip_prefix("Add")
-        .is_some_and(|name| METHODS.split(' ').any(|known| known == name))
+        .is_some_and(|name| METHODS.split(' ').any(|method| method == name))
 }
 
 fn text<'a>(key: &Value<'a>) -> &'a str {

@@ -3,7 +3,7 @@
 use super::syntax::{self, Arguments, Expression, MAX_DEPTH, Pattern, Statement, Step};
 use super::tokens::Token::{self, Group, Name, Number, Symbol, Text};
 
-/// Binary operators, from the loosest to the tightest.
+/// Binary operators, from lowest to highest precedence.
 const PRECEDENCE_LEVELS: [&[&str]; 10] = [
     &["=", "+=", "-=", "*=", "/="],
     &["?"],
@@ -16,10 +16,10 @@ const PRECEDENCE_LEVELS: [&[&str]; 10] = [
     &["+", "-"],
     &["*", "/", "%"],
 ];
-/// The index in [`PRECEDENCE_LEVELS`] at which a constant in a pattern starts.
+/// The lowest index in [`PRECEDENCE_LEVELS`] whose operators may appear in a pattern's constant.
 const CONSTANT_PRECEDENCE: usize = 7;
 
-/// The expression that spans all the tokens, or [`Expression::Unknown`].
+/// Parses all the tokens as one expression. Returns [`Expression::Unknown`] on failure.
 pub(super) fn parse<'a>(tokens: &[Token<'a>], depth: usize) -> Expression<'a> {
     let mut parser = Parser {
         rest: tokens,
@@ -29,20 +29,20 @@ pub(super) fn parse<'a>(tokens: &[Token<'a>], depth: usize) -> Expression<'a> {
     expression.unwrap_or(Expression::Unknown)
 }
 
-/// If the tokens start with type arguments: the first type's name, and the tokens after them.
+/// Parses leading type arguments, if any. Returns the first type's name and the remaining tokens.
 pub(super) fn type_arguments<'t, 'a>(
     tokens: &'t [Token<'a>],
 ) -> Option<(&'a str, &'t [Token<'a>])> {
     const MAX_TOKENS: usize = 40;
-    let (mut depth, mut first, mut is_first) = (0, "", true);
-    for (at, token) in tokens.iter().enumerate().take(MAX_TOKENS) {
+    let (mut depth, mut first_type, mut in_first_argument) = (0, "", true);
+    for (index, token) in tokens.iter().enumerate().take(MAX_TOKENS) {
         match token {
             Symbol("<") => depth += 1,
             _ if depth == 0 => return None,
-            Symbol(">") if depth == 1 => return Some((first, &tokens[at + 1..])),
+            Symbol(">") if depth == 1 => return Some((first_type, &tokens[index + 1..])),
             Symbol(">") => depth -= 1,
-            Symbol(",") => is_first = false,
-            Name(name) if is_first && depth == 1 => first = name,
+            Symbol(",") => in_first_argument = false,
+            Name(name) if in_first_argument && depth == 1 => first_type = name,
             Name(_) | Symbol("." | "?") | Group('[' | '(', _) => {}
             _ => return None,
         }
@@ -52,13 +52,14 @@ pub(super) fn type_arguments<'t, 'a>(
 
 /// Splits a list at its commas, except those between type arguments.
 pub(super) fn items<'t, 'a>(tokens: &'t [Token<'a>]) -> Vec<&'t [Token<'a>]> {
-    let (mut items, mut start, mut at) = (Vec::new(), 0, 0);
-    while at < tokens.len() {
-        if tokens[at] == Symbol(",") {
-            items.push(&tokens[start..at]);
-            start = at + 1;
+    let (mut items, mut start, mut index) = (Vec::new(), 0, 0);
+    while index < tokens.len() {
+        if tokens[index] == Symbol(",") {
+            items.push(&tokens[start..index]);
+            start = index + 1;
         }
-        at = type_arguments(&tokens[at..]).map_or(at + 1, |(_, rest)| tokens.len() - rest.len());
+        index = type_arguments(&tokens[index..])
+            .map_or(index + 1, |(_, rest)| tokens.len() - rest.len());
     }
     items.extend(Some(&tokens[start..]).filter(|last| !last.is_empty()));
     items
@@ -104,15 +105,15 @@ impl<'t, 'a> Parser<'t, 'a> {
             self.descend()?;
             left = match *operator {
                 "is" => Expression::Is(Box::new(left), self.pattern()?),
-                // An unknown value must not hide the assignment.
+                // Parse the right-hand side separately, so that the assignment is kept even if its value cannot be parsed.
                 _ if level == 0 => {
                     let value = parse(std::mem::take(&mut self.rest), self.depth);
                     Expression::Binary(operator, Box::new(left), Box::new(value))
                 }
                 "?" => {
-                    let then = self.binary(0)?;
+                    let then_branch = self.binary(0)?;
                     self.eat(":").then_some(())?;
-                    Expression::Conditional(Box::new([left, then, self.binary(0)?]))
+                    Expression::Conditional(Box::new([left, then_branch, self.binary(0)?]))
                 }
                 _ => {
                     let right = self.binary(level + 1)?;
@@ -141,7 +142,7 @@ impl<'t, 'a> Parser<'t, 'a> {
         Some(Expression::Unary(operator, Box::new(self.unary()?)))
     }
 
-    /// A body that cannot be parsed is unknown, but does not spoil the enclosing expression.
+    /// Parses a lambda. An unparsable body becomes an unknown value, so the enclosing expression still parses.
     fn lambda(&mut self, parameters: &[Token<'a>], rest: &[Token<'a>]) -> Expression<'a> {
         let body = match rest {
             [Group('{', block)] => syntax::statements(block, self.depth),
@@ -195,22 +196,22 @@ impl<'t, 'a> Parser<'t, 'a> {
     }
 
     fn arm(mut self) -> Option<(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)> {
-        let arrow = self.rest.iter().position(|token| *token == Symbol("=>"))?;
-        let result = parse(&self.rest[arrow + 1..], self.depth);
-        self.rest = &self.rest[..arrow];
+        let arrow_index = self.rest.iter().position(|token| *token == Symbol("=>"))?;
+        let result = parse(&self.rest[arrow_index + 1..], self.depth);
+        self.rest = &self.rest[..arrow_index];
         let pattern = self.pattern()?;
         let guard = self.eat("when").then(|| parse(self.rest, self.depth));
         (guard.is_some() || self.rest.is_empty()).then_some((pattern, guard, result))
     }
 
     fn primary(&mut self) -> Option<Expression<'a>> {
-        let (first, rest) = self.rest.split_first()?;
+        let (token, rest) = self.rest.split_first()?;
         self.rest = rest;
         let collection = Step {
             name: "[]",
             ..Step::default()
         };
-        Some(match first {
+        Some(match token {
             Number(number, is_integral) => Expression::Number(*number, *is_integral),
             Text(text) => Expression::Text(text),
             Group('(', inner) => parse(inner, self.depth),
@@ -248,26 +249,26 @@ impl<'t, 'a> Parser<'t, 'a> {
     }
 
     fn arguments(&self, tokens: &[Token<'a>], separator: &str) -> Arguments<'a> {
-        let argument = |item: &[Token<'a>]| match item {
+        let parse_argument = |item: &[Token<'a>]| match item {
             [Name(name), Symbol(symbol), value @ ..] if *symbol == separator => {
                 (Some(*name), parse(value, self.depth))
             }
             _ => (None, parse(item, self.depth)),
         };
-        items(tokens).into_iter().map(argument).collect()
+        items(tokens).into_iter().map(parse_argument).collect()
     }
 
     fn pattern(&mut self) -> Option<Pattern<'a>> {
         self.descend()?;
-        let mut any = Vec::new();
-        while any.is_empty() || self.eat("or") {
+        let mut alternatives = Vec::new();
+        while alternatives.is_empty() || self.eat("or") {
             let mut conjuncts = vec![self.simple_pattern()?];
             while self.eat("and") {
                 conjuncts.push(self.simple_pattern()?);
             }
-            any.push(Pattern::All(conjuncts));
+            alternatives.push(Pattern::All(conjuncts));
         }
-        Some(Pattern::Any(any))
+        Some(Pattern::Any(alternatives))
     }
 
     fn whole_pattern(&self, rest: &[Token<'a>]) -> Option<Pattern<'a>> {
@@ -302,12 +303,14 @@ impl<'t, 'a> Parser<'t, 'a> {
                 Box::new(Pattern::All(Vec::new())),
             ));
             for member in items(members) {
-                let colon = member.iter().position(|token| *token == Symbol(":"))?;
-                let path = member[..colon].iter().filter_map(|token| match token {
-                    Name(name) => Some(*name),
-                    _ => None,
-                });
-                let pattern = self.whole_pattern(&member[colon + 1..])?;
+                let colon_index = member.iter().position(|token| *token == Symbol(":"))?;
+                let path = member[..colon_index]
+                    .iter()
+                    .filter_map(|token| match token {
+                        Name(name) => Some(*name),
+                        _ => None,
+                    });
+                let pattern = self.whole_pattern(&member[colon_index + 1..])?;
                 conjuncts.push(Pattern::Member(path.collect(), Box::new(pattern)));
             }
         }

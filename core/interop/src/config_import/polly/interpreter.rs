@@ -1,4 +1,4 @@
-//! Runs C# as far as the file determines its values, and collects the pipelines that it builds.
+//! Partially evaluates a C# file and collects the pipelines that it builds. Values that the file does not determine stay unknown.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +15,7 @@ const MAX_DEPTH: usize = 100;
 struct Scope<'a> {
     variables: BTreeMap<&'a str, Value<'a>>,
     parent: Option<usize>,
-    /// The number of unknown conditions around the scope when it was created.
+    /// The number of enclosing conditions with an unknown value when the scope was created.
     conditions: usize,
 }
 
@@ -33,13 +33,13 @@ enum Flow<'a> {
 pub(super) struct Interpreter<'a> {
     pub(super) objects: Vec<Object<'a>>,
     pub(super) pipelines: Vec<Pipeline<'a>>,
-    /// The number of unknown conditions around the running code.
+    /// The number of conditions with an unknown value that enclose the code being evaluated.
     pub(super) conditions: usize,
     /// The number of running blocks that may already have returned, depending on an unknown condition.
     pub(super) early_returns: usize,
     /// The pipeline of `ConfigureHttpClientDefaults`.
     pub(super) client_defaults: Option<usize>,
-    /// The addresses in the source of the method names whose calls have run.
+    /// The calls that have been evaluated, each identified by the memory address of its method name in the source text.
     pub(super) call_sites: BTreeSet<usize>,
     scopes: Vec<Scope<'a>>,
     /// All methods, each with the scope of its class.
@@ -52,12 +52,19 @@ pub(super) struct Interpreter<'a> {
 
 impl<'a> Interpreter<'a> {
     /// Runs the top-level statements, then the methods that nothing else refers to, then all methods that have not run yet.
-    pub(super) fn run(&mut self, program: &'a [Statement<'a>], mentions: &BTreeMap<&str, usize>) {
+    pub(super) fn run(
+        &mut self,
+        program: &'a [Statement<'a>],
+        mention_counts: &BTreeMap<&str, usize>,
+    ) {
         let scope = self.scope(None);
         self.block(program, scope);
         let mut methods = self.methods.clone();
-        methods
-            .sort_by_key(|(method, _)| mentions.get(method.name).is_some_and(|count| *count > 1));
+        methods.sort_by_key(|(method, _)| {
+            mention_counts
+                .get(method.name)
+                .is_some_and(|count| *count > 1)
+        });
         for (method, scope) in methods {
             if !self.called.contains(&std::ptr::from_ref(method)) {
                 self.invoke(method, scope, None);
@@ -65,7 +72,7 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// Counts work towards [`MAX_STEPS`], and returns whether the limit allows it.
+    /// Adds `steps` to the step count. Returns false once the count exceeds [`MAX_STEPS`].
     pub(super) fn spend(&mut self, steps: usize) -> bool {
         self.steps = self.steps.saturating_add(steps);
         self.steps <= MAX_STEPS
@@ -155,9 +162,9 @@ impl<'a> Interpreter<'a> {
         }
         for statement in statements {
             if let Statement::Class(name, members) = statement {
-                let inner = self.scope(Some(scope));
-                self.declare(name, Value::Class(inner), scope);
-                self.block(members, inner);
+                let class_scope = self.scope(Some(scope));
+                self.declare(name, Value::Class(class_scope), scope);
+                self.block(members, class_scope);
             }
         }
     }
@@ -172,16 +179,19 @@ impl<'a> Interpreter<'a> {
             Statement::Return(value) => return Flow::Return(self.evaluate(value, scope)),
             Statement::Throw => return Flow::MayThrow,
             Statement::Function(_) | Statement::Class(..) => {}
-            Statement::Block(inner) => {
+            Statement::Block(body) => {
                 let scope = self.scope(Some(scope));
-                return self.block(inner, scope);
+                return self.block(body, scope);
             }
-            Statement::If(condition, then, otherwise) => {
-                if let Some(truth) = self.evaluate(condition, scope).truth() {
-                    return self.block(if truth { then } else { otherwise }, scope);
+            Statement::If(condition, then_branch, else_branch) => {
+                if let Some(is_true) = self.evaluate(condition, scope).truth() {
+                    return self.block(if is_true { then_branch } else { else_branch }, scope);
                 }
                 self.conditions += 1;
-                let flows = [self.block(then, scope), self.block(otherwise, scope)];
+                let flows = [
+                    self.block(then_branch, scope),
+                    self.block(else_branch, scope),
+                ];
                 self.conditions -= 1;
                 return match flows {
                     [Flow::Next, Flow::Next] => Flow::Next,
@@ -193,7 +203,7 @@ impl<'a> Interpreter<'a> {
         Flow::Next
     }
 
-    /// Calls a callback; any other value gives an unknown result.
+    /// Calls `callback`. Returns an unknown value if it is not a closure.
     pub(super) fn apply(
         &mut self,
         callback: &Value<'a>,
@@ -207,15 +217,15 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    /// Without arguments the caller is unknown, so default values do not apply.
+    /// Calls a function. `arguments` is `None` if the caller is unknown, in which case parameter defaults do not apply.
     fn invoke(
         &mut self,
         function: &'a Function<'a>,
         scope: usize,
         arguments: Option<&Arguments<'a>>,
     ) -> Value<'a> {
-        let count = arguments.map_or(0, |arguments| arguments.0.len());
-        if !self.spend(function.parameters.len().saturating_mul(count + 1))
+        let argument_count = arguments.map_or(0, |arguments| arguments.0.len());
+        if !self.spend(function.parameters.len().saturating_mul(argument_count + 1))
             || self.depth >= MAX_DEPTH
         {
             return Value::Unknown;
@@ -269,13 +279,13 @@ impl<'a> Interpreter<'a> {
                 left.binary(operator, &self.evaluate(right, scope))
             }
             Expression::Conditional(parts) => {
-                let [condition, then, otherwise] = &**parts;
-                if let Some(truth) = self.evaluate(condition, scope).truth() {
-                    self.evaluate(if truth { then } else { otherwise }, scope)
+                let [condition, then_branch, else_branch] = &**parts;
+                if let Some(is_true) = self.evaluate(condition, scope).truth() {
+                    self.evaluate(if is_true { then_branch } else { else_branch }, scope)
                 } else {
                     self.conditions += 1;
-                    self.evaluate(then, scope);
-                    self.evaluate(otherwise, scope);
+                    self.evaluate(then_branch, scope);
+                    self.evaluate(else_branch, scope);
                     self.conditions -= 1;
                     Value::Unknown
                 }
@@ -353,16 +363,16 @@ impl<'a> Interpreter<'a> {
         let Expression::Chain(None, steps) = target else {
             return value;
         };
-        let Some((last, path)) = steps.split_last() else {
+        let Some((last_step, path)) = steps.split_last() else {
             return value;
         };
         if matches!(path, [] | [Step { name: "this", .. }]) {
-            let owner = self.owner(last.name, scope).unwrap_or(scope);
-            let is_certain = self.conditions <= self.scopes[owner].conditions;
-            self.name_pipeline(&value, last.name);
+            let owner = self.owner(last_step.name, scope).unwrap_or(scope);
+            let is_unconditional = self.conditions <= self.scopes[owner].conditions;
+            self.name_pipeline(&value, last_step.name);
             self.declare(
-                last.name,
-                if is_certain {
+                last_step.name,
+                if is_unconditional {
                     value.clone()
                 } else {
                     Value::Unknown
@@ -370,17 +380,17 @@ impl<'a> Interpreter<'a> {
                 owner,
             );
         } else if let Value::Object(object) = self.chain(None, path, scope) {
-            let is_certain = self.conditions == 0;
+            let is_unconditional = self.conditions == 0;
             self.objects[object].set(
-                last.name,
-                if is_certain {
+                last_step.name,
+                if is_unconditional {
                     value.clone()
                 } else {
                     Value::Unknown
                 },
             );
         } else {
-            self.name_pipeline(&value, last.name);
+            self.name_pipeline(&value, last_step.name);
         }
         value
     }
@@ -465,8 +475,9 @@ impl<'a> Interpreter<'a> {
         if let Value::List(items) = &receiver {
             self.spend(items.len());
         }
-        let known = receiver.method(step.name, &arguments);
-        if let Some(value) = known.or_else(|| self.polly_method(&receiver, step, &arguments, scope))
+        let builtin_result = receiver.method(step.name, &arguments);
+        if let Some(value) =
+            builtin_result.or_else(|| self.polly_method(&receiver, step, &arguments, scope))
         {
             return value;
         }
@@ -477,17 +488,17 @@ impl<'a> Interpreter<'a> {
         self.unknown_method(receiver, step.name, &arguments)
     }
 
-    /// Runs a callback that unknown code receives, because it may build pipelines.
+    /// Runs a callback that is passed to an unknown method, because the callback may build pipelines.
     pub(super) fn explore(&mut self, callback: &Value<'a>) {
         if let Value::Closure(function, scope) = callback {
             self.invoke(function, *scope, None);
         }
     }
 
-    /// Makes later uses of a variable with an unknown value refer to a pipeline.
+    /// Binds a variable whose value was unknown to a pipeline, so that later uses extend the same pipeline.
     pub(super) fn bind(&mut self, name: &'a str, pipeline: usize, scope: usize) {
         let owner = self.owner(name, scope);
-        // The builder exists since its variable was declared, so a condition around its first use makes that use conditional.
+        // Treat the builder as created where its variable was declared, so that a first use inside an `if` counts as conditional.
         self.pipelines[pipeline].conditions =
             owner.map_or(0, |owner| self.scopes[owner].conditions) + self.early_returns;
         self.declare(name, Value::Pipeline(pipeline), owner.unwrap_or(scope));

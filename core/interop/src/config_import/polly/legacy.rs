@@ -7,7 +7,7 @@ use super::syntax::Step;
 use super::value::{Arguments, Value};
 
 impl<'a> Interpreter<'a> {
-    /// The result of a version 7 method, or `None` if the method is not one.
+    /// Evaluates a call to a Polly 7 method. Returns `None` for any other method.
     pub(super) fn legacy_method(
         &mut self,
         receiver: &Value<'a>,
@@ -41,7 +41,7 @@ impl<'a> Interpreter<'a> {
                     .map(|value| ("PermitLimit", value));
                 let queue = arguments
                     .get(1, "maxQueuingActions")
-                    .filter(is_data)
+                    .filter(is_not_callback)
                     .map(|value| ("QueueLimit", value));
                 (
                     Kind::RateLimiter,
@@ -49,7 +49,7 @@ impl<'a> Interpreter<'a> {
                 )
             }
             (Value::Name("Policy"), "RateLimit") => {
-                let burst = arguments.get(2, "maxBurst").filter(is_data);
+                let burst = arguments.get(2, "maxBurst").filter(is_not_callback);
                 let fields = [
                     ("TokensPerPeriod", arguments.get(0, "numberOfExecutions")?),
                     ("ReplenishmentPeriod", arguments.get(1, "perTimeSpan")?),
@@ -73,7 +73,8 @@ impl<'a> Interpreter<'a> {
         Some(Value::Pipeline(pipeline))
     }
 
-    /// A policy that follows a predicate. Only distinctive method names are recognised on an unknown receiver.
+    /// Evaluates a policy method that is called on a predicate, as in `Handle<T>().Retry()`. If the receiver is unknown, only distinctive method names
+    /// are recognised.
     fn reactive_policy(
         &mut self,
         receiver: &Value<'a>,
@@ -85,24 +86,24 @@ impl<'a> Interpreter<'a> {
             return None;
         }
         let argument = |index, name| arguments.get(index, name).unwrap_or(Value::Unknown);
-        let forever = ("MaxRetryAttempts", Value::Number(i32::MAX.into(), true));
-        let immediate = ("Delay", Value::Time(0.0));
+        let unlimited_retries = ("MaxRetryAttempts", Value::Number(i32::MAX.into(), true));
+        let no_delay = ("Delay", Value::Time(0.0));
         let (kind, fields) = match name {
             "Retry" => {
-                let count = arguments.get(0, "retryCount").filter(is_data);
+                let count = arguments.get(0, "retryCount").filter(is_not_callback);
                 (
                     Kind::Retry,
                     vec![
                         ("MaxRetryAttempts", count.unwrap_or(Value::integer(1))),
-                        immediate,
+                        no_delay,
                     ],
                 )
             }
-            "RetryForever" => (Kind::Retry, vec![forever, immediate]),
+            "RetryForever" => (Kind::Retry, vec![unlimited_retries, no_delay]),
             "WaitAndRetryForever" => (
                 Kind::Retry,
                 vec![
-                    forever,
+                    unlimited_retries,
                     (
                         "sleepDurationProvider",
                         argument(0, "sleepDurationProvider"),
@@ -163,7 +164,7 @@ impl<'a> Interpreter<'a> {
     }
 
     fn contrib_backoff(&mut self, name: &str, arguments: &Arguments<'a>) -> Option<usize> {
-        let (growth, delay) = match name {
+        let (backoff_type, delay_parameter) = match name {
             "ConstantBackoff" => ("Constant", "delay"),
             "LinearBackoff" => ("Linear", "initialDelay"),
             "ExponentialBackoff" => ("Exponential", "initialDelay"),
@@ -171,24 +172,23 @@ impl<'a> Interpreter<'a> {
             _ => return None,
         };
         let mut fields = vec![
-            ("Delay", arguments.get(0, delay)?),
+            ("Delay", arguments.get(0, delay_parameter)?),
             ("MaxRetryAttempts", arguments.get(1, "retryCount")?),
-            ("BackoffType", Value::Text(growth)),
+            ("BackoffType", Value::Text(backoff_type)),
             ("UseJitter", Value::Bool(name.contains("Jitter"))),
         ];
         // Further arguments are reported as unknown options.
-        let extra = arguments
-            .0
-            .iter()
-            .skip(2)
-            .take(3)
-            .filter(|(name, _)| !matches!(name, Some("retryCount")) && *name != Some(delay));
-        fields.extend(extra.map(|(name, value)| (name.unwrap_or("third argument"), value.clone())));
+        let extra_arguments = arguments.0.iter().skip(2).take(3).filter(|(name, _)| {
+            !matches!(name, Some("retryCount")) && *name != Some(delay_parameter)
+        });
+        fields.extend(
+            extra_arguments.map(|(name, value)| (name.unwrap_or("third argument"), value.clone())),
+        );
         Some(self.object("Backoff", fields))
     }
 }
 
-/// Tells an optional argument from a callback in the same position.
-fn is_data(value: &Value<'_>) -> bool {
+/// Distinguishes an optional value argument from a callback in the same position.
+fn is_not_callback(value: &Value<'_>) -> bool {
     !matches!(value, Value::Closure(..))
 }

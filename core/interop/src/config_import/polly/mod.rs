@@ -1,4 +1,4 @@
-//! Polly: C# for versions 7 and 8, and the options of the standard resilience handler in `appsettings.json`.
+//! Imports C# code for Polly 7 and 8, and the options of the standard resilience handler in `appsettings.json`.
 //!
 //! C# passes through `tokens`, `syntax` and `interpreter`, which collects the pipelines; `strategies` converts each one to policies.
 
@@ -53,21 +53,21 @@ pub(super) fn is_match(text: &str) -> bool {
     is_polly || markers.iter().any(|marker| text.contains(marker))
 }
 
-/// Whether the first thing after any comments is `{` and a quoted key.
+/// Whether the text starts with `{` and a quoted key, ignoring comments.
 fn is_json(text: &str) -> bool {
-    let inside = skip_comments(text).strip_prefix('{');
-    inside.is_some_and(|inside| skip_comments(inside).starts_with('"'))
+    let after_brace = skip_comments(text).strip_prefix('{');
+    after_brace.is_some_and(|rest| skip_comments(rest).starts_with('"'))
 }
 
 fn skip_comments(mut text: &str) -> &str {
     loop {
         text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
-        let end = match text.get(..2) {
+        let terminator = match text.get(..2) {
             Some("//") => "\n",
             Some("/*") => "*/",
             _ => return text,
         };
-        text = text.split_once(end).map_or("", |(_, rest)| rest);
+        text = text.split_once(terminator).map_or("", |(_, rest)| rest);
     }
 }
 
@@ -79,7 +79,7 @@ fn sections(documents: &[serde_json::Value]) -> Vec<standard::Section<'_>> {
     sections
 }
 
-/// The call policies by pipeline name.
+/// Reads the call policies, keyed by pipeline name.
 pub(super) fn read(
     text: &str,
     options: &ImportOptions,
@@ -105,17 +105,19 @@ pub(super) fn read(
             "preprocessor conditions are not evaluated, so the code in every branch is imported",
         );
     }
-    let mut mentions = BTreeMap::new();
-    tokens::visit_names(&tokens, &mut |name| *mentions.entry(name).or_insert(0) += 1);
+    let mut mention_counts = BTreeMap::new();
+    tokens::visit_names(&tokens, &mut |name| {
+        *mention_counts.entry(name).or_insert(0) += 1
+    });
     let program = syntax::statements(&tokens, 0);
     let mut interpreter = Interpreter::default();
-    interpreter.run(&program, &mentions);
+    interpreter.run(&program, &mention_counts);
     if interpreter.pipelines.is_empty() {
         interpreter.adopt_options();
     }
     interpreter.apply_client_defaults();
-    let skipped = skipped_calls(text, &tokens, &interpreter);
-    Ok(convert(interpreter, route, skipped, notes)?)
+    let problems = skipped_calls(text, &tokens, &interpreter);
+    Ok(convert(interpreter, route, problems, notes)?)
 }
 
 /// The first few calls that add a strategy but did not run, such as those in unsupported syntax.
@@ -124,10 +126,10 @@ fn skipped_calls(
     tokens: &[tokens::Token<'_>],
     interpreter: &Interpreter<'_>,
 ) -> Problems {
-    let mut skipped = Vec::new();
+    let mut skipped_names = Vec::new();
     tokens::visit_names(tokens, &mut |name| {
         if adds_strategy(name) && !interpreter.call_sites.contains(&name.as_ptr().addr()) {
-            skipped.push(name);
+            skipped_names.push(name);
         }
     });
     let describe = |name: &str| {
@@ -139,21 +141,22 @@ fn skipped_calls(
             "not imported; the surrounding code is unreachable or uses unsupported C#".to_owned(),
         )
     };
-    skipped.into_iter().take(5).map(describe).collect()
+    skipped_names.into_iter().take(5).map(describe).collect()
 }
 
 /// Whether a method name is specific to Polly.
 fn adds_strategy(name: &str) -> bool {
-    let legacy = [
+    let legacy_methods = [
         "WaitAndRetry",
         "CircuitBreakerAsync",
         "AdvancedCircuitBreaker",
         "BulkheadAsync",
     ];
-    builders::is_builder_method(name) || legacy.iter().any(|method| name.starts_with(method))
+    builders::is_builder_method(name)
+        || legacy_methods.iter().any(|method| name.starts_with(method))
 }
 
-/// Converts the pipelines that are not part of another pipeline. With a route, only its problems are reported.
+/// Converts the top-level pipelines into call policies. If `route` is given, reports only the problems of matching pipelines.
 fn convert(
     mut interpreter: Interpreter<'_>,
     route: Option<&str>,
@@ -174,14 +177,14 @@ fn convert(
     }
     let mut by_name = BTreeMap::new();
     for pipeline in &pipelines {
-        let base = if pipeline.name.is_empty() {
+        let base_name = if pipeline.name.is_empty() {
             "pipeline".to_owned()
         } else {
             shorten(pipeline.name)
         };
-        let numbered = (2..=MAX_PIPELINES).map(|number| format!("{base}-{number}"));
-        let name = std::iter::once(base.clone())
-            .chain(numbered)
+        let numbered_names = (2..=MAX_PIPELINES).map(|number| format!("{base_name}-{number}"));
+        let name = std::iter::once(base_name.clone())
+            .chain(numbered_names)
             .find(|name| !by_name.contains_key(name));
         let (name, mut pipeline_problems) = (name.unwrap_or_default(), Problems::new());
         let call = strategies::policies(&mut interpreter, &name, pipeline, &mut pipeline_problems);
@@ -202,7 +205,7 @@ fn convert(
     let is_route_empty =
         is_route_defined && route.is_some_and(|route| !by_name.contains_key(route));
     if (by_name.is_empty() || is_route_empty) && !problems.is_empty() {
-        return Err(refusal(problems));
+        return Err(no_policies_message(problems));
     }
     for (path, problem) in &problems {
         notes.add(path, problem);
@@ -210,13 +213,13 @@ fn convert(
     Ok(by_name)
 }
 
-/// The refusal of a file or route without policies, with the problems that explain it.
-fn refusal(mut problems: Problems) -> String {
+/// The error message for a file or route without policies, which lists the problems that explain why.
+fn no_policies_message(mut problems: Problems) -> String {
     const MAX_PROBLEMS: usize = 10;
     problems.dedup();
     let mut parts = vec!["the code has no Polly strategy whose options are constants".to_owned()];
-    let listed = problems.iter().take(MAX_PROBLEMS);
-    parts.extend(listed.map(|(path, problem)| format!("{path}: {problem}")));
+    let shown_problems = problems.iter().take(MAX_PROBLEMS);
+    parts.extend(shown_problems.map(|(path, problem)| format!("{path}: {problem}")));
     if problems.len() > MAX_PROBLEMS {
         parts.push(format!("and {} more", problems.len() - MAX_PROBLEMS));
     }

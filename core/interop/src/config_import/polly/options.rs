@@ -6,15 +6,15 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
 use super::interpreter::Interpreter;
-use super::predicate::{self, Context, Handled};
+use super::predicate::{self, Context, HandledFailures};
 use super::value::Value;
 
-/// Paths, each with its problem.
+/// A list of `(path, problem)` pairs.
 pub(super) type Problems = Vec<(String, String)>;
 
 pub(super) struct Options<'i, 'a> {
     pub(super) interpreter: &'i mut Interpreter<'a>,
-    /// Whether the class is one of `Microsoft.Extensions.Http.Resilience`, which has its own defaults.
+    /// Whether the options class belongs to `Microsoft.Extensions.Http.Resilience`, which has its own defaults.
     pub(super) has_http_defaults: bool,
     pub(super) path: String,
     pub(super) context: Context,
@@ -81,7 +81,7 @@ impl<'a> Options<'_, 'a> {
         self.read(name, Some(default), "true or false", Value::truth)
     }
 
-    /// The default is in seconds.
+    /// Reads a `TimeSpan` option. `default` is in seconds.
     pub(super) fn time(&mut self, name: &str, default: Option<f64>) -> Option<Span> {
         self.read(
             name,
@@ -92,7 +92,7 @@ impl<'a> Options<'_, 'a> {
     }
 
     /// The failures that `ShouldHandle` selects.
-    pub(super) fn handled(&mut self) -> Handled {
+    pub(super) fn handled(&mut self) -> HandledFailures {
         let predicate = self.take("ShouldHandle");
         predicate::handled(self.context, |outcome| match &predicate {
             Some(predicate) => self.interpreter.handles(predicate, outcome),

@@ -5,7 +5,7 @@ use super::value::{Value, all, any};
 use crate::config_import::fields::failures_of_status;
 use crate::config_import::statuses;
 
-const REFUSED: &[&str] = &["HttpRequestException", "SocketException"];
+const CONNECTION_EXCEPTIONS: &[&str] = &["HttpRequestException", "SocketException"];
 const POLLY_TIMEOUT: &[&str] = &["TimeoutRejectedException", "ExecutionRejectedException"];
 /// Without a timeout strategy, any layer may raise the timeout.
 const ANY_TIMEOUT: &[&str] = &[
@@ -20,8 +20,8 @@ const BULKHEAD_FULL: &[&str] = &[
     "BulkheadRejectedException",
     "ExecutionRejectedException",
 ];
-/// Classes that no simulated failure is an instance of.
-const UNRELATED: &[&str] = &[
+/// Exception classes that never match a simulated failure.
+const UNRELATED_EXCEPTIONS: &[&str] = &[
     "OperationCanceledException",
     "IsolatedCircuitException",
     "ArgumentException",
@@ -51,10 +51,10 @@ pub(super) struct Outcome {
 impl Outcome {
     /// The default predicate of `Microsoft.Extensions.Http.Resilience`.
     pub(super) fn is_transient(self) -> bool {
-        let is_listed =
+        let is_transient_class =
             |class: &&str| matches!(*class, "HttpRequestException" | "TimeoutRejectedException");
         self.exception
-            .is_some_and(|classes| classes.iter().any(is_listed))
+            .is_some_and(|classes| classes.iter().any(is_transient_class))
             || self.status.is_some_and(is_transient)
     }
 }
@@ -65,21 +65,27 @@ fn is_transient(status: u64) -> bool {
 
 /// Whether an exception is an instance of a class; `None` for a class of the application or another library.
 pub(super) fn is_instance(classes: &[&str], class: &str) -> Option<bool> {
-    let known = [REFUSED, ANY_TIMEOUT, BREAKER_OPEN, BULKHEAD_FULL, UNRELATED];
-    let is_known = class == "Exception" || known.iter().any(|list| list.contains(&class));
+    let known_classes = [
+        CONNECTION_EXCEPTIONS,
+        ANY_TIMEOUT,
+        BREAKER_OPEN,
+        BULKHEAD_FULL,
+        UNRELATED_EXCEPTIONS,
+    ];
+    let is_known = class == "Exception" || known_classes.iter().any(|list| list.contains(&class));
     is_known.then(|| class == "Exception" || classes.contains(&class))
 }
 
 /// The properties of a pipeline that decide how failures appear in it.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
-    /// The pipeline returns `HttpResponseMessage`, so an error response is a result. Otherwise the client throws for transient errors.
+    /// Whether the pipeline returns `HttpResponseMessage`, so that error responses are results. If false, transient errors are exceptions.
     pub(super) is_http: bool,
     pub(super) has_timeout: bool,
 }
 
-/// The failures that a predicate certainly handles.
-pub(super) struct Handled {
+/// The failures that a predicate is known to handle.
+pub(super) struct HandledFailures {
     pub(super) failures: Vec<&'static str>,
     /// Whether the predicate could be evaluated for every failure.
     pub(super) is_complete: bool,
@@ -89,29 +95,30 @@ pub(super) struct Handled {
 pub(super) fn handled(
     context: Context,
     mut predicate: impl FnMut(Outcome) -> Option<bool>,
-) -> Handled {
-    let timeout = if context.has_timeout {
+) -> HandledFailures {
+    let timeout_classes = if context.has_timeout {
         POLLY_TIMEOUT
     } else {
         ANY_TIMEOUT
     };
-    let thrown: [(&'static [&'static str], _); 4] = [
-        (&["refused"], REFUSED),
-        (&["timeout"], timeout),
+    let exception_cases: [(&'static [&'static str], _); 4] = [
+        (&["refused"], CONNECTION_EXCEPTIONS),
+        (&["timeout"], timeout_classes),
         (&["breaker open"], BREAKER_OPEN),
         (&["bulkhead full"], BULKHEAD_FULL),
     ];
-    let thrown = thrown.map(|(failures, classes)| (failures, Some(classes), None));
-    let returned = statuses::SIMULATED.map(|status| {
+    let exception_cases =
+        exception_cases.map(|(failures, classes)| (failures, Some(classes), None));
+    let response_cases = statuses::SIMULATED.map(|status| {
         let classes: &'static [&'static str] = &[];
         let exception = (!context.is_http && is_transient(status)).then_some(classes);
         (failures_of_status(status), exception, Some(status))
     });
-    let mut handled = Handled {
+    let mut handled = HandledFailures {
         failures: Vec::new(),
         is_complete: true,
     };
-    for (failures, exception, status) in thrown.into_iter().chain(returned) {
+    for (failures, exception, status) in exception_cases.into_iter().chain(response_cases) {
         match predicate(Outcome {
             exception,
             status,

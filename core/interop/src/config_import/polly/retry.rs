@@ -1,4 +1,4 @@
-//! A retry strategy as a retry policy.
+//! Converts a Polly retry strategy into a retry policy.
 
 use netsplit_base::time::Span;
 
@@ -40,21 +40,21 @@ pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut CallJson) {
         call.set("retry.idempotent_only", Some(true));
     }
     let mut retry_after = options.flag("ShouldRetryAfterHeader", options.has_http_defaults);
-    // With an unknown count, a few delays show how they grow.
-    let count = retries.unwrap_or(5).max(1);
-    let mut backoff = configured_backoff(options, count);
+    // If the retry count is unknown, five delays are enough to show how the backoff grows.
+    let retry_count = retries.unwrap_or(5).max(1);
+    let mut backoff = configured_backoff(options, retry_count);
     for name in ["DelayGenerator", "sleepDurationProvider", "sleepDurations"] {
         let Some(source) = options.take(name) else {
             continue;
         };
-        let delays = generated_delays(options, name, &source, count);
+        let delays = generated_delays(options, name, &source, retry_count);
         if delays
             .iter()
             .all(|delay| matches!(delay, Value::Header("Delta")))
         {
             retry_after = Some(true);
         } else if let Some(delays) = delays.iter().map(span).collect::<Option<Vec<_>>>() {
-            backoff = Some(fit(options, name, &delays));
+            backoff = Some(fit_backoff(options, name, &delays));
             retry_after = Some(false);
         } else {
             options.note(name, "cannot be evaluated, so the backoff is not set");
@@ -68,55 +68,55 @@ pub(super) fn retry(options: &mut Options<'_, '_>, call: &mut CallJson) {
 }
 
 /// The backoff that `Delay`, `BackoffType`, `MaxDelay` and `UseJitter` describe.
-fn configured_backoff(options: &mut Options<'_, '_>, count: u32) -> Option<Backoff> {
-    const TYPES: [&str; 3] = ["Constant", "Linear", "Exponential"];
+fn configured_backoff(options: &mut Options<'_, '_>, retry_count: u32) -> Option<Backoff> {
+    const BACKOFF_TYPES: [&str; 3] = ["Constant", "Linear", "Exponential"];
     let default = if options.has_http_defaults {
         "Exponential"
     } else {
         "Constant"
     };
-    let growth = options.read(
+    let backoff_type = options.read(
         "BackoffType",
         Some(default),
         "Constant, Linear or Exponential",
         |value| match value {
-            Value::Text(text) => TYPES
+            Value::Text(text) => BACKOFF_TYPES
                 .into_iter()
                 .find(|name| name.eq_ignore_ascii_case(text)),
-            other => TYPES.get(other.number()? as usize).copied(),
+            other => BACKOFF_TYPES.get(other.number()? as usize).copied(),
         },
     );
     let delay = options.time("Delay", Some(2.0));
     let cap = options.time("MaxDelay", None);
     let has_jitter = options.flag("UseJitter", options.has_http_defaults) == Some(true);
-    let (growth, first) = (growth?, delay?);
+    let (backoff_type, first_delay) = (backoff_type?, delay?);
     let spread = if has_jitter { 0.25 } else { 0.0 };
-    let capped = |delay: Span| delay.min(cap.unwrap_or(delay));
-    Some(match growth {
+    let apply_cap = |delay: Span| delay.min(cap.unwrap_or(delay));
+    Some(match backoff_type {
         "Constant" => Backoff {
-            first: capped(first),
+            first: apply_cap(first_delay),
             factor: 1.0,
             cap: None,
             spread,
         },
         "Linear" => {
-            let delays: Vec<_> = (1..=count)
-                .map(|retry| capped(first.scaled(retry.into())))
+            let delays: Vec<_> = (1..=retry_count)
+                .map(|retry| apply_cap(first_delay.scaled(retry.into())))
                 .collect();
             Backoff {
                 spread,
-                ..fit(options, "BackoffType", &delays)
+                ..fit_backoff(options, "BackoffType", &delays)
             }
         }
         // After the first retry, the mean of Polly's decorrelated jitter is half the exponential delay, as with full jitter.
         _ if has_jitter => Backoff {
-            first: first.scaled(0.5),
+            first: first_delay.scaled(0.5),
             factor: 2.0,
             cap,
             spread: 1.0,
         },
         _ => Backoff {
-            first,
+            first: first_delay,
             factor: 2.0,
             cap,
             spread,
@@ -129,7 +129,7 @@ fn generated_delays<'a>(
     options: &mut Options<'_, 'a>,
     name: &str,
     source: &Value<'a>,
-    count: u32,
+    retry_count: u32,
 ) -> Vec<Value<'a>> {
     let delay = |attempt: u32| match source {
         Value::List(delays) => delays
@@ -148,11 +148,11 @@ fn generated_delays<'a>(
             .interpreter
             .apply(source, [Value::integer(u64::from(attempt) + 1)]),
     };
-    (0..count).map(delay).collect()
+    (0..retry_count).map(delay).collect()
 }
 
-/// The exponential backoff that produces the delays, or else an approximation, which is reported.
-fn fit(options: &mut Options<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
+/// Fits an exponential backoff to the delays. If none fits exactly, adds a note and returns an approximation.
+fn fit_backoff(options: &mut Options<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
     if delays.first() > Some(&UNLIMITED) {
         options.note(
             name,
@@ -163,23 +163,25 @@ fn fit(options: &mut Options<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
         .iter()
         .map(|delay| (*delay).min(UNLIMITED).as_secs())
         .collect();
-    let first = seconds.first().copied().unwrap_or_default();
-    let max = seconds.iter().copied().fold(0.0, f64::max);
-    let series = |first: f64, factor: f64| {
-        std::iter::successors(Some(first), move |delay| Some((delay * factor).min(max)))
-            .take(seconds.len())
+    let initial_delay = seconds.first().copied().unwrap_or_default();
+    let max_delay = seconds.iter().copied().fold(0.0, f64::max);
+    let series = |start: f64, factor: f64| {
+        std::iter::successors(Some(start), move |delay| {
+            Some((delay * factor).min(max_delay))
+        })
+        .take(seconds.len())
     };
-    let mut first = first;
+    let mut first_delay = initial_delay;
     let mut factor = seconds
         .get(1)
-        .filter(|_| first > 0.0)
-        .map_or(1.0, |second| (second / first).max(1.0));
-    let mut is_capped = series(first, factor)
+        .filter(|_| first_delay > 0.0)
+        .map_or(1.0, |second| (second / first_delay).max(1.0));
+    let mut is_capped = series(first_delay, factor)
         .take(seconds.len().saturating_sub(1))
-        .any(|delay| delay * factor > max * (1.0 + 1e-6));
-    if series(first, factor)
+        .any(|delay| delay * factor > max_delay * (1.0 + 1e-6));
+    if series(first_delay, factor)
         .zip(&seconds)
-        .any(|(fitted, delay)| (fitted - delay).abs() > delay * 1e-6)
+        .any(|(fitted_delay, delay)| (fitted_delay - delay).abs() > delay * 1e-6)
     {
         options.note(
             name,
@@ -187,17 +189,22 @@ fn fit(options: &mut Options<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
         );
         let total: f64 = seconds.iter().sum();
         let mean = total / seconds.len() as f64;
-        first = if first > 0.0 { first.min(mean) } else { mean };
+        first_delay = if first_delay > 0.0 {
+            first_delay.min(mean)
+        } else {
+            mean
+        };
         let mut factors = (100..10_000).map(|percent| f64::from(percent) / 100.0);
         factor = factors
-            .find(|factor| series(first, *factor).sum::<f64>() >= total * 0.999)
+            .find(|factor| series(first_delay, *factor).sum::<f64>() >= total * 0.999)
             .unwrap_or(100.0);
         is_capped = true;
     }
-    let cap = (is_capped || series(first, factor).last() < Some(max)).then(|| Span::from_secs(max));
+    let cap = (is_capped || series(first_delay, factor).last() < Some(max_delay))
+        .then(|| Span::from_secs(max_delay));
     let factor = (factor * 1e6).round() / 1e6;
     Backoff {
-        first: Span::from_secs(first),
+        first: Span::from_secs(first_delay),
         factor,
         cap: cap.filter(|_| factor > 1.0),
         spread: 0.0,

@@ -7,35 +7,35 @@ use super::builders::{Kind, Strategy};
 use super::interpreter::Interpreter;
 use super::value::Value;
 
-/// A property of a handler's options, and the strategy that it configures. The outermost strategy comes first.
+/// The properties of a handler's options, each with the strategy that it configures. The outermost strategy comes first.
 type Layout = &'static [(&'static str, Kind)];
 
-const STANDARD: Layout = &[
+const STANDARD_LAYOUT: Layout = &[
     ("RateLimiter", Kind::RateLimiter),
     ("TotalRequestTimeout", Kind::Timeout),
     ("Retry", Kind::Retry),
     ("CircuitBreaker", Kind::CircuitBreaker),
     ("AttemptTimeout", Kind::Timeout),
 ];
-const HEDGING: Layout = &[
+const HEDGING_LAYOUT: Layout = &[
     ("TotalRequestTimeout", Kind::Timeout),
     ("Hedging", Kind::Hedging),
     ("Endpoint", Kind::StandardHandler),
 ];
-const ENDPOINT: Layout = &[
+const ENDPOINT_LAYOUT: Layout = &[
     ("RateLimiter", Kind::RateLimiter),
     ("CircuitBreaker", Kind::CircuitBreaker),
     ("Timeout", Kind::Timeout),
 ];
 
 /// The class of all options that have the HTTP defaults.
-const HTTP: &str = "HttpStrategyOptions";
+const HTTP_OPTIONS_CLASS: &str = "HttpStrategyOptions";
 
 fn layout(kind: Kind, property: &str) -> Layout {
     match kind {
-        Kind::StandardHandler if property == "Endpoint" => ENDPOINT,
-        Kind::StandardHandler => STANDARD,
-        Kind::StandardHedgingHandler => HEDGING,
+        Kind::StandardHandler if property == "Endpoint" => ENDPOINT_LAYOUT,
+        Kind::StandardHandler => STANDARD_LAYOUT,
+        Kind::StandardHedgingHandler => HEDGING_LAYOUT,
         _ => &[],
     }
 }
@@ -47,8 +47,8 @@ impl<'a> Interpreter<'a> {
     }
 
     fn defaults(&mut self, kind: Kind, property: &str) -> usize {
-        let nested = layout(kind, property).iter();
-        let mut fields: Vec<_> = nested
+        let properties = layout(kind, property).iter();
+        let mut fields: Vec<_> = properties
             .map(|(name, kind)| (*name, Value::Object(self.defaults(*kind, name))))
             .collect();
         match property {
@@ -59,16 +59,16 @@ impl<'a> Interpreter<'a> {
             )),
             _ => {}
         }
-        self.object(HTTP, fields)
+        self.object(HTTP_OPTIONS_CLASS, fields)
     }
 
-    /// Replaces a handler by its strategies, each with its property name. Options that configure no strategy go to `unknown`.
+    /// Expands a handler into its strategies, each with its property name. Options that configure no strategy are added to `unknown_options`.
     pub(super) fn expand(
         &self,
         strategy: Strategy,
         property: &str,
-        into: &mut Vec<(String, Strategy)>,
-        unknown: &mut Vec<&'a str>,
+        strategies: &mut Vec<(String, Strategy)>,
+        unknown_options: &mut Vec<&'a str>,
     ) {
         let layout = layout(strategy.kind, property);
         if layout.is_empty() {
@@ -77,22 +77,27 @@ impl<'a> Interpreter<'a> {
             } else {
                 property.to_owned()
             };
-            return into.push((name, strategy));
+            return strategies.push((name, strategy));
         }
         let object = &self.objects[strategy.options];
         for &(name, kind) in layout {
             match object.get(name) {
                 Some(&Value::Object(options)) => {
-                    self.expand(Strategy { kind, options }, name, into, unknown);
+                    self.expand(
+                        Strategy { kind, options },
+                        name,
+                        strategies,
+                        unknown_options,
+                    );
                 }
-                _ => unknown.push(name),
+                _ => unknown_options.push(name),
             }
         }
         let names = object.fields.values().map(|(name, _)| *name);
-        unknown.extend(names.filter(|name| {
+        unknown_options.extend(names.filter(|name| {
             !layout
                 .iter()
-                .any(|(known, _)| known.eq_ignore_ascii_case(name))
+                .any(|(known_name, _)| known_name.eq_ignore_ascii_case(name))
         }));
     }
 
@@ -123,7 +128,7 @@ impl<'a> Interpreter<'a> {
                     Value::Object(target)
                 }
                 Json::String(text) => Value::Text(text),
-                Json::Bool(truth) => Value::Bool(*truth),
+                Json::Bool(flag) => Value::Bool(*flag),
                 Json::Number(number) => number
                     .as_f64()
                     .map_or(Value::Unknown, |number| Value::Number(number, false)),
@@ -143,23 +148,23 @@ pub(super) struct Section<'a> {
     options: &'a Map<String, Json>,
 }
 
-/// Finds the sections whose property names are those of a handler's or a retry strategy's options.
-pub(super) fn sections<'a>(path: &str, json: &'a Json, into: &mut Vec<Section<'a>>) {
+/// Finds the sections whose property names match the options of a handler or a retry strategy.
+pub(super) fn sections<'a>(path: &str, json: &'a Json, output: &mut Vec<Section<'a>>) {
     let Json::Object(options) = json else { return };
-    let has = |outer: &str, inner: &[&str]| {
-        let section = if outer.is_empty() {
+    let has_property = |parent: &str, names: &[&str]| {
+        let section = if parent.is_empty() {
             Some(json)
         } else {
-            property(json, outer)
+            property(json, parent)
         };
-        section.is_some_and(|section| inner.iter().any(|name| property(section, name).is_some()))
+        section.is_some_and(|section| names.iter().any(|name| property(section, name).is_some()))
     };
-    let is_standard = has(
+    let is_standard = has_property(
         "Retry",
         &["MaxRetryAttempts", "BackoffType", "Delay", "UseJitter"],
-    ) || has("AttemptTimeout", &["Timeout"])
-        || has("TotalRequestTimeout", &["Timeout"])
-        || has(
+    ) || has_property("AttemptTimeout", &["Timeout"])
+        || has_property("TotalRequestTimeout", &["Timeout"])
+        || has_property(
             "CircuitBreaker",
             &[
                 "FailureRatio",
@@ -168,26 +173,28 @@ pub(super) fn sections<'a>(path: &str, json: &'a Json, into: &mut Vec<Section<'a
                 "BreakDuration",
             ],
         )
-        || has("RateLimiter", &["DefaultRateLimiterOptions"]);
-    let kind = if has("Hedging", &["MaxHedgedAttempts", "Delay"]) {
+        || has_property("RateLimiter", &["DefaultRateLimiterOptions"]);
+    let kind = if has_property("Hedging", &["MaxHedgedAttempts", "Delay"]) {
         Kind::StandardHedgingHandler
     } else if is_standard {
         Kind::StandardHandler
-    } else if has("", &["MaxRetryAttempts"]) && has("", &["BackoffType", "Delay", "UseJitter"]) {
+    } else if has_property("", &["MaxRetryAttempts"])
+        && has_property("", &["BackoffType", "Delay", "UseJitter"])
+    {
         Kind::Retry
     } else {
-        let colon = if path.is_empty() { "" } else { ":" };
-        for (name, inner) in options {
+        let separator = if path.is_empty() { "" } else { ":" };
+        for (name, child) in options {
             let path = if path.len() > 200 {
                 shorten(path)
             } else {
                 path.to_owned()
             };
-            sections(&format!("{path}{colon}{name}"), inner, into);
+            sections(&format!("{path}{separator}{name}"), child, output);
         }
         return;
     };
-    into.push(Section {
+    output.push(Section {
         name: path.to_owned(),
         kind,
         options,

@@ -1,4 +1,4 @@
-//! The strategies of a pipeline as the policies of a call.
+//! Converts the strategies of a Polly pipeline into call policies.
 
 use netsplit_base::params::{Rate, Share, shorten};
 use netsplit_base::time::Span;
@@ -19,15 +19,15 @@ pub(super) fn policies<'a>(
     pipeline: &Pipeline<'a>,
     problems: &mut Problems,
 ) -> CallJson {
-    let (mut strategies, mut unknown) = (Vec::new(), Vec::new());
+    let (mut strategies, mut extra_keys) = (Vec::new(), Vec::new());
     for strategy in &pipeline.strategies {
-        let size = interpreter.objects[strategy.options].fields.len();
-        if interpreter.spend(size * 10) {
-            interpreter.expand(*strategy, "", &mut strategies, &mut unknown);
+        let field_count = interpreter.objects[strategy.options].fields.len();
+        if interpreter.spend(field_count * 10) {
+            interpreter.expand(*strategy, "", &mut strategies, &mut extra_keys);
         }
     }
-    let unknown = unknown.into_iter().map(|part| (part, "not understood"));
-    for (part, problem) in pipeline.problems.iter().copied().chain(unknown) {
+    let key_problems = extra_keys.into_iter().map(|part| (part, "not understood"));
+    for (part, problem) in pipeline.problems.iter().copied().chain(key_problems) {
         problems.push((format!("{name}.{}", shorten(part)), problem.to_owned()));
     }
     let kinds: Vec<_> = strategies
@@ -36,11 +36,11 @@ pub(super) fn policies<'a>(
         .collect();
     let (mut call, mut timeouts) = (CallJson::default(), Vec::new());
     for (index, (label, strategy)) in strategies.iter().enumerate() {
-        let size = interpreter.objects[strategy.options].fields.len();
-        if !interpreter.spend(size * 10 + 100) {
+        let field_count = interpreter.objects[strategy.options].fields.len();
+        if !interpreter.spend(field_count * 10 + 100) {
             break;
         }
-        let (path, kind, inner) = (
+        let (path, kind, inner_kinds) = (
             format!("{name}.{label}"),
             strategy.kind,
             &kinds[index + 1..],
@@ -54,9 +54,9 @@ pub(super) fn policies<'a>(
             continue;
         }
         let encloses_retries = label == "TotalRequestTimeout"
-            || inner.contains(&Kind::Retry)
-            || inner.contains(&Kind::Hedging);
-        if let Some(problem) = misplaced(kind, inner) {
+            || inner_kinds.contains(&Kind::Retry)
+            || inner_kinds.contains(&Kind::Hedging);
+        if let Some(problem) = ordering_problem(kind, inner_kinds) {
             problems.push((path.clone(), problem.to_owned()));
         }
         let object = &interpreter.objects[strategy.options];
@@ -64,7 +64,7 @@ pub(super) fn policies<'a>(
         let is_http = pipeline.is_http || object.is_http || has_http_defaults;
         let context = Context {
             is_http,
-            has_timeout: inner.contains(&Kind::Timeout),
+            has_timeout: inner_kinds.contains(&Kind::Timeout),
         };
         let fields = object.fields.clone();
         let mut options = Options {
@@ -102,9 +102,9 @@ fn convert(kind: Kind, options: &mut Options<'_, '_>, call: &mut CallJson) -> Op
     None
 }
 
-/// Sets the deadline and the timeout. Each time comes with whether it encloses the retries.
+/// Sets the call's deadline and timeout. Each entry of `timeouts` is `(encloses_retries, duration)`.
 fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut CallJson) {
-    // A timeout around the retries is a deadline. So is the outer of two timeouts.
+    // A timeout that encloses the retries is a deadline. Without retries, the outermost of several timeouts is the deadline.
     if timeouts.len() > 1 && !kinds.contains(&Kind::Retry) {
         timeouts[0].0 = true;
     }
@@ -117,12 +117,12 @@ fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[Kind], call: &mut Call
 }
 
 /// Reports a strategy whose position differs from the simulation's fixed policy order.
-fn misplaced(kind: Kind, inner: &[Kind]) -> Option<&'static str> {
+fn ordering_problem(kind: Kind, inner_kinds: &[Kind]) -> Option<&'static str> {
     match kind {
-        Kind::CircuitBreaker if inner.contains(&Kind::Retry) => Some(
+        Kind::CircuitBreaker if inner_kinds.contains(&Kind::Retry) => Some(
             "this circuit breaker wraps the retry strategy and counts whole calls, but the simulated breaker counts each attempt",
         ),
-        Kind::Retry if inner.contains(&Kind::Fallback) => Some(
+        Kind::Retry if inner_kinds.contains(&Kind::Fallback) => Some(
             "this retry strategy wraps the fallback, but the simulation uses the fallback only after the last attempt fails",
         ),
         _ => None,
@@ -143,20 +143,20 @@ fn timeout(options: &mut Options<'_, '_>) -> Option<Span> {
         .filter(|time| time.as_secs() < 1e9)
 }
 
-/// Reports a predicate that lets common failures pass, because only the retry policy can select failures.
+/// Reports a predicate that does not handle all common failures. In the simulation, only the retry policy can filter failures.
 fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
     let handled = options.handled();
-    let common = ["refused", "error", "service unavailable"].into_iter();
-    let common = common.chain(options.context.has_timeout.then_some("timeout"));
-    let missing: Vec<_> = common
+    let common_failures = ["refused", "error", "service unavailable"].into_iter();
+    let common_failures = common_failures.chain(options.context.has_timeout.then_some("timeout"));
+    let unhandled: Vec<_> = common_failures
         .filter(|failure| !handled.failures.contains(failure))
         .collect();
     let problem = if !handled.is_complete {
         "cannot be evaluated".to_owned()
-    } else if missing.is_empty() {
+    } else if unhandled.is_empty() {
         return;
     } else {
-        format!("does not handle {}", missing.join(", "))
+        format!("does not handle {}", unhandled.join(", "))
     };
     options.note(
         "ShouldHandle",
@@ -165,11 +165,14 @@ fn check_predicate(options: &mut Options<'_, '_>, policy: &str) {
 }
 
 fn breaker(options: &mut Options<'_, '_>, call: &mut CallJson) {
-    const CONSECUTIVE: &str = "handledEventsAllowedBeforeBreaking";
+    const FAILURE_COUNT_OPTION: &str = "handledEventsAllowedBeforeBreaking";
     check_predicate(options, "breaker");
     call.set("breaker.open", options.time("BreakDuration", Some(5.0)));
-    if options.has(CONSECUTIVE) {
-        return call.set("breaker.failures", options.count(CONSECUTIVE, None));
+    if options.has(FAILURE_COUNT_OPTION) {
+        return call.set(
+            "breaker.failures",
+            options.count(FAILURE_COUNT_OPTION, None),
+        );
     }
     let ratio = options.read("FailureRatio", Some(0.1), "a number", Value::number);
     call.set("breaker.rate.failures", ratio.map(Share));
@@ -206,12 +209,12 @@ fn hedging(options: &mut Options<'_, '_>, call: &mut CallJson) {
     call.set("hedge.budget", Some(Share(1.0)));
 }
 
-/// The option names tell the limiters of `System.Threading.RateLimiting` apart.
+/// Converts a `System.Threading.RateLimiting` limiter, whose type is inferred from its option names.
 fn limiter(options: &mut Options<'_, '_>, call: &mut CallJson) {
     match options.take("DefaultRateLimiterOptions") {
         Some(Value::Object(inner)) => {
-            let size = options.interpreter.objects[inner].fields.len();
-            if options.interpreter.spend(size * 10) {
+            let field_count = options.interpreter.objects[inner].fields.len();
+            if options.interpreter.spend(field_count * 10) {
                 options
                     .fields
                     .extend(options.interpreter.objects[inner].fields.clone());
@@ -228,10 +231,10 @@ fn limiter(options: &mut Options<'_, '_>, call: &mut CallJson) {
     }
     options.take("QueueProcessingOrder");
     options.take("AutoReplenishment");
-    let is_rate = options.has("Window") || options.has("ReplenishmentPeriod");
+    let is_rate_limiter = options.has("Window") || options.has("ReplenishmentPeriod");
     if call
         .0
-        .get(if is_rate { "limit" } else { "bulkhead" })
+        .get(if is_rate_limiter { "limit" } else { "bulkhead" })
         .is_some()
     {
         options.fields.clear();
@@ -241,7 +244,7 @@ fn limiter(options: &mut Options<'_, '_>, call: &mut CallJson) {
         );
     }
     let queue = options.count("QueueLimit", Some(0));
-    if is_rate {
+    if is_rate_limiter {
         rate_limit(options, queue.unwrap_or(0), call);
     } else if let Some(permits) = options.count("PermitLimit", Some(1000)) {
         call.set("bulkhead.permits", Some(permits));
@@ -281,7 +284,7 @@ fn rate_limit(options: &mut Options<'_, '_>, queue: u32, call: &mut CallJson) {
         call.set("limit.limit", Some(tokens));
         call.set("limit.window", Some(period));
     } else {
-        // A simulated window cannot make calls wait.
+        // A simulated window limiter cannot queue calls, so a window with a queue also becomes a token bucket.
         let rate = Rate(f64::from(tokens) / period.as_secs());
         call.set("limit.by", Some("token-bucket"));
         call.set("limit.rate", Some(rate.to_string().as_str()));

@@ -14,16 +14,16 @@ pub(super) enum Statement<'a> {
     Class(&'a str, Vec<Statement<'a>>),
     /// A block that always runs, such as a namespace or `try`.
     Block(Vec<Statement<'a>>),
-    /// A condition, and the statements for true and for false. A loop or `switch` has an unknown condition.
+    /// A condition with its `then` and `else` branches. A loop or `switch` is represented with an unknown condition.
     If(Expression<'a>, Vec<Statement<'a>>, Vec<Statement<'a>>),
 }
 
 /// A method or lambda.
 #[derive(Debug)]
 pub(super) struct Function<'a> {
-    /// Empty for a lambda.
+    /// The method's name; empty for a lambda.
     pub(super) name: &'a str,
-    /// Names, each with its default value.
+    /// The parameter names, each with its optional default value.
     pub(super) parameters: Vec<(&'a str, Option<Expression<'a>>)>,
     pub(super) is_extension: bool,
     pub(super) body: Vec<Statement<'a>>,
@@ -48,7 +48,7 @@ pub(super) enum Expression<'a> {
     Is(Box<Self>, Pattern<'a>),
     /// The subject and the arms, each with its pattern, guard and result.
     Switch(Box<Self>, Vec<(Pattern<'a>, Option<Self>, Self)>),
-    /// Code outside the subset.
+    /// Code outside the supported subset of C#.
     Unknown,
 }
 
@@ -86,9 +86,9 @@ pub(super) fn statements<'a>(mut tokens: &[Token<'a>], depth: usize) -> Vec<Stat
     statements
 }
 
-/// Consumes at least one token, if there is one.
+/// Parses one statement. Always consumes at least one token, unless the input is empty.
 fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
-    let body = |tokens: &mut &[Token<'a>]| -> Vec<Statement<'a>> {
+    let parse_body = |tokens: &mut &[Token<'a>]| -> Vec<Statement<'a>> {
         statement(tokens, depth + 1).into_iter().collect()
     };
     match *tokens {
@@ -111,15 +111,15 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
         }
         [Name("if"), Group('(', condition), rest @ ..] => {
             *tokens = rest;
-            let (then, mut otherwise) = (body(tokens), Vec::new());
+            let (then_branch, mut else_branch) = (parse_body(tokens), Vec::new());
             if let [Name("else"), rest @ ..] = *tokens {
                 *tokens = rest;
-                otherwise = body(tokens);
+                else_branch = parse_body(tokens);
             }
             Some(Statement::If(
                 expressions::parse(condition, depth),
-                then,
-                otherwise,
+                then_branch,
+                else_branch,
             ))
         }
         [
@@ -129,16 +129,20 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
         ]
         | [Name("catch"), rest @ ..] => {
             *tokens = rest;
-            Some(Statement::If(Expression::Unknown, body(tokens), Vec::new()))
+            Some(Statement::If(
+                Expression::Unknown,
+                parse_body(tokens),
+                Vec::new(),
+            ))
         }
         [Name("case"), rest @ ..] => {
             *tokens = rest;
-            until(tokens, ":");
+            take_until(tokens, ":");
             None
         }
         [Name(keyword @ ("return" | "throw")), rest @ ..] => {
             *tokens = rest;
-            let value = until(tokens, ";");
+            let value = take_until(tokens, ";");
             if *keyword == "throw" {
                 return Some(Statement::Throw);
             }
@@ -148,8 +152,8 @@ fn statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a
     }
 }
 
-/// Consumes the tokens up to and including a symbol, and returns those before it.
-fn until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] {
+/// Consumes tokens up to and including `symbol`, and returns the tokens before the symbol.
+fn take_until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] {
     let end = tokens
         .iter()
         .position(|token| matches!(token, Symbol(text) if *text == symbol));
@@ -158,7 +162,7 @@ fn until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] 
     before
 }
 
-/// A declaration or an expression statement. The first `=`, `=>`, `;` or block tells them apart.
+/// Parses a declaration or an expression statement. The first `=`, `=>`, `;` or block determines which it is.
 fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
     let input = *tokens;
     let end = input
@@ -177,12 +181,12 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
         // The setter of a property can replace its initial value.
         ([.., Name(name)], [Group('{', accessors), Symbol("="), rest @ ..]) => {
             *tokens = rest;
-            let value = expressions::parse(until(tokens, ";"), depth);
+            let value = expressions::parse(take_until(tokens, ";"), depth);
             let is_number = matches!(value, Expression::Number(..));
-            let is_open = is_number && accessors.contains(&Name("set"));
+            let mutable = is_number && accessors.contains(&Name("set"));
             Some(Statement::Declare(
                 name,
-                if is_open { Expression::Unknown } else { value },
+                if mutable { Expression::Unknown } else { value },
             ))
         }
         (_, [Group('{', inner), rest @ ..]) if !is_creation => {
@@ -196,17 +200,17 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
                 (None, None) => Statement::Block(body),
             })
         }
-        ([.., before, Name(name)], [Symbol("=" | "=>"), rest @ ..]) if *before != Symbol(".") => {
+        ([.., prefix, Name(name)], [Symbol("=" | "=>"), rest @ ..]) if *prefix != Symbol(".") => {
             *tokens = rest;
             Some(Statement::Declare(
                 name,
-                expressions::parse(until(tokens, ";"), depth),
+                expressions::parse(take_until(tokens, ";"), depth),
             ))
         }
         (_, [Symbol("=>"), rest @ ..]) => {
             *tokens = rest;
             let body = vec![Statement::Return(expressions::parse(
-                until(tokens, ";"),
+                take_until(tokens, ";"),
                 depth,
             ))];
             let (name, parameters) = signature(header)?;
@@ -219,7 +223,7 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
             Some(Statement::Declare(name, Expression::Unknown))
         }
         _ => Some(Statement::Evaluate(expressions::parse(
-            until(tokens, ";"),
+            take_until(tokens, ";"),
             depth,
         ))),
     }
@@ -227,9 +231,11 @@ fn declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<
 
 /// The name and the parameter list in a method header.
 fn signature<'t, 'a>(header: &'t [Token<'a>]) -> Option<(&'a str, &'t [Token<'a>])> {
-    (0..header.len()).find_map(|at| {
-        let Name(name) = header[at] else { return None };
-        let rest = &header[at + 1..];
+    (0..header.len()).find_map(|index| {
+        let Name(name) = header[index] else {
+            return None;
+        };
+        let rest = &header[index + 1..];
         match type_arguments(rest).map_or(rest, |(_, rest)| rest) {
             [Group('(', parameters), ..] => Some((name, parameters.as_slice())),
             _ => None,
@@ -240,12 +246,12 @@ fn signature<'t, 'a>(header: &'t [Token<'a>]) -> Option<(&'a str, &'t [Token<'a>
 /// A function with the given parameter list.
 pub(super) fn function<'a>(
     name: &'a str,
-    list: &[Token<'a>],
+    parameter_tokens: &[Token<'a>],
     body: Vec<Statement<'a>>,
     depth: usize,
 ) -> Function<'a> {
-    let parameter = |mut tokens: &[Token<'a>]| {
-        let name = match until(&mut tokens, "=") {
+    let parse_parameter = |mut tokens: &[Token<'a>]| {
+        let name = match take_until(&mut tokens, "=") {
             [.., Name(name)] => *name,
             _ => "_",
         };
@@ -254,14 +260,14 @@ pub(super) fn function<'a>(
             (!tokens.is_empty()).then(|| expressions::parse(tokens, depth)),
         )
     };
-    let parameters = expressions::items(list)
+    let parameters = expressions::items(parameter_tokens)
         .into_iter()
-        .map(parameter)
+        .map(parse_parameter)
         .collect();
     Function {
         name,
         parameters,
-        is_extension: list.first() == Some(&Name("this")),
+        is_extension: parameter_tokens.first() == Some(&Name("this")),
         body,
     }
 }

@@ -1,4 +1,4 @@
-//! C# and `appsettings.json`, with the policies that Polly derives from them.
+//! Tests that Polly C# code and `appsettings.json` files import as the expected policies.
 
 use serde_json::{Value, json};
 
@@ -23,7 +23,7 @@ fn assert_values(call: &Value, expected: &Value) {
     }
 }
 
-const CLIENT: &str = r#"
+const CLIENT_SOURCE: &str = r#"
 public class Startup {
     private const int Retries = 2 * 2;
     static IAsyncPolicy<HttpResponseMessage> Retry(int seconds) => HttpPolicyExtensions
@@ -41,7 +41,7 @@ public class Startup {
 
 #[test]
 fn version_7_policies_join_their_client() {
-    let (call, notes) = import_single(CLIENT);
+    let (call, notes) = import_single(CLIENT_SOURCE);
     let expected = json!({
         "/deadline": "90s", "/timeout": "4s", "/breaker": { "failures": 5, "open": "20s" },
         "/retry/attempts": 5, "/retry/base": "2s", "/retry/factor": 3.0,
@@ -53,7 +53,7 @@ fn version_7_policies_join_their_client() {
 
 #[test]
 fn predicates_are_evaluated_for_each_failure() {
-    for (predicate, on) in [
+    for (predicate, retry_on) in [
         ("new PredicateBuilder<HttpResponseMessage>().Handle<Exception>(e => e is not TimeoutRejectedException)", json!(["refused", "breaker open", "bulkhead full"])),
         ("a => ValueTask.FromResult((int?)a.Outcome.Result?.StatusCode is > 500 and not 503)", json!(["bad gateway", "gateway timeout"])),
         (
@@ -65,8 +65,8 @@ fn predicates_are_evaluated_for_each_failure() {
         ("new PredicateBuilder().Handle<SqlException>()", Value::Null),
     ] {
         let (call, notes) = import_single(&format!("new ResiliencePipelineBuilder<HttpResponseMessage>().AddRetry(new() {{ ShouldHandle = {predicate} }});"));
-        assert_eq!(call["retry"]["on"], on, "{predicate}");
-        assert_eq!(notes.iter().any(|note| note.contains("ShouldHandle")), on.is_null());
+        assert_eq!(call["retry"]["on"], retry_on, "{predicate}");
+        assert_eq!(notes.iter().any(|note| note.contains("ShouldHandle")), retry_on.is_null());
     }
 }
 
@@ -89,7 +89,7 @@ fn unknown_values_are_reported_and_left_out() {
 
 #[test]
 fn delay_lists_become_a_backoff() {
-    let policy = |delays: [u32; 3]| {
+    let import_delays = |delays: [u32; 3]| {
         let delays = delays
             .map(|delay| format!("TimeSpan.FromSeconds({delay})"))
             .join(",");
@@ -97,35 +97,35 @@ fn delay_lists_become_a_backoff() {
             "Policy.Handle<Exception>().WaitAndRetry(new[] {{ {delays} }});"
         ))
     };
-    let (call, notes) = policy([1, 4, 5]);
+    let (call, notes) = import_delays([1, 4, 5]);
     assert_values(
         &call,
         &json!({ "/retry/attempts": 4, "/retry/factor": 4.0, "/retry/cap": "5s" }),
     );
     assert!(notes.is_empty());
     // The fitted delays 1, 2, 4 have the same sum as 1, 1, 5.
-    let (call, notes) = policy([1, 1, 5]);
+    let (call, notes) = import_delays([1, 1, 5]);
     assert_values(&call, &json!({ "/retry/base": "1s", "/retry/factor": 2.0 }));
     assert!(notes[0].contains("not exponential"));
 }
 
 #[test]
 fn the_standard_handler_is_the_same_in_code_and_settings() {
-    let code = import_single(
+    let from_code = import_single(
         "services.AddHttpClient(\"a\").AddStandardResilienceHandler(o => {
             o.Retry.MaxRetryAttempts = 5; o.AttemptTimeout.Timeout = TimeSpan.FromMilliseconds(1500); });",
     );
-    let settings = import_single(
+    let from_settings = import_single(
         r#"{ "Logging": { "Level": "Debug" },
             "Http": { "A": { "retry": { "MaxRetryAttempts": "5" }, "AttemptTimeout": { "Timeout": "00:00:01.5" } } } }"#,
     );
-    assert_eq!(code, settings);
+    assert_eq!(from_code, from_settings);
     let expected = json!({
         "/deadline": "30s", "/timeout": "1.5s", "/retry/attempts": 6, "/retry/base": "2s", "/retry/jitter": "full",
         "/retry/retry_after": true, "/bulkhead/permits": 1000, "/breaker/rate/failures": "10%"
     });
-    assert_values(&code.0, &expected);
-    assert!(code.1.is_empty(), "{:?}", code.1);
+    assert_values(&from_code.0, &expected);
+    assert!(from_code.1.is_empty(), "{:?}", from_code.1);
 }
 
 #[test]
@@ -155,11 +155,14 @@ fn excessive_or_truncated_code_is_refused() {
         ("if (a) ".repeat(100_000), "no policies"),
         ("1 + ".repeat(100_000), "no policies"),
     ] {
-        let refusal = import(&text, Format::Polly).unwrap_err();
-        assert!(refusal.contains(cause), "{text:.20}: {refusal}");
+        let no_policies_message = import(&text, Format::Polly).unwrap_err();
+        assert!(
+            no_policies_message.contains(cause),
+            "{text:.20}: {no_policies_message}"
+        );
     }
-    for end in 0..CLIENT.len() - 1 {
-        assert!(import(&CLIENT[..end], Format::Polly).is_err());
+    for end in 0..CLIENT_SOURCE.len() - 1 {
+        assert!(import(&CLIENT_SOURCE[..end], Format::Polly).is_err());
     }
 }
 
@@ -229,8 +232,8 @@ fn conditional_strategies_are_reported_and_left_out() {
 fn a_refusal_lists_its_causes() {
     let text =
         "b.AddHedging(new() { MaxHedgedAttempts = 2, Delay = TimeSpan.FromMilliseconds(-1) });";
-    let refusal = import(text, Format::Polly).unwrap_err();
+    let no_policies_message = import(text, Format::Polly).unwrap_err();
     for cause in ["MaxHedgedAttempts", "Delay: not imported; a negative"] {
-        assert!(refusal.contains(cause), "{refusal}");
+        assert!(no_policies_message.contains(cause), "{no_policies_message}");
     }
 }

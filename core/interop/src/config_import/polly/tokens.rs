@@ -24,75 +24,75 @@ pub(super) enum Token<'a> {
 
 /// The tokens of a source file.
 pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
-    let (mut open, mut tokens) = (Vec::new(), Vec::new());
+    let (mut open_brackets, mut tokens) = (Vec::new(), Vec::new());
     let mut rest = source.trim_start();
-    let refuse = |problem: &str, rest: &str| {
+    let syntax_error = |problem: &str, rest: &str| {
         let line = source[..source.len() - rest.len()].matches('\n').count() + 1;
         format!("invalid C# on line {line}: {problem}")
     };
-    while let Some(first) = rest.chars().next() {
-        let mut length = first.len_utf8();
-        if rest.starts_with("//") || first == '#' {
+    while let Some(first_char) = rest.chars().next() {
+        let mut length = first_char.len_utf8();
+        if rest.starts_with("//") || first_char == '#' {
             length = rest.find('\n').unwrap_or(rest.len());
         } else if let Some(comment) = rest.strip_prefix("/*") {
             length = comment
                 .find("*/")
-                .ok_or_else(|| refuse("the comment is not closed", rest))?
+                .ok_or_else(|| syntax_error("the comment is not closed", rest))?
                 + 4;
-        } else if "([{".contains(first) {
-            if open.len() == MAX_DEPTH {
-                return Err(refuse(
+        } else if "([{".contains(first_char) {
+            if open_brackets.len() == MAX_DEPTH {
+                return Err(syntax_error(
                     &format!("nesting limit exceeded ({MAX_DEPTH} levels)"),
                     rest,
                 ));
             }
-            open.push((first, rest, std::mem::take(&mut tokens)));
-        } else if let Some(index) = ")]}".find(first) {
-            let pair = open
+            open_brackets.push((first_char, rest, std::mem::take(&mut tokens)));
+        } else if let Some(index) = ")]}".find(first_char) {
+            let opening = open_brackets
                 .pop()
                 .filter(|(bracket, ..)| "([{".find(*bracket) == Some(index));
-            let (bracket, _, outer) =
-                pair.ok_or_else(|| refuse(&format!("found an unmatched {first}"), rest))?;
-            let inner = std::mem::replace(&mut tokens, outer);
-            tokens.push(Token::Group(bracket, inner));
+            let (bracket, _, outer_tokens) = opening
+                .ok_or_else(|| syntax_error(&format!("found an unmatched {first_char}"), rest))?;
+            let inner_tokens = std::mem::replace(&mut tokens, outer_tokens);
+            tokens.push(Token::Group(bracket, inner_tokens));
         } else if starts_literal(rest) {
-            length =
-                literal_length(rest, 0).ok_or_else(|| refuse("the string is not closed", rest))?;
+            length = literal_length(rest, 0)
+                .ok_or_else(|| syntax_error("the string is not closed", rest))?;
             tokens.push(Token::Text(
                 rest[..length].trim_start_matches('@').trim_matches('"'),
             ));
         } else {
             let token;
-            (token, length) = word(rest, first);
+            (token, length) = word(rest, first_char);
             tokens.push(token);
         }
         rest = rest[length..].trim_start();
     }
-    match open.pop() {
-        Some((bracket, rest, _)) => Err(refuse(&format!("{bracket} is not closed"), rest)),
+    match open_brackets.pop() {
+        Some((bracket, rest, _)) => Err(syntax_error(&format!("{bracket} is not closed"), rest)),
         None => Ok(tokens),
     }
 }
 
 /// The name, number or operator at the start of the text, and its length.
-fn word(text: &str, first: char) -> (Token<'_>, usize) {
-    let is_word = |c: char| c.is_alphanumeric() || c == '_';
-    let end = |from: usize| {
-        text[from..]
-            .find(|c| !is_word(c))
-            .map_or(text.len(), |at| from + at)
+fn word(text: &str, first_char: char) -> (Token<'_>, usize) {
+    let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
+    let word_end = |start: usize| {
+        text[start..]
+            .find(|c| !is_word_char(c))
+            .map_or(text.len(), |offset| start + offset)
     };
-    let has_fraction = |at: usize| {
-        text[at..]
+    let has_fraction = |index: usize| {
+        text[index..]
             .strip_prefix('.')
             .is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
     };
-    if first.is_ascii_digit() || has_fraction(0) {
-        let whole = end(0);
-        let length = if has_fraction(whole) {
-            end(whole + 1)
+    if first_char.is_ascii_digit() || has_fraction(0) {
+        let integer_end = word_end(0);
+        let length = if has_fraction(integer_end) {
+            word_end(integer_end + 1)
         } else {
-            whole
+            integer_end
         };
         let digits = text[..length].replace('_', "").to_lowercase();
         let is_integral = !digits.contains(['.', 'e', 'd', 'f', 'm']);
@@ -102,11 +102,15 @@ fn word(text: &str, first: char) -> (Token<'_>, usize) {
         });
         return (token, length);
     }
-    if is_word(first) {
-        return (Token::Name(&text[..end(0)]), end(0));
+    if is_word_char(first_char) {
+        return (Token::Name(&text[..word_end(0)]), word_end(0));
     }
-    let is_pair = OPERATORS.iter().any(|operator| text.starts_with(operator));
-    let length = if is_pair { 2 } else { first.len_utf8() };
+    let is_two_chars = OPERATORS.iter().any(|operator| text.starts_with(operator));
+    let length = if is_two_chars {
+        2
+    } else {
+        first_char.len_utf8()
+    };
     (Token::Symbol(&text[..length]), length)
 }
 
@@ -123,35 +127,35 @@ fn literal_length(text: &str, depth: usize) -> Option<usize> {
     let start = text.find(['"', '\'']).filter(|_| depth < MAX_DEPTH)?;
     let (is_verbatim, is_interpolated) = (text[..start].contains('@'), text[..start].contains('$'));
     let bytes = text.as_bytes();
-    let quotes = bytes[start..]
+    let quote_count = bytes[start..]
         .iter()
         .take_while(|byte| **byte == b'"')
         .count();
-    if quotes >= 3 && !is_verbatim {
-        let body = start + quotes;
-        return Some(body + text[body..].find(&text[start..body])? + quotes);
+    if quote_count >= 3 && !is_verbatim {
+        let body_start = start + quote_count;
+        return Some(body_start + text[body_start..].find(&text[start..body_start])? + quote_count);
     }
-    let (mut at, mut holes) = (start + 1, 0_u32);
+    let (mut index, mut brace_depth) = (start + 1, 0_u32);
     loop {
-        let byte = *bytes.get(at)?;
-        let is_doubled = bytes.get(at + 1) == Some(&byte);
-        at += match byte {
-            b'$' | b'@' | b'"' | b'\'' if holes > 0 && starts_literal(&text[at..]) => {
-                literal_length(&text[at..], depth + 1)?
+        let byte = *bytes.get(index)?;
+        let is_doubled = bytes.get(index + 1) == Some(&byte);
+        index += match byte {
+            b'$' | b'@' | b'"' | b'\'' if brace_depth > 0 && starts_literal(&text[index..]) => {
+                literal_length(&text[index..], depth + 1)?
             }
             b'\\' if !is_verbatim => 2,
             b'"' if is_verbatim && is_doubled => 2,
-            b'{' if is_interpolated && is_doubled && holes == 0 => 2,
+            b'{' if is_interpolated && is_doubled && brace_depth == 0 => 2,
             b'{' if is_interpolated => {
-                holes += 1;
+                brace_depth += 1;
                 1
             }
-            b'}' if holes > 0 => {
-                holes -= 1;
+            b'}' if brace_depth > 0 => {
+                brace_depth -= 1;
                 1
             }
-            b'\n' if !is_verbatim && holes == 0 => return None,
-            _ if byte == bytes[start] => return Some(at + 1),
+            b'\n' if !is_verbatim && brace_depth == 0 => return None,
+            _ if byte == bytes[start] => return Some(index + 1),
             _ => 1,
         };
     }

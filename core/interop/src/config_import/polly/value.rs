@@ -1,4 +1,4 @@
-//! The values of the C# interpreter, and the parts of .NET that compute with them.
+//! The values of the C# interpreter, and the .NET operators and methods that it supports.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ pub(super) enum Value<'a> {
     Object(usize),
     /// An index into the interpreter's pipelines: a builder, a version 7 policy or an HTTP client.
     Pipeline(usize),
-    /// A class, as the scope of its members.
+    /// A class, represented by the index of the scope that holds its members.
     Class(usize),
     /// A function and the scope that it captures.
     Closure(&'a Function<'a>, usize),
@@ -34,15 +34,15 @@ pub(super) enum Value<'a> {
     Predicate(Rc<[Clause<'a>]>),
     /// The argument of a version 8 callback, or its `Outcome`.
     Outcome(Outcome),
-    /// An exception, as the classes that it is an instance of.
+    /// An exception, represented by the classes that it is an instance of.
     Exception(&'static [&'static str]),
-    /// An `HttpResponseMessage`, as its status.
+    /// An `HttpResponseMessage`, represented by its status code.
     Response(u64),
     /// The headers of a response, or a part of the `Retry-After` header.
     Header(&'a str),
 }
 
-/// An options object. Keys are lower case, as configuration binding ignores case; each value has its name as written.
+/// An options object. Keys are lower case, because configuration binding ignores case. Each value is stored with its original name.
 #[derive(Default, Debug)]
 pub(super) struct Object<'a> {
     pub(super) class: &'a str,
@@ -69,8 +69,9 @@ pub(super) struct Arguments<'a>(pub(super) Vec<(Option<&'a str>, Value<'a>)>);
 impl<'a> Arguments<'a> {
     /// The argument for the parameter with this position and name.
     pub(super) fn get(&self, index: usize, name: &str) -> Option<Value<'a>> {
-        let named = self.0.iter().find(|(label, _)| *label == Some(name));
-        let argument = named.or_else(|| self.0.get(index).filter(|(label, _)| label.is_none()));
+        let named_argument = self.0.iter().find(|(label, _)| *label == Some(name));
+        let argument =
+            named_argument.or_else(|| self.0.get(index).filter(|(label, _)| label.is_none()));
         argument.map(|(_, value)| value.clone())
     }
 
@@ -155,14 +156,14 @@ impl<'a> Value<'a> {
             (minutes, 60.0, 60.0),
             (seconds, 1.0, 60.0),
         ];
-        let scaled = parts.into_iter().map(|(text, unit, limit)| {
+        let part_seconds = parts.into_iter().map(|(text, unit, limit)| {
             let number = text
                 .parse::<f64>()
                 .ok()
                 .filter(|number| (0.0..limit).contains(number));
             Some(number? * unit)
         });
-        scaled.sum()
+        part_seconds.sum()
     }
 
     pub(super) fn is_null(&self) -> Option<bool> {
@@ -204,10 +205,10 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// The result of a .NET method, or `None` if the method is not a known one.
+    /// Evaluates a .NET method. Returns `None` if the method is not supported.
     pub(super) fn method(&self, name: &str, arguments: &Arguments<'a>) -> Option<Self> {
-        let first = arguments.first();
-        let second = arguments.values().nth(1).cloned();
+        let first_arg = arguments.first();
+        let second_arg = arguments.values().nth(1).cloned();
         Some(match (self, name) {
             (Self::Name("TimeSpan"), _) => {
                 let units = [
@@ -219,22 +220,22 @@ impl<'a> Value<'a> {
                 ];
                 let unit = units
                     .iter()
-                    .find(|(factory, _)| *factory == name && second.is_none());
+                    .find(|(factory, _)| *factory == name && second_arg.is_none());
                 let seconds = match unit {
-                    Some((_, unit)) => first.number().map(|number| number * unit),
-                    None => first.seconds().filter(|_| name == "Parse"),
+                    Some((_, unit)) => first_arg.number().map(|number| number * unit),
+                    None => first_arg.seconds().filter(|_| name == "Parse"),
                 };
                 seconds.map_or(Self::Unknown, Self::Time)
             }
-            (Self::Name("Math"), "Pow" | "Min" | "Max") => first.binary(name, &second?),
+            (Self::Name("Math"), "Pow" | "Min" | "Max") => first_arg.binary(name, &second_arg?),
             (Self::Name("PredicateResult"), "True" | "False") => Self::Bool(name == "True"),
-            (Self::Name("ValueTask" | "Task"), "FromResult") => first,
-            (Self::Name("HttpClientResiliencePredicates"), "IsTransient") => match first {
+            (Self::Name("ValueTask" | "Task"), "FromResult") => first_arg,
+            (Self::Name("HttpClientResiliencePredicates"), "IsTransient") => match first_arg {
                 Self::Outcome(outcome) => Self::Bool(outcome.is_transient()),
                 _ => Self::Unknown,
             },
             (Self::List(items), "Contains") => {
-                any(items.iter().map(|item| item.compare("==", &first))).into()
+                any(items.iter().map(|item| item.compare("==", &first_arg))).into()
             }
             (Self::List(_), "ToArray" | "ToList") => self.clone(),
             _ => return None,
@@ -281,13 +282,13 @@ impl<'a> Value<'a> {
             (Self::Number(left, is_left_integral), _, Self::Number(right, is_right_integral)) => {
                 let is_integral = *is_left_integral && *is_right_integral && operator != "Pow";
                 let result = arithmetic(*left, operator, *right);
-                let typed = |number: f64| {
+                let to_value = |number: f64| {
                     Self::Number(
                         if is_integral { number.trunc() } else { number },
                         is_integral,
                     )
                 };
-                result.map_or(Self::Unknown, typed)
+                result.map_or(Self::Unknown, to_value)
             }
             (Self::Time(left), "+" | "-", Self::Time(right))
             | (Self::Time(left), "*" | "/", Self::Number(right, _))

@@ -1,4 +1,4 @@
-//! The failures that well-known Java exceptions stand for.
+//! Maps well-known Java exceptions to simulated failures.
 
 use netsplit_base::params::shorten;
 use netsplit_model::scenario::Failed;
@@ -9,21 +9,21 @@ use crate::config_import::statuses;
 
 /// Sets `retry.on`. By default resilience4j retries every exception.
 pub(super) fn retry_on(settings: &Settings<'_>, call: &mut CallJson) {
-    let retried = listed_failures(settings, "retryExceptions");
-    let ignored = listed_failures(settings, "ignoreExceptions").unwrap_or_default();
-    let mut retried = retried.unwrap_or_else(|| Failed::WORDS.to_vec());
-    if retried.is_empty() {
+    let retried_failures = listed_failures(settings, "retryExceptions");
+    let ignored_failures = listed_failures(settings, "ignoreExceptions").unwrap_or_default();
+    let mut retried_failures = retried_failures.unwrap_or_else(|| Failed::WORDS.to_vec());
+    if retried_failures.is_empty() {
         let problem =
             "none of these exception classes matches a simulated failure, so retry.on is not set";
         return settings.note("retryExceptions", problem);
     }
-    retried.retain(|failure| !ignored.contains(failure));
-    call.retry_on(&retried);
+    retried_failures.retain(|failure| !ignored_failures.contains(failure));
+    call.retry_on(&retried_failures);
 }
 
 fn listed_failures(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static str>> {
     let list = settings.parse(key, "class names", |text| Some(text.to_owned()))?;
-    let (mut known, mut unknown) = (Vec::new(), Vec::new());
+    let (mut known_failures, mut unknown_classes) = (Vec::new(), Vec::new());
     for class in list
         .split(',')
         .map(str::trim)
@@ -31,31 +31,31 @@ fn listed_failures(settings: &Settings<'_>, key: &str) -> Option<Vec<&'static st
     {
         let name = class.rsplit(['.', '$']).next().unwrap_or(class);
         match failures(name) {
-            Some(failures) => known.extend(failures),
-            None => unknown.push(name),
+            Some(failures) => known_failures.extend(failures),
+            None => unknown_classes.push(name),
         }
     }
-    if !unknown.is_empty() {
-        let unknown = shorten(&unknown.join(", "));
+    if !unknown_classes.is_empty() {
+        let class_names = shorten(&unknown_classes.join(", "));
         settings.note(
             key,
-            &format!("cannot tell which simulated failures correspond to the exception {unknown}; check the imported retry.on list"),
+            &format!("cannot tell which simulated failures correspond to the exception {class_names}; check the imported retry.on list"),
         );
     }
-    Some(known)
+    Some(known_failures)
 }
 
 fn failures(class: &str) -> Option<Vec<&'static str>> {
-    let responses = |range: std::ops::Range<u64>| -> Vec<&'static str> {
+    let status_failures = |range: std::ops::Range<u64>| -> Vec<&'static str> {
         range.flat_map(failures_of_status).copied().collect()
     };
-    let transport = vec!["refused", "timeout"];
+    let transport_failures = vec!["refused", "timeout"];
     Some(match class {
         "Throwable" | "Exception" | "RuntimeException" => Failed::WORDS.to_vec(),
         "IOException"
         | "ResourceAccessException"
         | "WebClientRequestException"
-        | "RetryableException" => transport,
+        | "RetryableException" => transport_failures,
         "ConnectException" | "SocketException" | "UnknownHostException" => vec!["refused"],
         "TimeoutException"
         | "SocketTimeoutException"
@@ -64,15 +64,15 @@ fn failures(class: &str) -> Option<Vec<&'static str>> {
         "NullPointerException" | "IllegalArgumentException" => Vec::new(),
         "CallNotPermittedException" => vec!["breaker open"],
         "BulkheadFullException" => vec!["bulkhead full"],
-        "HttpClientErrorException" | "FeignClientException" => responses(400..500),
-        "HttpServerErrorException" | "FeignServerException" => responses(500..600),
+        "HttpClientErrorException" | "FeignClientException" => status_failures(400..500),
+        "HttpServerErrorException" | "FeignServerException" => status_failures(500..600),
         "HttpStatusCodeException"
         | "RestClientResponseException"
-        | "WebClientResponseException" => responses(400..600),
+        | "WebClientResponseException" => status_failures(400..600),
         "RestClientException" | "WebClientException" | "FeignException" => {
-            [transport, responses(400..600)].concat()
+            [transport_failures, status_failures(400..600)].concat()
         }
-        // Nested classes, such as `HttpServerErrorException$BadGateway`.
+        // Nested classes such as `HttpServerErrorException$BadGateway` are named after an HTTP status.
         _ => failures_of_status(statuses::named(class)?).to_vec(),
     })
 }

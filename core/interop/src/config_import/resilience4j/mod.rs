@@ -1,4 +1,4 @@
-//! resilience4j as Spring Boot configures it. The instances of all modules that share a name become one call's policies.
+//! Imports resilience4j settings from Spring Boot configuration. Module instances with the same name are combined into one call's policies.
 
 mod exceptions;
 mod modules;
@@ -22,10 +22,10 @@ use spring::{Document, Environment, relaxed};
 /// Maximum number of instances in a file.
 const MAX_INSTANCES: usize = 1000;
 /// The longest chain of `baseConfig` references.
-const MAX_INHERITANCE: usize = 16;
+const MAX_INHERITANCE_DEPTH: usize = 16;
 
 /// Keys for monitoring and housekeeping, which do not change the outcome of a call.
-const PASSIVE: &str = "registerHealthIndicator allowHealthIndicatorToFail eventConsumerBufferSize subscribeForEvents \
+const HOUSEKEEPING_KEYS: &str = "registerHealthIndicator allowHealthIndicatorToFail eventConsumerBufferSize subscribeForEvents \
     writableStackTraceEnabled automaticTransitionFromOpenToHalfOpenEnabled failAfterMaxAttempts keepAliveDuration";
 
 /// The sections of one module, by name.
@@ -46,7 +46,7 @@ pub(super) fn is_match(text: &str) -> bool {
     })
 }
 
-/// The call policies by instance name. A file without instances yields its shared configs.
+/// Reads the call policies, keyed by instance name. If the file has no instances, reads its shared configs instead.
 pub(super) fn read(
     text: &str,
     options: &ImportOptions,
@@ -71,19 +71,19 @@ pub(super) fn read(
     if count > MAX_INSTANCES {
         return Err(format!("expected at most {MAX_INSTANCES} instances, found {count}").into());
     }
-    let (mut by_name, mut passive) = (BTreeMap::<String, CallJson>::new(), Vec::new());
+    let (mut by_name, mut housekeeping_names) = (BTreeMap::<String, CallJson>::new(), Vec::new());
     for (module, sections) in MODULES.iter().zip(&by_module) {
-        let (place, roots) = if reads_configs {
+        let (group_key, root_sections) = if reads_configs {
             ("configs", &sections.configs)
         } else {
             ("instances", &sections.instances)
         };
-        let mut used = BTreeSet::new();
-        for (name, section) in roots
+        let mut used_configs = BTreeSet::new();
+        for (name, section) in root_sections
             .iter()
             .filter(|(name, _)| route.is_none_or(|route| route == **name))
         {
-            let path = format!("resilience4j.{}.{place}.{name}", module.name);
+            let path = format!("resilience4j.{}.{group_key}.{name}", module.name);
             let bases = sections.bases(name, section, &environment)?;
             let inherited = bases.iter().map(|base| &sections.configs[base]);
             let chain = std::iter::once(section).chain(inherited).collect();
@@ -93,13 +93,13 @@ pub(super) fn read(
                 environment: &environment,
                 notes,
             };
-            passive.extend(check_keys(module, section, notes));
+            housekeeping_names.extend(check_keys(module, section, notes));
             (module.read)(&settings, by_name.entry((*name).to_owned()).or_default());
-            used.extend(bases);
+            used_configs.extend(bases);
         }
         for (name, config) in &sections.configs {
-            if used.contains(name) {
-                passive.extend(check_keys(module, config, notes));
+            if used_configs.contains(name) {
+                housekeeping_names.extend(check_keys(module, config, notes));
             } else if !reads_configs && route.is_none() {
                 let path = format!("resilience4j.{}.configs.{name}", module.name);
                 notes.add(
@@ -109,38 +109,38 @@ pub(super) fn read(
             }
         }
     }
-    // Notes on passive keys come last, so that they cannot displace a note about a policy.
-    for name in passive {
+    // Notes on housekeeping keys come last, so that the limit on notes drops them before any note about a policy.
+    for name in housekeeping_names {
         notes.add(name, "not needed for the simulation");
     }
     Ok(by_name)
 }
 
-/// Sorts the properties into the sections of each of [`MODULES`]. Later properties override earlier ones.
+/// Groups the properties into sections, for each entry of [`MODULES`]. Later properties override earlier ones.
 fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'a>; 6], String> {
     let mut by_module: [Sections<'a>; 6] = Default::default();
-    let module = |name: &str| {
+    let module_index = |name: &str| {
         MODULES
             .iter()
             .position(|module| module.name == relaxed(name))
     };
     let is_root = |name: &str| relaxed(name) == "resilience4j";
-    let is_place =
+    let is_group_key =
         |name: &str| matches!(relaxed(name).as_str(), "instances" | "backends" | "configs");
-    let mut misplaced = None;
+    let mut misplaced_property = None;
     for (name, value) in documents.iter().copied().flatten() {
         let elements = spring::elements(name);
-        let is_rooted = elements.first().is_some_and(|first| is_root(first));
-        // A fragment may start at the module.
-        let parsed = match elements[usize::from(is_rooted)..] {
-            [first, place, instance, ref key @ ..] if is_place(place) => {
-                module(first).map(|module| (module, place, instance, key))
+        let has_root_prefix = elements.first().is_some_and(|first| is_root(first));
+        // A fragment may omit the `resilience4j` prefix and start with the module name.
+        let parsed = match elements[usize::from(has_root_prefix)..] {
+            [module_name, group, instance, ref key @ ..] if is_group_key(group) => {
+                module_index(module_name).map(|module| (module, group, instance, key))
             }
             _ => None,
         };
-        if let Some((module, place, instance, key)) = parsed {
+        if let Some((module, group, instance, key)) = parsed {
             let Sections { instances, configs } = &mut by_module[module];
-            let sections = if relaxed(place) == "configs" {
+            let sections = if relaxed(group) == "configs" {
                 configs
             } else {
                 instances
@@ -149,24 +149,24 @@ fn sections<'a>(documents: &[&'a Document], notes: &Notes) -> Result<[Sections<'
             if !key.is_empty() || !value.is_empty() {
                 section.insert(relaxed(&key.join(".")), (name.as_str(), value.as_str()));
             }
-        } else if is_rooted && !value.is_empty() {
+        } else if has_root_prefix && !value.is_empty() {
             notes.add(name, "not understood");
         } else if elements
             .windows(3)
-            .any(|part| is_root(part[0]) && is_place(part[2]))
-            && !is_rooted
+            .any(|part| is_root(part[0]) && is_group_key(part[2]))
+            && !has_root_prefix
         {
             notes.add(
                 name,
                 "not imported; Spring Boot reads resilience4j only at the top level",
             );
-            misplaced = Some(name);
+            misplaced_property = Some(name);
         }
     }
     let is_empty = by_module
         .iter()
         .all(|module| module.instances.is_empty() && module.configs.is_empty());
-    match misplaced.filter(|_| is_empty) {
+    match misplaced_property.filter(|_| is_empty) {
         Some(name) => Err(format!(
             "the resilience4j key must be at the top level of the file, but is at {}",
             shorten(name)
@@ -184,15 +184,15 @@ impl<'a> Sections<'a> {
         environment: &Environment<'_>,
     ) -> Result<Vec<&'a str>, String> {
         let (mut bases, mut section) = (Vec::new(), section);
-        while bases.len() < MAX_INHERITANCE {
+        while bases.len() < MAX_INHERITANCE_DEPTH {
             let reference = section
                 .get("baseconfig")
                 .filter(|(_, value)| !value.is_empty());
-            let wanted = match reference {
+            let base_name = match reference {
                 Some((_, value)) => environment.resolve(value).unwrap_or_default(),
                 None => "default".to_owned(),
             };
-            match (self.configs.get_key_value(wanted.as_str()), reference) {
+            match (self.configs.get_key_value(base_name.as_str()), reference) {
                 (Some(_), None) if bases.contains(&"default") => return Ok(bases),
                 (Some((base, config)), _) => {
                     bases.push(*base);
@@ -209,21 +209,24 @@ impl<'a> Sections<'a> {
         }
         let name = shorten(name);
         Err(format!(
-            "{name}: the baseConfig references form a cycle or a chain longer than {MAX_INHERITANCE}"
+            "{name}: the baseConfig references form a cycle or a chain longer than {MAX_INHERITANCE_DEPTH}"
         ))
     }
 }
 
-/// Reports the unknown keys of a section, and returns the names of its [`PASSIVE`] properties.
+/// Reports the unknown keys of a section, and returns the names of its [`HOUSEKEEPING_KEYS`] properties.
 fn check_keys<'a>(module: &Module, section: &Section<'a>, notes: &Notes) -> Vec<&'a str> {
-    let mut passive = Vec::new();
+    let mut housekeeping_names = Vec::new();
     for (key, (name, _)) in section {
-        let is_in = |keys: &str| keys.split(' ').any(|known| known.eq_ignore_ascii_case(key));
-        if is_in(PASSIVE) {
-            passive.push(*name);
-        } else if key != "baseconfig" && !is_in(module.keys) {
+        let is_listed_in = |keys: &str| {
+            keys.split(' ')
+                .any(|listed_key| listed_key.eq_ignore_ascii_case(key))
+        };
+        if is_listed_in(HOUSEKEEPING_KEYS) {
+            housekeeping_names.push(*name);
+        } else if key != "baseconfig" && !is_listed_in(module.keys) {
             notes.add(name, "not understood");
         }
     }
-    passive
+    housekeeping_names
 }

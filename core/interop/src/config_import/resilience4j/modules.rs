@@ -1,4 +1,4 @@
-//! The resilience4j modules as call policies. An omitted setting has the module's default.
+//! Converts the settings of each resilience4j module into call policies. Omitted settings take the module's defaults.
 
 use netsplit_base::params::{Rate, Share};
 use netsplit_base::time::Span;
@@ -58,17 +58,20 @@ pub(super) const MODULES: [Module; 6] = [
 ];
 
 const SECOND: Span = Span::from_millis(1000);
-const MULTIPLIER: &str = "exponentialBackoffMultiplier";
+const MULTIPLIER_KEY: &str = "exponentialBackoffMultiplier";
 
 fn breaker(settings: &Settings<'_>, call: &mut CallJson) {
     let threshold = settings
         .percent("failureRateThreshold")
         .unwrap_or(Share(0.5));
     breaker_window(settings, threshold, call);
-    let open = settings.duration("waitDurationInOpenState");
-    call.set("breaker.open", Some(open.unwrap_or(SECOND * 60)));
+    let open_duration = settings.duration("waitDurationInOpenState");
+    call.set("breaker.open", Some(open_duration.unwrap_or(SECOND * 60)));
     if settings.flag("enableExponentialBackoff") == Some(true) {
-        call.set("breaker.growth", settings.number(MULTIPLIER).or(Some(1.5)));
+        call.set(
+            "breaker.growth",
+            settings.number(MULTIPLIER_KEY).or(Some(1.5)),
+        );
         call.set(
             "breaker.longest",
             settings.duration("exponentialMaxWaitDurationInOpenState"),
@@ -77,12 +80,12 @@ fn breaker(settings: &Settings<'_>, call: &mut CallJson) {
     let probes = settings.count("permittedNumberOfCallsInHalfOpenState");
     let probes = probes.or_else(|| settings.count("ringBufferSizeInHalfOpenState"));
     let probes = probes.unwrap_or(10).max(1);
-    // The tolerance keeps 28 % of 25 probes at 7.
-    let failed = ((f64::from(probes) * threshold.0 - 1e-9).ceil() as u32).clamp(1, probes);
+    // Subtracting 1e-9 absorbs floating-point error, so that 28 % of 25 probes is 7 and not 8.
+    let failed_probes = ((f64::from(probes) * threshold.0 - 1e-9).ceil() as u32).clamp(1, probes);
     call.set("breaker.probes", Some(probes));
-    call.set("breaker.successes", Some(probes - failed + 1));
-    call.set("breaker.failed_probes", Some(failed));
-    let filters = [
+    call.set("breaker.successes", Some(probes - failed_probes + 1));
+    call.set("breaker.failed_probes", Some(failed_probes));
+    let filter_keys = [
         "recordExceptions",
         "ignoreExceptions",
         "recordFailurePredicate",
@@ -90,45 +93,48 @@ fn breaker(settings: &Settings<'_>, call: &mut CallJson) {
         "ignoreExceptionPredicate",
     ];
     settings.reject(
-        &filters,
+        &filter_keys,
         "not imported; the simulated breaker cannot filter failures by exception or predicate",
     );
-    let half_open = "maxWaitDurationInHalfOpenState";
-    if settings.duration(half_open) > Some(Span::ZERO) {
+    let half_open_key = "maxWaitDurationInHalfOpenState";
+    if settings.duration(half_open_key) > Some(Span::ZERO) {
         settings.note(
-            half_open,
+            half_open_key,
             "not imported; the simulated breaker stays half-open until its probe calls complete",
         );
     }
 }
 
 fn breaker_window(settings: &Settings<'_>, threshold: Share, call: &mut CallJson) {
-    let ring = settings.count("ringBufferSizeInClosedState");
-    let size = settings.count("slidingWindowSize").or(ring).unwrap_or(100);
-    let minimum = settings
-        .count("minimumNumberOfCalls")
-        .or(ring)
+    let ring_buffer_size = settings.count("ringBufferSizeInClosedState");
+    let size = settings
+        .count("slidingWindowSize")
+        .or(ring_buffer_size)
         .unwrap_or(100);
-    let is_timed = settings.parse("slidingWindowType", "COUNT_BASED or TIME_BASED", |text| {
+    let min_calls = settings
+        .count("minimumNumberOfCalls")
+        .or(ring_buffer_size)
+        .unwrap_or(100);
+    let is_time_based = settings.parse("slidingWindowType", "COUNT_BASED or TIME_BASED", |text| {
         let text = relaxed(text);
         (text == "timebased" || text == "countbased").then_some(text == "timebased")
     });
-    let is_timed = is_timed == Some(true);
-    let slow = settings.duration("slowCallDurationThreshold");
+    let is_time_based = is_time_based == Some(true);
+    let slow_duration = settings.duration("slowCallDurationThreshold");
     let slow_rate = settings.percent("slowCallRateThreshold");
-    if slow.is_some() || slow_rate.is_some() {
-        call.set("breaker.slow", slow.or(Some(SECOND * 60)));
+    if slow_duration.is_some() || slow_rate.is_some() {
+        call.set("breaker.slow", slow_duration.or(Some(SECOND * 60)));
         call.set("breaker.rate.slow", slow_rate.or(Some(Share(1.0))));
-    } else if !is_timed && minimum >= size && threshold.0 == 1.0 {
-        // A full window of failures is a run of consecutive failures.
+    } else if !is_time_based && min_calls >= size && threshold.0 == 1.0 {
+        // A 100 % failure threshold over a full count-based window is equivalent to counting consecutive failures.
         return call.set("breaker.failures", Some(size));
     }
     call.set("breaker.rate.failures", Some(threshold));
-    if is_timed {
-        call.set("breaker.rate.minimum", Some(minimum));
+    if is_time_based {
+        call.set("breaker.rate.minimum", Some(min_calls));
         call.set("breaker.rate.window", Some(SECOND * u64::from(size)));
     } else {
-        call.set("breaker.rate.minimum", Some(minimum.min(size)));
+        call.set("breaker.rate.minimum", Some(min_calls.min(size)));
         call.set("breaker.rate.calls", Some(size));
     }
 }
@@ -140,64 +146,68 @@ fn retry(settings: &Settings<'_>, call: &mut CallJson) {
     call.set("retry.attempts", attempts.or(Some(3)));
     call.set("retry.retry_after", Some(false));
     exceptions::retry_on(settings, call);
-    let classes = [
+    let class_keys = [
         "retryExceptionPredicate",
         "resultPredicate",
         "intervalBiFunction",
     ];
-    settings.reject(&classes, "not imported; a Java class cannot be evaluated");
+    settings.reject(
+        &class_keys,
+        "not imported; a Java class cannot be evaluated",
+    );
     backoff(settings).apply(call);
 }
 
-/// The Spring Boot starter uses some settings only in combination with others.
+/// Reads the retry backoff. The Spring Boot starter ignores some settings unless related settings are also present.
 fn backoff(settings: &Settings<'_>) -> Backoff {
-    const CAP: &str = "exponentialMaxWaitDuration";
-    const SPREAD: &str = "randomizedWaitFactor";
-    let switches = ["enableExponentialBackoff", "enableRandomizedWait"];
-    let [grows, is_random] = switches.map(|key| settings.flag(key) == Some(true));
+    const CAP_KEY: &str = "exponentialMaxWaitDuration";
+    const SPREAD_KEY: &str = "randomizedWaitFactor";
+    let flag_keys = ["enableExponentialBackoff", "enableRandomizedWait"];
+    let [is_exponential, is_random] = flag_keys.map(|key| settings.flag(key) == Some(true));
     let mut backoff = Backoff {
         first: SECOND.scaled(0.5),
         factor: 1.0,
         cap: None,
         spread: 0.0,
     };
-    let Some(first) = settings.duration("waitDuration") else {
-        if grows || is_random {
-            settings.reject(&switches, "has no effect without waitDuration");
+    let Some(first_delay) = settings.duration("waitDuration") else {
+        if is_exponential || is_random {
+            settings.reject(&flag_keys, "has no effect without waitDuration");
         }
         return backoff;
     };
-    backoff.first = first;
-    let (factor, mut spread) = (settings.number(MULTIPLIER), settings.number(SPREAD));
-    if !grows {
+    backoff.first = first_delay;
+    let (factor, mut spread) = (settings.number(MULTIPLIER_KEY), settings.number(SPREAD_KEY));
+    if !is_exponential {
         settings.reject(
-            &[MULTIPLIER, CAP],
+            &[MULTIPLIER_KEY, CAP_KEY],
             "has no effect without enableExponentialBackoff",
         );
     } else if factor.is_none() {
         settings.reject(
-            &[CAP, SPREAD],
+            &[CAP_KEY, SPREAD_KEY],
             "has no effect without exponentialBackoffMultiplier",
         );
         (backoff.factor, spread) = (1.5, None);
     } else if is_random && spread.is_none() {
-        settings.reject(&[CAP], "has no effect without randomizedWaitFactor");
+        settings.reject(&[CAP_KEY], "has no effect without randomizedWaitFactor");
     } else {
-        backoff.cap = settings.duration(CAP);
+        backoff.cap = settings.duration(CAP_KEY);
     }
-    backoff.factor = factor.filter(|_| grows).unwrap_or(backoff.factor);
+    backoff.factor = factor.filter(|_| is_exponential).unwrap_or(backoff.factor);
     if is_random {
         backoff.spread = spread.unwrap_or(0.5);
     } else {
-        settings.reject(&[SPREAD], "has no effect without enableRandomizedWait");
+        settings.reject(&[SPREAD_KEY], "has no effect without enableRandomizedWait");
     }
-    let (jitter, _, simulated) = backoff.jitter();
-    if (simulated - backoff.spread).abs() > 0.02 {
-        let (configured, simulated) = (backoff.spread * 100.0, simulated * 100.0);
+    let (jitter, _, simulated_spread) = backoff.jitter();
+    if (simulated_spread - backoff.spread).abs() > 0.02 {
+        let (configured_percent, simulated_percent) =
+            (backoff.spread * 100.0, simulated_spread * 100.0);
         let problem = format!(
-            "±{configured:.0}% is approximated by {jitter} jitter, ±{simulated:.0}% around the same mean"
+            "±{configured_percent:.0}% is approximated by {jitter} jitter, ±{simulated_percent:.0}% around the same mean"
         );
-        settings.note(SPREAD, &problem);
+        settings.note(SPREAD_KEY, &problem);
     }
     backoff
 }
@@ -215,7 +225,7 @@ fn rate_limiter(settings: &Settings<'_>, call: &mut CallJson) {
         call.set("limit.limit", Some(limit));
         call.set("limit.window", Some(period));
     } else {
-        // A simulated window cannot make calls wait.
+        // A simulated window limiter cannot queue calls, so use a token bucket with the same rate.
         let rate = Rate(f64::from(limit) / period.as_secs());
         call.set("limit.by", Some("token-bucket"));
         call.set("limit.rate", Some(rate.to_string().as_str()));
@@ -237,7 +247,7 @@ fn time_limiter(settings: &Settings<'_>, call: &mut CallJson) {
 
 fn bulkhead(settings: &Settings<'_>, call: &mut CallJson) {
     /// The longest queue that a scenario allows; resilience4j has no limit.
-    const UNBOUNDED: u32 = 1_000_000;
+    const MAX_QUEUE_LENGTH: u32 = 1_000_000;
     let wait = settings
         .duration("maxWaitDuration")
         .filter(|wait| *wait > Span::ZERO);
@@ -245,19 +255,19 @@ fn bulkhead(settings: &Settings<'_>, call: &mut CallJson) {
         "bulkhead.permits",
         settings.count("maxConcurrentCalls").or(Some(25)),
     );
-    call.set("bulkhead.queue", Some(wait.map_or(0, |_| UNBOUNDED)));
+    call.set("bulkhead.queue", Some(wait.map_or(0, |_| MAX_QUEUE_LENGTH)));
     call.set("bulkhead.wait", wait);
 }
 
 fn thread_pool(settings: &Settings<'_>, call: &mut CallJson) {
-    const THREADS: &str = "maxThreadPoolSize";
+    const MAX_THREADS_KEY: &str = "maxThreadPoolSize";
     if call.0.get("bulkhead").is_some() {
         let problem = "not imported; the semaphore bulkhead of the same name is used";
         return settings.notes.add(&settings.path, problem);
     }
-    let Some(threads) = settings.count(THREADS) else {
+    let Some(threads) = settings.count(MAX_THREADS_KEY) else {
         return settings.note(
-            THREADS,
+            MAX_THREADS_KEY,
             "not set, and the default depends on the machine; no bulkhead is imported",
         );
     };

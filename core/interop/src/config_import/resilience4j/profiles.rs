@@ -9,45 +9,47 @@ use super::spring::{Document, Environment, relaxed};
 use crate::config_import::fields::Notes;
 use crate::input::Refusal;
 
-const CONDITION: &str = "spring.config.activate.on-profile";
+const ON_PROFILE_KEY: &str = "spring.config.activate.on-profile";
 
-/// The documents that apply, in file order. Without a choice, the file's own `spring.profiles.active` decides.
+/// Returns the documents of the active profiles, in file order. If `chosen_profiles` is `None`, uses the file's `spring.profiles.active`.
 pub(super) fn active<'a>(
     documents: &'a [Document],
-    chosen: Option<&str>,
+    chosen_profiles: Option<&str>,
     notes: &Notes,
 ) -> Result<Vec<&'a Document>, Refusal> {
     let unconditional = documents
         .iter()
-        .filter(|document| condition(document).is_none());
-    let base = Environment::of(&unconditional.collect::<Vec<_>>());
-    let offered: BTreeSet<_> = documents
+        .filter(|document| profile_expression(document).is_none());
+    let base_environment = Environment::of(&unconditional.collect::<Vec<_>>());
+    let defined_profiles: BTreeSet<_> = documents
         .iter()
-        .filter_map(condition)
+        .filter_map(profile_expression)
         .flat_map(names)
         .collect();
-    let choices = || offered.iter().copied().map(shorten).collect();
+    let choices = || defined_profiles.iter().copied().map(shorten).collect();
     let is_known = |name: &str| {
-        name == "default" || offered.contains(name) || base.get(&group(name)).is_some()
+        name == "default"
+            || defined_profiles.contains(name)
+            || base_environment.get(&group_key(name)).is_some()
     };
-    if let Some(name) = chosen
+    if let Some(name) = chosen_profiles
         .into_iter()
         .flat_map(names)
         .find(|name| !is_known(name))
     {
         let problem = format!("the file has no Spring profile \"{}\"", shorten(name));
-        return Err(if offered.is_empty() {
+        return Err(if defined_profiles.is_empty() {
             format!("{problem}; the file has no profiles").into()
         } else {
             ambiguous(problem, "profile", choices())
         });
     }
-    let lists = profile_lists(&base, chosen);
+    let lists = profile_lists(&base_environment, chosen_profiles);
     let profiles = lists.iter().flat_map(|list| names(list)).collect();
 
     let (mut selected, mut skipped) = (Vec::new(), Vec::new());
     for document in documents {
-        match condition(document) {
+        match profile_expression(document) {
             Some(expression) if !is_active(expression, &profiles)? => {
                 skipped.extend(has_policies(document).then_some((expression, document)));
             }
@@ -55,43 +57,43 @@ pub(super) fn active<'a>(
         }
     }
     if !skipped.is_empty() && !selected.iter().copied().any(has_policies) {
-        if let ([(expression, only)], None) = (&skipped[..], chosen) {
+        if let ([(expression, only_document)], None) = (&skipped[..], chosen_profiles) {
             let problem = format!(
                 "imported {}, the only profile with policies",
                 shorten(expression)
             );
-            notes.add(CONDITION, &problem);
-            selected.push(*only);
+            notes.add(ON_PROFILE_KEY, &problem);
+            selected.push(*only_document);
             return Ok(selected);
         }
         let problem = "all resilience4j settings are in inactive profiles";
         return Err(ambiguous(problem.to_owned(), "profile", choices()));
     }
-    for (expression, _) in skipped.iter().filter(|_| chosen.is_none()) {
+    for (expression, _) in skipped.iter().filter(|_| chosen_profiles.is_none()) {
         let problem = format!(
             "the Spring profile {} is not active, so its settings are skipped; choose it with --profile",
             shorten(expression)
         );
-        notes.add(CONDITION, &problem);
+        notes.add(ON_PROFILE_KEY, &problem);
     }
     Ok(selected)
 }
 
-/// The comma-separated lists of active profiles: the selected ones, their groups and the included ones.
-fn profile_lists(base: &Environment<'_>, chosen: Option<&str>) -> Vec<String> {
-    let setting = |name: &str| base.resolve(base.get(name)?);
-    let list = chosen
+/// The active profiles as comma-separated lists: the selected profiles, their group members and `spring.profiles.include`.
+fn profile_lists(environment: &Environment<'_>, chosen_profiles: Option<&str>) -> Vec<String> {
+    let setting = |name: &str| environment.resolve(environment.get(name)?);
+    let list = chosen_profiles
         .map(str::to_owned)
         .or_else(|| setting("spring.profiles.active"))
         .or_else(|| setting("spring.profiles.default"))
         .unwrap_or_else(|| "default".to_owned());
-    let groups = names(&list).filter_map(|name| setting(&group(name)));
+    let groups = names(&list).filter_map(|name| setting(&group_key(name)));
     let mut lists: Vec<_> = groups.chain(setting("spring.profiles.include")).collect();
     lists.push(list);
     lists
 }
 
-fn group(profile: &str) -> String {
+fn group_key(profile: &str) -> String {
     format!("spring.profiles.group.{profile}")
 }
 
@@ -102,7 +104,7 @@ fn has_policies(document: &Document) -> bool {
 }
 
 /// The profile expression of a document. Before Spring Boot 2.4 its key was `spring.profiles`.
-fn condition(document: &Document) -> Option<&str> {
+fn profile_expression(document: &Document) -> Option<&str> {
     let keys = ["spring.config.activate.onprofile", "spring.profiles"];
     let property = document
         .iter()
@@ -125,7 +127,7 @@ fn is_active(expression: &str, profiles: &BTreeSet<&str>) -> Result<bool, String
     if expression.len() > MAX_LENGTH {
         let length = expression.len();
         return Err(format!(
-            "{CONDITION}: expected at most {MAX_LENGTH} bytes, found {length}"
+            "{ON_PROFILE_KEY}: expected at most {MAX_LENGTH} bytes, found {length}"
         ));
     }
     Ok(evaluate(expression, profiles))
@@ -135,11 +137,11 @@ fn evaluate(expression: &str, profiles: &BTreeSet<&str>) -> bool {
     let expression = expression.trim();
     for operator in [',', '|', '&'] {
         let mut depth = 0;
-        let split = expression.split_once(|c| {
+        let operands = expression.split_once(|c| {
             depth += i32::from(c == '(') - i32::from(c == ')');
             depth == 0 && c == operator
         });
-        if let Some((left, right)) = split {
+        if let Some((left, right)) = operands {
             let (left, right) = (evaluate(left, profiles), evaluate(right, profiles));
             return if operator == '&' {
                 left && right

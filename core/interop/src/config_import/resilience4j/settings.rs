@@ -8,10 +8,10 @@ use netsplit_base::time::Span;
 use super::spring::{self, Environment, relaxed};
 use crate::config_import::fields::Notes;
 
-/// The properties of one instance or shared config: name and value as written, by relaxed key.
+/// The properties of one instance or shared config. Maps each key in relaxed-binding form to its original name and value.
 pub(super) type Section<'a> = BTreeMap<String, (&'a str, &'a str)>;
 
-/// An instance, followed by the configs that it inherits from.
+/// An instance's own section, followed by the configs that it inherits from.
 pub(super) struct Settings<'a> {
     pub(super) path: String,
     pub(super) sections: Vec<&'a Section<'a>>,
@@ -34,7 +34,7 @@ impl Settings<'_> {
         }
     }
 
-    /// Reports each of the keys that is set.
+    /// Reports `problem` for each of `keys` that is set.
     pub(super) fn reject(&self, keys: &[&str], problem: &str) {
         for key in keys.iter().filter(|key| self.property(key).is_some()) {
             self.note(key, problem);
@@ -47,13 +47,13 @@ impl Settings<'_> {
         expected: &str,
         parse: impl Fn(&str) -> Option<T>,
     ) -> Option<T> {
-        let (_, written) = self.property(key)?;
+        let (_, raw_value) = self.property(key)?;
         let value = self
             .environment
-            .resolve(written)
+            .resolve(raw_value)
             .and_then(|text| parse(text.trim()));
         if value.is_none() {
-            let found = shorten(written);
+            let found = shorten(raw_value);
             self.note(
                 key,
                 &format!("expected {expected}, found \"{found}\"; the default is used"),

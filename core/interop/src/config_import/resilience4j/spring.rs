@@ -9,13 +9,13 @@ use serde_json::Value;
 use netsplit_formats::internal::yaml;
 
 /// The longest property name, in bytes.
-const MAX_NAME: usize = 300;
+const MAX_NAME_BYTES: usize = 300;
 /// The longest value after placeholders are resolved, in bytes.
-const MAX_VALUE: usize = 4096;
+const MAX_VALUE_BYTES: usize = 4096;
 /// Maximum number of placeholders in one value, including those in the values that it refers to.
 const MAX_PLACEHOLDERS: u32 = 16;
 
-/// Names and values in file order. A list is one value with commas, which Spring binds in the same way.
+/// Property names and values in file order. A list is stored as one comma-separated value, which Spring treats as equivalent.
 pub(super) type Document = Vec<(String, String)>;
 
 /// The documents of a YAML or `.properties` file.
@@ -23,35 +23,35 @@ pub(super) fn documents(text: &str) -> Result<Vec<Document>, String> {
     if text.lines().any(is_assignment) {
         return properties(text);
     }
-    let flat = |value: &Value| -> Result<Document, String> {
+    let to_document = |value: &Value| -> Result<Document, String> {
         let mut document = Document::new();
         flatten("", value, &mut document)?;
         Ok(document)
     };
-    yaml::read(text)?.iter().map(flat).collect()
+    yaml::read(text)?.iter().map(to_document).collect()
 }
 
 /// Whether a line is `name=value`, which cannot start a line of a YAML mapping.
 fn is_assignment(line: &str) -> bool {
-    let is_name = |c: char| c.is_alphanumeric() || "._-[]".contains(c);
+    let is_name_char = |c: char| c.is_alphanumeric() || "._-[]".contains(c);
     line.split_once('=').is_some_and(|(name, _)| {
-        name.starts_with(char::is_alphabetic) && name.trim_end().chars().all(is_name)
+        name.starts_with(char::is_alphabetic) && name.trim_end().chars().all(is_name_char)
     })
 }
 
 fn check_length(name: &str) -> Result<(), String> {
-    if name.len() <= MAX_NAME {
+    if name.len() <= MAX_NAME_BYTES {
         return Ok(());
     }
     let name = shorten(name);
     Err(format!(
-        "expected a property name of at most {MAX_NAME} bytes, found \"{name}\""
+        "expected a property name of at most {MAX_NAME_BYTES} bytes, found \"{name}\""
     ))
 }
 
 fn flatten(name: &str, value: &Value, document: &mut Document) -> Result<(), String> {
     check_length(name)?;
-    let text = |value: &Value| match value {
+    let to_text = |value: &Value| match value {
         Value::String(text) => text.clone(),
         Value::Null => String::new(),
         other => other.to_string(),
@@ -59,37 +59,37 @@ fn flatten(name: &str, value: &Value, document: &mut Document) -> Result<(), Str
     match value {
         Value::Object(map) if !map.is_empty() => {
             let dot = if name.is_empty() { "" } else { "." };
-            for (key, inner) in map {
-                flatten(&format!("{name}{dot}{key}"), inner, document)?;
+            for (key, child) in map {
+                flatten(&format!("{name}{dot}{key}"), child, document)?;
             }
         }
         Value::Object(_) => document.push((name.to_owned(), String::new())),
         Value::Array(items) => {
-            let items: Vec<_> = items.iter().map(text).collect();
+            let items: Vec<_> = items.iter().map(to_text).collect();
             document.push((name.to_owned(), items.join(",")));
         }
-        scalar => document.push((name.to_owned(), text(scalar))),
+        scalar => document.push((name.to_owned(), to_text(scalar))),
     }
     Ok(())
 }
 
 fn properties(text: &str) -> Result<Vec<Document>, String> {
     let (mut documents, mut document) = (Vec::new(), Document::new());
-    let mut lists: BTreeMap<String, usize> = BTreeMap::new();
+    let mut list_indices: BTreeMap<String, usize> = BTreeMap::new();
     let mut lines = text.lines().map(str::trim);
-    while let Some(first) = lines.next() {
-        if matches!(first, "#---" | "!---") {
+    while let Some(first_line) = lines.next() {
+        if matches!(first_line, "#---" | "!---") {
             documents.push(std::mem::take(&mut document));
-            lists.clear();
+            list_indices.clear();
         }
-        if first.is_empty() || first.starts_with(['#', '!']) {
+        if first_line.is_empty() || first_line.starts_with(['#', '!']) {
             continue;
         }
-        let (mut line, mut last) = (first.to_owned(), first);
-        while (last.len() - last.trim_end_matches('\\').len()) % 2 == 1 {
+        let (mut line, mut last_line) = (first_line.to_owned(), first_line);
+        while (last_line.len() - last_line.trim_end_matches('\\').len()) % 2 == 1 {
             line.pop();
-            last = lines.next().unwrap_or_default();
-            line += last;
+            last_line = lines.next().unwrap_or_default();
+            line += last_line;
         }
         let (name, value) = line.split_at(line.find(['=', ':', ' ', '\t']).unwrap_or(line.len()));
         check_length(name)?;
@@ -103,14 +103,14 @@ fn properties(text: &str) -> Result<Vec<Document>, String> {
             .strip_suffix(']')
             .and_then(|name| name.rsplit_once('['));
         match item.filter(|(_, index)| index.parse::<u32>().is_ok()) {
-            Some((list, _)) if lists.contains_key(list) => {
-                document[lists[list]].1.extend([",", &value]);
+            Some((list, _)) if list_indices.contains_key(list) => {
+                document[list_indices[list]].1.extend([",", &value]);
             }
             Some((list, _)) => {
-                lists.insert(list.to_owned(), document.len());
+                list_indices.insert(list.to_owned(), document.len());
                 document.push((list.to_owned(), value));
             }
-            // The spelling for environment variables.
+            // Convert the environment variable form of a name to the dotted form.
             None if name.starts_with("RESILIENCE4J_") => {
                 document.push((name.replace('_', ".").to_lowercase(), value));
             }
@@ -121,12 +121,12 @@ fn properties(text: &str) -> Result<Vec<Document>, String> {
     Ok(documents)
 }
 
-/// The form in which Spring compares names and enum constants.
+/// Normalises a name or enum constant as Spring's relaxed binding does: lower case, without hyphens or underscores.
 pub(super) fn relaxed(name: &str) -> String {
     name.replace(['-', '_'], "").to_lowercase()
 }
 
-/// The elements of a property name. Brackets protect dots: `instances[a.b]`.
+/// Splits a property name at its dots, except for dots inside brackets, as in `instances[a.b]`.
 pub(super) fn elements(mut name: &str) -> Vec<&str> {
     let mut elements = Vec::new();
     while !name.is_empty() {
@@ -165,10 +165,10 @@ impl<'a> Environment<'a> {
     }
 
     fn expand(&self, value: &str, budget: &mut u32) -> Option<String> {
-        if value.len() > MAX_VALUE {
+        if value.len() > MAX_VALUE_BYTES {
             return None;
         }
-        let Some((before, rest)) = value.split_once("${") else {
+        let Some((prefix, rest)) = value.split_once("${") else {
             return Some(value.to_owned());
         };
         *budget = budget.checked_sub(1)?;
@@ -177,13 +177,13 @@ impl<'a> Environment<'a> {
             depth += i32::from(c == '{') - i32::from(c == '}');
             depth == 0
         })?;
-        let inside = &rest[..end];
-        let replacement = match inside.split_once(':') {
+        let placeholder = &rest[..end];
+        let replacement = match placeholder.split_once(':') {
             Some((name, default)) => self.get(name).unwrap_or(default),
-            None => self.get(inside)?,
+            None => self.get(placeholder)?,
         };
         self.expand(
-            &format!("{before}{replacement}{}", &rest[end + 1..]),
+            &format!("{prefix}{replacement}{}", &rest[end + 1..]),
             budget,
         )
     }
@@ -206,7 +206,7 @@ pub(super) fn duration(text: &str) -> Option<Span> {
 
 fn seconds(text: &str) -> Option<f64> {
     let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
-    let unit = match unit {
+    let unit_seconds = match unit {
         "ns" => 1e-9,
         "us" => 1e-6,
         "" | "ms" => 1e-3,
@@ -216,6 +216,6 @@ fn seconds(text: &str) -> Option<f64> {
         "d" => 86_400.0,
         _ => return None,
     };
-    let seconds = number.parse::<f64>().ok()? * unit;
+    let seconds = number.parse::<f64>().ok()? * unit_seconds;
     (0.0..1e9).contains(&seconds).then_some(seconds)
 }

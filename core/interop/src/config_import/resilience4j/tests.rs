@@ -1,4 +1,4 @@
-//! Spring Boot files, with the policies that resilience4j derives from them.
+//! Tests that Spring Boot files import as the policies that resilience4j would apply.
 
 use serde_json::json;
 
@@ -15,8 +15,8 @@ fn read(text: &str, profile: Option<&str>) -> Result<Import, String> {
     import_with(text, &options).map_err(|refusal| refusal.to_string())
 }
 
-fn has_note(import: &Import, part: &str) -> bool {
-    import.notes.iter().any(|note| note.contains(part))
+fn has_note(import: &Import, substring: &str) -> bool {
+    import.notes.iter().any(|note| note.contains(substring))
 }
 
 #[test]
@@ -149,9 +149,9 @@ fn broken_files_are_refused_with_the_cause() {
         let refusal = read(text, None).unwrap_err();
         assert!(refusal.contains(cause), "{refusal}");
     }
-    let looped = read(
+    let cyclic_import = read(
         "a=${a}${a}\nresilience4j.retry.instances.x.maxAttempts=${a}",
         None,
     );
-    assert!(has_note(&looped.unwrap(), "expected a whole number"));
+    assert!(has_note(&cyclic_import.unwrap(), "expected a whole number"));
 }

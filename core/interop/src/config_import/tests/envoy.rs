@@ -76,8 +76,8 @@ fn ambiguous_routes_are_listed_and_can_be_selected() {
         .unwrap();
     assert_eq!(choice.option, "route");
     assert_eq!(choice.values, ["shop:/", "shop:/pay"]);
-    for wanted in ["shop:/pay", "/pay"] {
-        let imported = import_with(FILE, &route(wanted)).unwrap();
+    for route_name in ["shop:/pay", "/pay"] {
+        let imported = import_with(FILE, &route(route_name)).unwrap();
         assert_eq!(names(&imported), ["shop:/pay"]);
         assert!(imported.settings_for("web->shop").is_ok());
     }
@@ -91,10 +91,10 @@ fn ambiguous_routes_are_listed_and_can_be_selected() {
 
 #[test]
 fn config_dumps_join_dynamic_resources() {
-    let always = json!({ "defaultValue": { "numerator": 100 } });
+    let all_requests = json!({ "defaultValue": { "numerator": 100 } });
     let limit = json!({ "name": "envoy.filters.http.local_ratelimit", "typedConfig": {
         "tokenBucket": { "maxTokens": 30, "tokensPerFill": 10, "fillInterval": "2s" },
-        "filterEnabled": always, "filterEnforced": always
+        "filterEnabled": all_requests, "filterEnforced": all_requests
     } });
     let manager = json!({ "rds": { "routeConfigName": "80" }, "httpFilters": [limit] });
     let listener = json!({ "filterChains": [{ "filters": [{ "typedConfig": manager }] }] });
@@ -126,7 +126,7 @@ outlier_detection: { consecutive_gateway_failure: 2 }",
 
 #[test]
 fn grpc_conditions_apply_only_to_an_http2_cluster() {
-    let retried = |cluster: &str| {
+    let count_retried_failures = |cluster: &str| {
         let imported = read(&format!(
             "routes: [{{ route: {{ cluster: a, retry_policy: {{ retry_on: 'internal,resource-exhausted,cancelled,reset' }} }} }}]\n\
             ---\nclusters: [{{ name: a, {cluster} }}]"
@@ -137,18 +137,18 @@ fn grpc_conditions_apply_only_to_an_http2_cluster() {
             .unwrap()
             .len()
     };
-    assert_eq!(retried("type: STATIC"), 2);
-    assert_eq!(retried("http2_protocol_options: {}"), 4);
+    assert_eq!(count_retried_failures("type: STATIC"), 2);
+    assert_eq!(count_retried_failures("http2_protocol_options: {}"), 4);
 }
 
 #[test]
 fn a_connect_timeout_is_imported_if_it_can_expire() {
-    let pool = |time: &str| {
+    let import_pool = |timeout: &str| {
         let text = format!(
-            "routes: [{{ route: {{ cluster: a }} }}]\n---\nclusters: [{{ name: a, connect_timeout: {time} }}]"
+            "routes: [{{ route: {{ cluster: a }} }}]\n---\nclusters: [{{ name: a, connect_timeout: {timeout} }}]"
         );
         read(&text).policies["a"]["connections"].clone()
     };
-    assert_eq!(pool("0.25s")["connect_timeout"], "250ms");
-    assert!(pool("15s").is_null());
+    assert_eq!(import_pool("0.25s")["connect_timeout"], "250ms");
+    assert!(import_pool("15s").is_null());
 }

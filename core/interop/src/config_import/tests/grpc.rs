@@ -17,12 +17,12 @@ fn each_method_has_its_own_policy() {
     let imported = read(CONFIG);
     assert_eq!(names(&imported), ["/*", "/a.Shop/*", "/a.Shop/List"]);
     let reconnect = json!({ "base": "1s", "cap": "120s", "factor": 1.6, "jitter": "20%" });
-    let hedged = json!({ "balance": "round-robin", "reconnect": reconnect, "hedge": { "after": "40ms", "budget": "100%" } });
-    assert_eq!(imported.policies["/a.Shop/*"], hedged);
-    let list = &imported.policies["/a.Shop/List"];
-    assert_eq!(list["deadline"], "2s");
-    assert_eq!(list["retry"]["attempts"], 5);
-    assert_eq!(list["retry"]["on"], json!(["error", "conflict"]));
+    let hedged_policy = json!({ "balance": "round-robin", "reconnect": reconnect, "hedge": { "after": "40ms", "budget": "100%" } });
+    assert_eq!(imported.policies["/a.Shop/*"], hedged_policy);
+    let list_policy = &imported.policies["/a.Shop/List"];
+    assert_eq!(list_policy["deadline"], "2s");
+    assert_eq!(list_policy["retry"]["attempts"], 5);
+    assert_eq!(list_policy["retry"]["on"], json!(["error", "conflict"]));
     assert_note(&imported, "maxAttempts: found 7");
     let choice = imported
         .settings_for("web->shop")
@@ -34,7 +34,7 @@ fn each_method_has_its_own_policy() {
 
 #[test]
 fn a_method_falls_back_to_its_service_and_then_to_the_default() {
-    for (wanted, name) in [
+    for (requested_method, expected_name) in [
         ("List", "/a.Shop/List"),
         ("a.Shop.List", "/a.Shop/List"),
         ("/a.Shop/List", "/a.Shop/List"),
@@ -45,13 +45,13 @@ fn a_method_falls_back_to_its_service_and_then_to_the_default() {
         ("/*", "/*"),
     ] {
         let options = ImportOptions {
-            method: Some(wanted.to_owned()),
+            method: Some(requested_method.to_owned()),
             ..ImportOptions::default()
         };
         assert_eq!(
             names(&import_with(CONFIG, &options).unwrap()),
-            [name],
-            "{wanted}"
+            [expected_name],
+            "{requested_method}"
         );
     }
 }

@@ -70,9 +70,9 @@ fn without_redispatch_a_retry_waits_and_goes_to_the_same_server() {
 
 #[test]
 fn consistent_hashing_has_bounded_loads() {
-    let file = |hash: &str| {
+    let file = |hash_type: &str| {
         format!(
-            "defaults\n hash-balance-factor 125\nbackend b\n balance uri\n hash-type {hash}\n server a a:1\n server c c:1\n"
+            "defaults\n hash-balance-factor 125\nbackend b\n balance uri\n hash-type {hash_type}\n server a a:1\n server c c:1\n"
         )
     };
     assert_eq!(
@@ -85,7 +85,7 @@ fn consistent_hashing_has_bounded_loads() {
 }
 
 #[test]
-fn anonymous_defaults_start_afresh() {
+fn an_unnamed_defaults_section_resets_earlier_defaults() {
     let imported =
         read("defaults\n retries 7\ndefaults\n timeout server 1m\nlisten l\n server a a:1\n");
     assert_eq!(imported.policies["l"]["retry"]["attempts"], 4);

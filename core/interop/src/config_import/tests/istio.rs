@@ -45,7 +45,8 @@ spec:
         "shop.us:port-81",
     ];
     assert_eq!(names(&imported), expected);
-    let [canary, rest, us, port] = expected.map(|name| &imported.policies[name]);
+    let [canary, default_route, us_policy, port_policy] =
+        expected.map(|name| &imported.policies[name]);
     assert_eq!(
         canary["timeout"].as_str().unwrap().parse(),
         "90s".parse::<Span>()
@@ -53,14 +54,17 @@ spec:
     assert_eq!(canary["retry"], json!({ "attempts": 1 }));
     assert_eq!(canary["bulkhead"], json!({ "permits": 50, "queue": 0 }));
     assert_eq!(canary["eject"]["failures"], 6);
-    assert_eq!(rest["retry"]["attempts"], 3);
+    assert_eq!(default_route["retry"]["attempts"], 3);
     assert_eq!(
-        [&rest["bulkhead"]["permits"], &rest["bulkhead"]["queue"]],
+        [
+            &default_route["bulkhead"]["permits"],
+            &default_route["bulkhead"]["queue"]
+        ],
         [8, 3]
     );
-    assert_eq!(us["eject"]["failures"], 9);
-    assert_eq!(us["balance"], "two-choices");
-    assert_eq!(*port, json!({ "balance": "random" }));
+    assert_eq!(us_policy["eject"]["failures"], 9);
+    assert_eq!(us_policy["balance"], "two-choices");
+    assert_eq!(*port_policy, json!({ "balance": "random" }));
     assert_note(&imported, "has 2 retries (shop.eu:default)");
 }
 

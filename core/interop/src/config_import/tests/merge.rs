@@ -1,4 +1,4 @@
-//! Merging an import into a call.
+//! Tests for merging imported policies into a call.
 
 use serde_json::{Value, json};
 
@@ -17,25 +17,26 @@ fn assert_merged(text: &str, before: &Value, after: &Value) -> Vec<String> {
 
 #[test]
 fn a_timeout_for_the_whole_call_is_the_deadline_of_a_call_with_retries() {
-    let retried =
+    let call_with_retries =
         |deadline| json!({ "timeout": "200ms", "deadline": deadline, "retry": { "attempts": 3 } });
     for text in [
         "methodConfig: [{ name: [{}], timeout: 5s }]",
         "route: { cluster: shop, timeout: 5s }",
         "{ kind: VirtualService, spec: { http: [{ timeout: 5s }] } }",
     ] {
-        let (mut after, mut plain) = (retried("5s"), json!({ "timeout": "5s" }));
+        let (mut after, mut without_retries) =
+            (call_with_retries("5s"), json!({ "timeout": "5s" }));
         if text.starts_with("methodConfig") {
             // Every gRPC channel reconnects with backoff.
-            (after["reconnect"], plain["reconnect"]) = (json!({}), json!({}));
+            (after["reconnect"], without_retries["reconnect"]) = (json!({}), json!({}));
         }
-        let notes = assert_merged(text, &retried("900ms"), &after);
-        let kept = &notes[1];
+        let notes = assert_merged(text, &call_with_retries("900ms"), &after);
+        let kept_settings_note = &notes[1];
         assert!(
-            kept.contains("timeout") && !kept.contains("deadline"),
-            "{kept}"
+            kept_settings_note.contains("timeout") && !kept_settings_note.contains("deadline"),
+            "{kept_settings_note}"
         );
-        assert_merged(text, &json!({ "timeout": "1s" }), &plain);
+        assert_merged(text, &json!({ "timeout": "1s" }), &without_retries);
     }
 }
 
@@ -53,7 +54,7 @@ fn a_concurrency_limit_sets_the_size_of_a_connection_pool() {
 #[test]
 fn an_existing_pool_or_channel_takes_only_the_connect_timeout() {
     let text = "name: shop\nconnect_timeout: 2s\ncircuit_breakers: { thresholds: [{ max_connections: 7 }] }";
-    let merged = |before: Value| {
+    let merge_twice = |before: Value| {
         let mut document = scenario(&before);
         for _ in 0..2 {
             let merge = read(text).merge(detect(text).unwrap(), "web->shop", &call_of(&document));
@@ -63,14 +64,17 @@ fn an_existing_pool_or_channel_takes_only_the_connect_timeout() {
     };
     let pool = json!({ "size": 7, "connect_timeout": "2s" });
     assert_eq!(
-        merged(json!({ "connections": { "size": 4 } }))["connections"],
+        merge_twice(json!({ "connections": { "size": 4 } }))["connections"],
         pool
     );
-    let channel = merged(json!({ "reconnect": {} }));
+    let channel = merge_twice(json!({ "reconnect": {} }));
     assert!(channel["reconnect"]["timeout"] == "2s" && channel["connections"].is_null());
-    let plain = merged(json!({}));
+    let default_call = merge_twice(json!({}));
     assert_eq!(
-        [&plain["bulkhead"]["permits"], &plain["connections"]["size"]],
+        [
+            &default_call["bulkhead"]["permits"],
+            &default_call["connections"]["size"]
+        ],
         [7, 10_000]
     );
 }

@@ -1,4 +1,4 @@
-//! Imports of small configurations, with the expected policies derived by hand from each product's documentation.
+//! Tests that import small configurations. The expected policies are derived from each product's documentation.
 
 mod envoy;
 mod grpc;
@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use super::{Import, ImportOptions, detect, import, import_with};
 use crate::config_export::{Format, export, export_call};
 
-/// Imports with format detection.
+/// Imports the text, detecting its format automatically.
 fn read(text: &str) -> Import {
     import_with(text, &ImportOptions::default()).unwrap()
 }
@@ -32,9 +32,9 @@ fn names(import: &Import) -> Vec<&str> {
 }
 
 #[track_caller]
-fn assert_note(import: &Import, part: &str) {
-    let is_reported = import.notes.iter().any(|note| note.contains(part));
-    assert!(is_reported, "{part}: {:#?}", import.notes);
+fn assert_note(import: &Import, substring: &str) {
+    let is_reported = import.notes.iter().any(|note| note.contains(substring));
+    assert!(is_reported, "{substring}: {:#?}", import.notes);
 }
 
 fn scenario(call: &Value) -> Document {
@@ -62,7 +62,7 @@ fn merged(call: &Value, import: &Import) -> Call {
     call_of(&document)
 }
 
-/// Exports and imports the settings that every product can express in the same sense.
+/// Round-trips only the settings that have the same meaning in every product.
 #[test]
 fn export_and_import_round_trip() {
     let original = call_of(&scenario(&json!({
@@ -114,7 +114,7 @@ fn exports_import_without_notes() {
             let text = export(&document, format).unwrap().text;
             if text != "{}\n" && !text.starts_with("# This scenario has no policies") {
                 let mut reimported = read(&text);
-                // A route without any time limit leaves the connect timeout to the product.
+                // A route without a time limit uses the product's default connect timeout, which adds a note.
                 reimported
                     .notes
                     .retain(|note| !note.starts_with("default: the connect timeout is"));
@@ -168,13 +168,16 @@ fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
 
 #[test]
 fn grpc_exports_warn_of_grpcio() {
-    let warns = |call: Value, part: &str| {
+    let has_warning = |call: Value, substring: &str| {
         let notes = export(&scenario(&call), Format::Grpc).unwrap().notes;
-        notes.iter().any(|note| note.contains(part))
+        notes.iter().any(|note| note.contains(substring))
     };
-    assert!(warns(json!({ "timeout": "1s" }), "fails every call"));
-    assert!(!warns(json!({ "timeout": "1001ms" }), "fails every call"));
-    assert!(warns(
+    assert!(has_warning(json!({ "timeout": "1s" }), "fails every call"));
+    assert!(!has_warning(
+        json!({ "timeout": "1001ms" }),
+        "fails every call"
+    ));
+    assert!(has_warning(
         json!({ "balance": "two-choices" }),
         "fall back to round robin"
     ));
@@ -193,20 +196,20 @@ fn merging_keeps_the_values_that_the_file_does_not_set() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn text_without_policies_is_refused_with_the_cause() {
-    let deep = "[".repeat(100_000);
-    for (text, part) in [
+    let deeply_nested = "[".repeat(100_000);
+    for (text, expected_error) in [
         ("", "found no policies"),
         ("hello", "found no policies"),
         ("a: [", "invalid YAML"),
         ("a: 1\na: 2\n", "duplicate key"),
         ("timeout: soon", "timeout: expected a duration"),
-        (deep.as_str(), ""),
+        (deeply_nested.as_str(), ""),
         ("\u{0}\u{7}", ""),
     ] {
         for format in [Format::Envoy, Format::Istio] {
             let error = import(text, format).unwrap_err();
             assert!(
-                error.contains(part) && error.len() < 300,
+                error.contains(expected_error) && error.len() < 300,
                 "{text:.20}: {error}"
             );
         }

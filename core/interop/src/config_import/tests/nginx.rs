@@ -36,7 +36,7 @@ http {
 "#;
 
 #[test]
-fn a_location_inherits_settings_whatever_their_order() {
+fn a_location_inherits_settings_regardless_of_order() {
     let imported = read(FILE);
     assert_eq!(names(&imported), ["cart:/", "cart:^/pay/[0-9]{4}"]);
     let call = &imported.policies["cart:/"];
@@ -66,15 +66,15 @@ fn a_location_inherits_settings_whatever_their_order() {
 fn retry_conditions_decide_which_failures_count() {
     let imported = import_with(FILE, &route("^/pay/[0-9]{4}")).unwrap();
     let call = imported.policies.values().next().unwrap();
-    let has = |policy: &str, word: &str| {
+    let lists_failure = |policy: &str, failure: &str| {
         call[policy]["on"]
             .as_array()
             .unwrap()
-            .contains(&json!(word))
+            .contains(&json!(failure))
     };
-    assert!(has("retry", "not found") && !has("eject", "not found"));
-    assert!(!has("retry", "timeout") && has("eject", "timeout"));
-    assert!(has("eject", "service unavailable"));
+    assert!(lists_failure("retry", "not found") && !lists_failure("eject", "not found"));
+    assert!(!lists_failure("retry", "timeout") && lists_failure("eject", "timeout"));
+    assert!(lists_failure("eject", "service unavailable"));
     assert_eq!([&call["timeout"], &call["deadline"]], ["400ms", "1.2s"]);
     assert_eq!(
         [&call["retry"]["attempts"], &call["bulkhead"]["permits"]],
@@ -161,7 +161,7 @@ fn a_limit_key_is_followed_through_map_and_geo() {
 
 #[test]
 fn reuse_needs_a_protocol_that_keeps_the_connection_open() {
-    for (server, location, is_closed) in [
+    for (server, location, closes_connections) in [
         (
             "",
             "proxy_http_version 1.1; proxy_set_header Connection \"\"; proxy",
@@ -188,7 +188,7 @@ fn reuse_needs_a_protocol_that_keeps_the_connection_open() {
         );
         assert_eq!(
             read(&text).policies["a"]["connections"]["reuse"] == false,
-            is_closed,
+            closes_connections,
             "{text}"
         );
     }

@@ -1,4 +1,4 @@
-//! Which settings are reported, with and without a selection.
+//! Tests which settings the import notes report, with and without a selected route or method.
 
 use super::{ImportOptions, assert_note, import_with, read, route};
 
@@ -19,12 +19,17 @@ clusters:
 ";
 
 #[track_caller]
-fn assert_notes(text: &str, options: &ImportOptions, shown: &[&str], hidden: &[&str]) {
+fn assert_notes(
+    text: &str,
+    options: &ImportOptions,
+    expected_notes: &[&str],
+    absent_notes: &[&str],
+) {
     let imported = import_with(text, options).unwrap();
-    for part in shown {
+    for part in expected_notes {
         assert_note(&imported, part);
     }
-    for part in hidden {
+    for part in absent_notes {
         assert!(
             !imported.notes.concat().contains(part),
             "{part}: {imported:#?}"
@@ -52,8 +57,13 @@ fn envoy_timeouts_and_limits_outside_routes_are_reported() {
 
 #[test]
 fn an_envoy_route_has_only_its_own_notes() {
-    let shown = ["request_timeout", "route.idle_timeout", "clusters[a]"];
-    assert_notes(ENVOY, &route("/a"), &shown, &["hash_policy", "clusters[c]"]);
+    let expected_notes = ["request_timeout", "route.idle_timeout", "clusters[a]"];
+    assert_notes(
+        ENVOY,
+        &route("/a"),
+        &expected_notes,
+        &["hash_policy", "clusters[c]"],
+    );
 }
 
 #[test]

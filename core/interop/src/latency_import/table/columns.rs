@@ -5,14 +5,16 @@ use netsplit_formats::internal::ambiguous;
 
 use crate::input::Refusal;
 use crate::latency_import::names::{Name, unknown_unit};
-use crate::latency_import::request::{Request, ambiguous_unit, missing, numbered, only, position};
+use crate::latency_import::request::{
+    Request, ambiguous_unit, missing, number_duplicates, only, position,
+};
 use crate::latency_import::values::{MILLISECOND, Value};
 
 /// A column of a table, or a field of JSON records.
 pub(in crate::latency_import) struct Column {
     pub(in crate::latency_import) title: String,
     pub(in crate::latency_import) name: Name,
-    /// The column's first values.
+    /// The column's values in the preview rows.
     pub(super) values: Vec<Value>,
 }
 
@@ -25,7 +27,7 @@ impl Column {
         }
     }
 
-    /// Refuses plain numbers under a title such as `Duration (ticks)`, unless the unit is requested.
+    /// Rejects unitless numbers under a title with an unknown unit, such as `Duration (ticks)`, unless `--unit` is given.
     pub(super) fn check_unit(&self, request: &Request<'_>) -> Result<(), Refusal> {
         let needs_unit = request.unit.is_none() && self.values.iter().any(|value| value.is_plain());
         match unknown_unit(&self.title) {
@@ -38,32 +40,32 @@ impl Column {
         }
     }
 
-    /// Whether the column may hold durations although it is not named as a latency. Values that only rise are timestamps.
+    /// Whether the column may hold durations even though its name does not say latency. Sorted values are treated as timestamps.
     fn is_time(&self) -> bool {
         let has_units = self.values.iter().all(|value| !value.is_plain());
-        let is_clock = self.values.len() > 3
+        let is_timestamp = self.values.len() > 3
             && self
                 .values
                 .is_sorted_by_key(|value| value.in_unit(MILLISECOND));
-        (has_units || self.name.unit().is_some() || self.name.has("time delay")) && !is_clock
+        (has_units || self.name.unit().is_some() || self.name.has("time delay")) && !is_timestamp
     }
 }
 
 /// Titles by which the columns can be requested.
 pub(super) fn titles(columns: &[Column]) -> Vec<String> {
     let titles: Vec<_> = columns.iter().map(|column| column.title.as_str()).collect();
-    let titles = (1..).zip(numbered(&titles));
-    let or_position = |(position, title): (usize, String)| {
+    let titles = (1..).zip(number_duplicates(&titles));
+    let title_or_position = |(position, title): (usize, String)| {
         if title.is_empty() || title.starts_with(' ') {
             position.to_string()
         } else {
             title
         }
     };
-    titles.map(or_position).collect()
+    titles.map(title_or_position).collect()
 }
 
-/// Index of the requested column, else of the only latency column, else of the only column.
+/// Returns the index of the requested column. Without `--column`, picks the only latency column, or else the only column.
 pub(in crate::latency_import) fn choose_column(
     columns: &[Column],
     request: &Request<'_>,
@@ -71,48 +73,60 @@ pub(in crate::latency_import) fn choose_column(
     choose_among(columns, |_| true, request)
 }
 
-/// As [`choose_column`], among the columns that pass a test.
+/// Like [`choose_column`], but chooses automatically only among the columns that `is_allowed` accepts.
 pub(super) fn choose_among(
     columns: &[Column],
     is_allowed: impl Fn(usize) -> bool,
     request: &Request<'_>,
 ) -> Result<usize, Refusal> {
     let titles = titles(columns);
-    let offer = |indices: &[usize]| indices.iter().map(|index| titles[*index].clone()).collect();
-    let numeric =
+    let titles_at =
+        |indices: &[usize]| indices.iter().map(|index| titles[*index].clone()).collect();
+    let numeric_columns =
         (0..columns.len()).filter(|index| is_allowed(*index) && !columns[*index].values.is_empty());
-    let numeric: Vec<_> = numeric.collect();
-    if let Some(wanted) = request.column {
-        return position(&titles, wanted).ok_or_else(|| missing("column", wanted, offer(&numeric)));
+    let numeric_columns: Vec<_> = numeric_columns.collect();
+    if let Some(requested_column) = request.column {
+        return position(&titles, requested_column)
+            .ok_or_else(|| missing("column", requested_column, titles_at(&numeric_columns)));
     }
-    let is_sole = only(&numeric).is_some();
-    let tests: [&dyn Fn(&Column) -> bool; 3] = [
+    let has_one_candidate = only(&numeric_columns).is_some();
+    let heuristics: [&dyn Fn(&Column) -> bool; 3] = [
         &|column| column.name.is_latency(),
         &Column::is_time,
         &|column| {
-            is_sole
+            has_one_candidate
                 && (columns.len() == 1
                     || column.name.has("value")
                     || !column.title.contains(char::is_alphabetic))
         },
     ];
-    for test in tests {
-        let passes = |index: &usize| test(&columns[*index]) && !columns[*index].name.is_other();
-        match numeric.iter().copied().filter(passes).collect::<Vec<_>>()[..] {
+    for heuristic in heuristics {
+        let is_match =
+            |index: &usize| heuristic(&columns[*index]) && !columns[*index].name.is_other();
+        match numeric_columns
+            .iter()
+            .copied()
+            .filter(is_match)
+            .collect::<Vec<_>>()[..]
+        {
             [] => {}
             [index] => return Ok(index),
-            ref several => {
-                let problem = format!("expected one latency column, found {}", several.len());
-                return Err(ambiguous(problem, "column", offer(several)));
+            ref candidates => {
+                let problem = format!("expected one latency column, found {}", candidates.len());
+                return Err(ambiguous(problem, "column", titles_at(candidates)));
             }
         }
     }
-    if numeric.is_empty() {
+    if numeric_columns.is_empty() {
         return Err("the table has no numeric column to read latencies from"
             .to_owned()
             .into());
     }
     let problem =
         "no column header identifies raw latency samples; use a header such as latency_ms";
-    Err(ambiguous(problem.to_owned(), "column", offer(&numeric)))
+    Err(ambiguous(
+        problem.to_owned(),
+        "column",
+        titles_at(&numeric_columns),
+    ))
 }

@@ -56,8 +56,8 @@ fn preview(text: &str, delimiter: u8) -> Vec<Row> {
     rows
 }
 
-/// The most frequent width of the rows with a number, and the number of those rows.
-fn usual_width(rows: &[Row]) -> Option<(usize, usize)> {
+/// Among the rows that contain a number, finds the most common cell count. Returns that width and the number of rows that have it.
+fn most_common_width(rows: &[Row]) -> Option<(usize, usize)> {
     let mut counts = BTreeMap::new();
     for (_, cells) in rows.iter().filter(|(_, cells)| has_number(cells)) {
         *counts.entry(cells.len()).or_insert(0) += 1;
@@ -65,40 +65,42 @@ fn usual_width(rows: &[Row]) -> Option<(usize, usize)> {
     counts.into_iter().max_by_key(|(_, count)| *count)
 }
 
-/// The delimiter that gives the most rows of one width with a number; the rarer delimiter wins a tie.
+/// Detects the delimiter that yields the most numeric rows of equal width. If the scores are close, the less common delimiter wins.
 fn delimiter(text: &str) -> Option<u8> {
     let score = |delimiter: u8| {
-        let (width, count) = usual_width(&preview(text, delimiter))?;
+        let (width, count) = most_common_width(&preview(text, delimiter))?;
         (width > 1 || delimiter == SINGLE_COLUMN).then_some((delimiter, count))
     };
     let scores: Vec<_> = [BOX, b'\t', b';', b'|', SINGLE_COLUMN, b',', b' ']
         .into_iter()
         .filter_map(score)
         .collect();
-    let best = scores.iter().map(|(_, count)| *count).max()?;
-    // Rows without a value may still have digits that another delimiter would split off.
-    let (chosen, _) = scores.into_iter().find(|(_, count)| count * 2 > best)?;
-    Some(if chosen == SINGLE_COLUMN && has_two_columns(text) {
+    let best_score = scores.iter().map(|(_, count)| *count).max()?;
+    // Accept more than half of the best score: a wrong delimiter can score higher by splitting digits off rows that have no value.
+    let (candidate, _) = scores
+        .into_iter()
+        .find(|(_, count)| count * 2 > best_score)?;
+    Some(if candidate == SINGLE_COLUMN && has_two_columns(text) {
         b','
     } else {
-        chosen
+        candidate
     })
 }
 
-/// Whether rows such as `1,31` are two columns rather than decimal commas: all have a comma, and so has the header, if any.
+/// Whether rows such as `1,31` are two columns rather than numbers with decimal commas. They are if every numeric row and any header contain a comma.
 fn has_two_columns(text: &str) -> bool {
     let rows = preview(text, b',');
-    let start = rows.iter().position(|(_, cells)| has_number(cells));
-    let (titles, data) = rows.split_at(start.unwrap_or(0));
+    let data_start = rows.iter().position(|(_, cells)| has_number(cells));
+    let (titles, data) = rows.split_at(data_start.unwrap_or(0));
     let is_split = |(_, cells): &Row| cells.len() > 1 && unit(&cells[1]).is_none();
-    let mut numbers = data
+    let mut numeric_rows = data
         .iter()
         .map(|(_, cells)| cells)
         .filter(|cells| has_number(cells));
     let has_units = titles
         .iter()
         .any(|(_, cells)| cells.len() > 1 && names_unit(&cells[1]));
-    has_units || numbers.all(|cells| cells.len() > 1) && titles.last().is_none_or(is_split)
+    has_units || numeric_rows.all(|cells| cells.len() > 1) && titles.last().is_none_or(is_split)
 }
 
 /// Whether a row names a latency, a percentile or the requested column.
@@ -131,27 +133,28 @@ fn is_unit_row(cells: &[String]) -> bool {
         && cells.iter().all(|cell| !Name::new(cell).is_latency())
 }
 
-/// Index of the header: the fullest row without numbers above the data. Title rows may have numbers, such as a year.
+/// Finds the index of the header: the row above the data with no numbers and the most non-empty cells. Title rows may contain numbers, such as a year.
 fn header(rows: &[Row], width: usize, request: &Request<'_>) -> Option<usize> {
-    let (mut best, mut data_rows) = (None::<((usize, bool), usize)>, 0);
+    let (mut best_candidate, mut data_rows) = (None::<((usize, bool), usize)>, 0);
     for (index, (_, cells)) in rows.iter().enumerate().take(MAX_TITLE_ROWS) {
-        let filled = cells.iter().filter(|cell| !cell.is_empty()).count();
-        let score = (filled.min(width), is_known_header(cells, request));
+        let filled_cells = cells.iter().filter(|cell| !cell.is_empty()).count();
+        let score = (filled_cells.min(width), is_known_header(cells, request));
         if has_number(cells) {
-            data_rows += usize::from(cells.len() >= width && filled * 2 > width);
+            data_rows += usize::from(cells.len() >= width && filled_cells * 2 > width);
             if data_rows > 5
-                || best.is_some_and(|((filled, is_known), _)| is_known && filled >= width)
+                || best_candidate.is_some_and(|((filled, is_known), _)| is_known && filled >= width)
             {
                 break;
             }
         } else if (data_rows == 0 || score.1)
-            && best.is_none_or(|(best, _)| score >= best && !is_unit_row(cells))
+            && best_candidate
+                .is_none_or(|(best_score, _)| score >= best_score && !is_unit_row(cells))
         {
-            best = Some((score, index));
+            best_candidate = Some((score, index));
         }
     }
-    // A row that is narrower than the data is a title, unless it names a latency: then the widths are reported.
-    let (score, index) = best?;
+    // A row narrower than the data is a title, not a header. If it names a latency, keep it so that the width mismatch is reported.
+    let (score, index) = best_candidate?;
     (rows[index].1.len() >= width || score.1).then_some(index)
 }
 
@@ -163,13 +166,14 @@ impl Layout {
         if delimiter != b' ' {
             return layout;
         }
-        // Titles such as `p99 Latency` and cells such as `20 ms` contain a space.
-        let is_better = |gaps: &Self| {
-            let differs = |words: &Self| {
-                words.columns.len() != gaps.columns.len()
-                    || words.fitting_rows() < gaps.fitting_rows()
+        // Also try splitting only at wider gaps, because titles such as `p99 Latency` and cells such as `20 ms` contain a space.
+        let is_better = |by_gaps: &Self| {
+            let differs = |by_spaces: &Self| {
+                by_spaces.columns.len() != by_gaps.columns.len()
+                    || by_spaces.fitting_rows() < by_gaps.fitting_rows()
             };
-            let is_table = gaps.has_known_header && gaps.columns.len() > 1 && gaps.fits_header();
+            let is_table =
+                by_gaps.has_known_header && by_gaps.columns.len() > 1 && by_gaps.fits_header();
             is_table && layout.as_ref().is_none_or(differs)
         };
         Self::with_delimiter(text, GAP, request)
@@ -179,7 +183,7 @@ impl Layout {
 
     fn with_delimiter(text: &str, delimiter: u8, request: &Request<'_>) -> Option<Self> {
         let mut rows = preview(text, delimiter);
-        let (width, count) = usual_width(&rows)?;
+        let (width, count) = most_common_width(&rows)?;
         let header = header(&rows, width, request);
         let has_known_header = header.is_some_and(|index| is_known_header(&rows[index].1, request));
         let mut data = rows.split_off(header.map_or(0, |index| index + 1));
@@ -188,14 +192,14 @@ impl Layout {
         if is_prose || (count * 2 < data.len() && !has_known_header) {
             return None;
         }
-        let positions = || {
+        let numbered_header = || {
             (
                 0,
                 (1..=width).map(|position| position.to_string()).collect(),
             )
         };
-        let (mut header_line, mut titles) = rows.pop().unwrap_or_else(positions);
-        // Under a unit column, such a row is a sample without a value.
+        let (mut header_line, mut titles) = rows.pop().unwrap_or_else(numbered_header);
+        // Merge a row of units into the header. In a table with a unit column, such a row is instead a sample without a value.
         if header.is_some()
             && !titles.iter().any(|title| names_unit(title))
             && data.first().is_some_and(|(_, cells)| is_unit_row(cells))
@@ -249,26 +253,26 @@ impl Layout {
 
     /// Whether the first row has as many cells as the header.
     fn fits_header(&self) -> bool {
-        let first = self.preview.first();
-        first.is_some_and(|cells| cells.len() == self.columns.len())
+        let first_row = self.preview.first();
+        first_row.is_some_and(|cells| cells.len() == self.columns.len())
     }
 
-    /// The number of the first rows that have as many cells as the header.
+    /// The number of preview rows that have as many cells as the header.
     fn fitting_rows(&self) -> usize {
-        let fits = |cells: &&Vec<String>| cells.len() == self.columns.len();
-        self.preview.iter().filter(fits).count()
+        let has_header_width = |cells: &&Vec<String>| cells.len() == self.columns.len();
+        self.preview.iter().filter(has_header_width).count()
     }
 
     /// Whether a row ends before the last column with a title.
     pub(super) fn is_short(&self, cells: &[&str]) -> bool {
-        let mut missing = self.columns.iter().skip(cells.len());
-        missing.any(|column| !column.title.is_empty())
+        let mut missing_columns = self.columns.iter().skip(cells.len());
+        missing_columns.any(|column| !column.title.is_empty())
     }
 
     /// Whether a row has a value after the last column.
     pub(super) fn is_long(&self, cells: &[&str]) -> bool {
-        let mut extra = cells.iter().skip(self.columns.len());
-        extra.any(|cell| !cell.is_empty())
+        let mut extra_cells = cells.iter().skip(self.columns.len());
+        extra_cells.any(|cell| !cell.is_empty())
     }
 
     /// The latency in a cell, in the unit that its row states, if any.
@@ -279,22 +283,24 @@ impl Layout {
         column: usize,
     ) -> Result<Option<Value>, String> {
         let value = cells.get(column).and_then(|cell| notation.value(cell));
-        let stated = self
+        let unit_text = self
             .unit_column
             .map(|index| cells.get(index).copied().unwrap_or_default());
         let has_default = || self.has_requested_unit || self.columns[column].name.unit().is_some();
-        let stated = stated.filter(|text| !(text.is_empty() && has_default()));
-        value.map(|value| value.with_unit(line, stated)).transpose()
+        let unit_text = unit_text.filter(|text| !(text.is_empty() && has_default()));
+        value
+            .map(|value| value.with_unit(line, unit_text))
+            .transpose()
     }
 
-    /// The first cells of a column.
+    /// The column's cells in the preview rows.
     pub(super) fn cells(&self, column: usize) -> impl Iterator<Item = &str> + Clone {
         self.preview
             .iter()
             .filter_map(move |cells| cells.get(column).map(String::as_str))
     }
 
-    /// Index of the column with this title, in any case.
+    /// The index of the column with this title, ignoring case.
     pub(super) fn find(&self, title: &str) -> Option<usize> {
         self.columns
             .iter()
@@ -302,7 +308,7 @@ impl Layout {
     }
 }
 
-/// Joins `latency` and `(ms)` in a header that was split at spaces, and drops its comment sign.
+/// Rejoins titles such as `latency (ms)` in a header that was split at spaces, and drops any `#` comment marker.
 fn with_units_joined(words: Vec<String>) -> Vec<String> {
     let mut titles: Vec<String> = Vec::new();
     for word in words.into_iter().filter(|word| word != "#") {
@@ -314,7 +320,7 @@ fn with_units_joined(words: Vec<String>) -> Vec<String> {
     titles
 }
 
-/// With a requested unit, a column that never names a unit of time is about something else.
+/// Finds the column that states each row's unit. If `--unit` is given, ignores a column that contains no time unit.
 fn unit_column(titles: &[String], rows: &[Vec<String>], request: &Request<'_>) -> Option<usize> {
     let index = titles.iter().position(|title| names_unit(title))?;
     let mut cells = rows.iter().filter_map(|cells| cells.get(index));

@@ -42,8 +42,8 @@ const COUNT_TITLES: [&str; 6] = [
     "samples",
 ];
 
-/// First cells of the rows that a spreadsheet adds below its data.
-const FOOTERS: [&str; 12] = [
+/// The labels of summary rows that spreadsheets add below the data.
+const FOOTER_LABELS: [&str; 12] = [
     "total",
     "totals",
     "grand total",
@@ -93,7 +93,7 @@ fn data_rows(
     Ok(())
 }
 
-/// The number format of some cells. Where they leave it open, semicolons between the cells imply decimal commas.
+/// Infers the number format of `cells`. If the cells are ambiguous, a semicolon delimiter implies decimal commas.
 fn notation<'a>(layout: &Layout, cells: impl Iterator<Item = &'a str>) -> Result<Notation, String> {
     Notation::infer(cells).or_else(|cell| {
         if layout.delimiter == b';' && cell.contains(',') {
@@ -143,19 +143,19 @@ fn selector<'a>(
     request: &Request<'a>,
 ) -> Result<(Option<usize>, Option<&'a str>), Refusal> {
     let titles = columns::titles(&layout.columns);
-    let explicit = request.series.and_then(|series| series.split_once('='));
-    if let Some((title, value)) = explicit
+    let column_and_value = request.series.and_then(|series| series.split_once('='));
+    if let Some((title, value)) = column_and_value
         && let Some(column) = position(&titles, title)
     {
         return Ok((Some(column), Some(value)));
     }
     let column = schema.map_or_else(|| series_column(layout), |schema| schema.series_column);
-    if let (None, Some(wanted)) = (column, request.series) {
+    if let (None, Some(requested_series)) = (column, request.series) {
         let examples = titles
             .iter()
             .zip(layout.preview.first().into_iter().flatten());
         let examples = examples.map(|(title, cell)| format!("{title}={cell}"));
-        return Err(missing("series", wanted, examples.collect()));
+        return Err(missing("series", requested_series, examples.collect()));
     }
     Ok((
         column,
@@ -163,7 +163,7 @@ fn selector<'a>(
     ))
 }
 
-/// The latency column of a table that no known tool wrote.
+/// Chooses the latency column of a table that matches no known tool's schema.
 fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refusal> {
     let column = choose_column(&layout.columns, request).map_err(|mut refusal| {
         if layout.header_line == 0 && layout.delimiter == b',' && layout.columns.len() == 2 {
@@ -188,7 +188,7 @@ fn generic_column(layout: &Layout, request: &Request<'_>) -> Result<usize, Refus
     Ok(column)
 }
 
-/// Reads a column of single latencies.
+/// Reads a column of raw latency samples.
 fn read_samples(
     layout: &Layout,
     schema: Option<&Schema>,
@@ -201,31 +201,31 @@ fn read_samples(
     };
     let (series_column, series) = selector(layout, schema, request)?;
     let notation = notation(layout, layout.cells(column))?;
-    let stated = layout.columns[column]
+    let stated_unit = layout.columns[column]
         .name
         .unit()
         .or(schema.map(|schema| schema.unit));
-    let (width, mut first_short) = (layout.columns.len(), None);
+    let (width, mut first_short_line) = (layout.columns.len(), None);
     if layout.unit_column.is_none() {
         layout.columns[column].check_unit(request)?;
     }
-    let mut samples = Samples::new(request.unit(stated))?;
+    let mut samples = Samples::new(request.unit(stated_unit))?;
     let mut filter = SeriesFilter::new(series);
     data_rows(layout, input, |line, cells| {
         let cell = |index: usize| cells.get(index).copied().unwrap_or_default();
         let is_short = column > 0 && layout.is_short(cells);
-        let is_cut = cells.len() <= column + 1 && schema.is_some();
-        if is_short && (is_cut || is_aligned(layout.delimiter)) || layout.is_long(cells) {
+        let is_truncated = cells.len() <= column + 1 && schema.is_some();
+        if is_short && (is_truncated || is_aligned(layout.delimiter)) || layout.is_long(cells) {
             samples.skip(line, || format!("{} cells instead of {width}", cells.len()));
         } else if layout.unit_column != Some(0)
-            && FOOTERS
+            && FOOTER_LABELS
                 .iter()
                 .any(|footer| cell(0).trim_end_matches(':').eq_ignore_ascii_case(footer))
         {
             samples.skip(line, || format!("a summary row, \"{}\"", cell(0)));
         } else if series_column.is_none_or(|index| filter.accepts(cell(index))) {
             if let Some(value) = layout.latency(notation, (line, cells), column)? {
-                first_short = first_short.or(is_short.then_some(line));
+                first_short_line = first_short_line.or(is_short.then_some(line));
                 samples.add(line, value)?;
             } else {
                 samples.skip(line, || format!("\"{}\"", shorten(cell(column))));
@@ -241,9 +241,11 @@ fn read_samples(
             .push(quoted("column", &layout.columns[column].title));
     }
     extracted.selection.extend(series);
-    let commas = describe_commas(layout, column, notation);
-    extracted.selection.extend(commas.map(str::to_owned));
-    extracted.notes.extend(first_short.map(|line| {
+    let comma_description = describe_commas(layout, column, notation);
+    extracted
+        .selection
+        .extend(comma_description.map(str::to_owned));
+    extracted.notes.extend(first_short_line.map(|line| {
         format!("Line {line} has fewer cells than the header; the missing cells are assumed to be the last ones.")
     }));
     Ok(extracted)
@@ -254,12 +256,12 @@ fn describe_commas(layout: &Layout, column: usize, notation: Notation) -> Option
     if notation == Notation::DecimalComma {
         return Some("decimal commas");
     }
-    let is_grouped = |cell: &str| {
+    let has_thousands_separator = |cell: &str| {
         cell.contains(',')
             && notation.value(cell).is_some()
             && Notation::Unknown.value(cell).is_none()
     };
-    (layout.cells(column).any(is_grouped)).then_some("commas as thousands separators")
+    (layout.cells(column).any(has_thousands_separator)).then_some("commas as thousands separators")
 }
 
 fn format(layout: &Layout) -> &'static str {

@@ -1,4 +1,4 @@
-//! Tables of percentiles: one per column, as from Locust and `JMeter`, or one per row, as from `ab -e`.
+//! Reads tables with one percentile per column (Locust, `JMeter`) or one percentile per row (`ab -e`).
 
 use std::collections::BTreeMap;
 
@@ -24,7 +24,7 @@ const MAX_SERIES: usize = 20_000;
 
 const FORMAT: &str = "a table of percentiles";
 
-/// The percentile columns to read, unless the table has none or a single column is requested.
+/// Chooses the percentile columns to read. Returns `None` if the table has none or `--column` names a single column.
 pub(super) fn columns(
     layout: &Layout,
     request: &Request<'_>,
@@ -40,27 +40,27 @@ pub(super) fn columns(
         let is_median = |index: usize| names[index].has("median med");
         if members
             .iter()
-            .any(|(index, at)| *at == 0.5 && !is_median(*index))
+            .any(|(index, quantile)| *quantile == 0.5 && !is_median(*index))
         {
             members.retain(|(index, _)| !is_median(*index));
         }
     }
-    if let Some(wanted) = request.column {
-        let is_title = position(&titles(&layout.columns), wanted).is_some();
+    if let Some(requested_column) = request.column {
+        let is_title = position(&titles(&layout.columns), requested_column).is_some();
         return Ok(groups
-            .remove(wanted)
-            .filter(|_| !is_title || wanted == PLAIN_SUBJECT));
+            .remove(requested_column)
+            .filter(|_| !is_title || requested_column == PLAIN_SUBJECT));
     }
     let is_time = |members: &&Vec<Member>| {
         members
             .iter()
             .any(|(index, _)| names[*index].unit().is_some() || names[*index].is_latency())
     };
-    let usual = groups
+    let default_group = groups
         .get(PLAIN_SUBJECT)
         .or_else(|| only(groups.values().filter(is_time)));
-    if usual.is_some() || groups.is_empty() {
-        return Ok(usual.cloned());
+    if default_group.is_some() || groups.is_empty() {
+        return Ok(default_group.cloned());
     }
     let problem = "cannot tell which group of percentile columns holds the latencies".to_owned();
     Err(ambiguous(problem, "column", groups.into_keys().collect()))
@@ -79,26 +79,26 @@ pub(super) fn read_columns(
         layout,
         members.iter().flat_map(|(index, _)| layout.cells(*index)),
     )?;
-    let label = name_column(layout, members);
-    let mean = members.first().and_then(|(member, _)| {
+    let name_index = name_column(layout, members);
+    let mean_column = members.first().and_then(|(member, _)| {
         layout
             .columns
             .iter()
             .position(|column| column.name.is_mean_of(&layout.columns[*member].name))
     });
-    let (mut rows, mut latest) = (Vec::new(), BTreeMap::new());
+    let (mut rows, mut latest_by_name) = (Vec::new(), BTreeMap::new());
     data_rows(layout, input, |line, cells| {
-        let name = label
-            .and_then(|label| cells.get(label))
+        let name = name_index
+            .and_then(|index| cells.get(index))
             .map_or(UNNAMED, |name| name);
         let mut series = Series::new(
             &name.chars().take(300).collect::<String>(),
             Vec::new(),
             unit,
         );
-        for (index, at) in members {
+        for (index, quantile) in members {
             if let Some(value) = layout.latency(notation, (line, cells), *index)? {
-                series.values.push((*at, value));
+                series.values.push((*quantile, value));
             } else {
                 series.add_unread(
                     &layout.columns[*index].title,
@@ -106,17 +106,18 @@ pub(super) fn read_columns(
                 );
             }
         }
-        series.mean = mean.and_then(|index| layout.latency(notation, (line, cells), index).ok()?);
+        series.mean =
+            mean_column.and_then(|index| layout.latency(notation, (line, cells), index).ok()?);
         check_width(layout, line, cells, !series.values.is_empty())?;
         if series.values.is_empty() {
             check_repeated_header(members, line, cells)?;
         }
         if series.has_percentiles() && is_history {
-            latest.insert(series.name.clone(), series);
+            latest_by_name.insert(series.name.clone(), series);
         } else if series.has_percentiles() {
             rows.push(series);
         }
-        if rows.len() + latest.len() > MAX_SERIES {
+        if rows.len() + latest_by_name.len() > MAX_SERIES {
             return Err(format!(
                 "line {line}: the table has more than {MAX_SERIES} rows of percentiles"
             )
@@ -124,7 +125,7 @@ pub(super) fn read_columns(
         }
         Ok(())
     })?;
-    rows.extend(latest.into_values());
+    rows.extend(latest_by_name.into_values());
     let mut extracted = select(format, &rows, |name| Name::new(name).is_total(), request)?;
     if is_locust {
         extracted.widen_ends();
@@ -145,13 +146,13 @@ fn name_column(layout: &Layout, members: &[Member]) -> Option<usize> {
             && members.iter().all(|(member, _)| member != index)
             && layout.cells(*index).any(|cell| !cell.is_empty())
     };
-    let first = Some(0).filter(|first| members.iter().all(|(index, _)| index != first));
+    let first_column = Some(0).filter(|first| members.iter().all(|(index, _)| index != first));
     series_column(layout)
         .or_else(|| (0..layout.columns.len()).find(is_text))
-        .or(first)
+        .or(first_column)
 }
 
-/// The name of the format, whether Locust wrote the table, and whether it is a history.
+/// Returns the format's name, whether Locust wrote the table, and whether the table is a Locust history (time series).
 fn detect(layout: &Layout) -> (&'static str, bool, bool) {
     let is_history = layout
         .find("User Count")
@@ -192,7 +193,8 @@ fn common_unit(
     Ok(units.min())
 }
 
-/// Refuses a row whose cells have shifted, as by an unquoted comma or a missing cell. A short row that is not used may be a footer.
+/// Rejects a row whose cells are misaligned, for example by an unquoted comma or a missing cell. An unused short row is allowed, because it may be a
+/// footer.
 fn check_width(layout: &Layout, line: u64, cells: &[&str], is_used: bool) -> Result<(), String> {
     if layout.is_long(cells) || is_used && layout.is_short(cells) {
         let (expected, found) = (layout.columns.len(), cells.len());
@@ -203,13 +205,13 @@ fn check_width(layout: &Layout, line: u64, cells: &[&str], is_used: bool) -> Res
     Ok(())
 }
 
-/// Refuses the header of a second table that has other percentiles in the same columns.
+/// Rejects a second header row that names different percentiles in the same columns.
 fn check_repeated_header(members: &[Member], line: u64, cells: &[&str]) -> Result<(), String> {
-    let other = members.iter().find_map(|(index, at)| {
+    let mismatch = members.iter().find_map(|(index, quantile)| {
         let cell = cells.get(*index)?;
-        (Name::new(cell).percentile()? != *at).then_some(cell)
+        (Name::new(cell).percentile()? != *quantile).then_some(cell)
     });
-    other.map_or(Ok(()), |cell| {
+    mismatch.map_or(Ok(()), |cell| {
         Err(format!(
             "line {line}: expected one table, found a second header with the column \"{}\"; import each table separately",
             shorten(cell)
@@ -223,20 +225,23 @@ pub(super) fn label_column(layout: &Layout) -> Option<usize> {
         .filter(|_| layout.columns.len() > 1)
         .find(|index| {
             let column = &layout.columns[*index];
-            let is_titled = column
+            let has_percentile_title = column
                 .name
                 .has("percentile percentiles quantile pct served")
                 || ["percent", "percentage", "%", "p"]
                     .contains(&column.title.to_lowercase().as_str());
-            // A column of percentages without such a title is more likely a utilisation, and p1 or p2 a name.
-            let names = layout
+            // Without a percentile title, cells such as `50%` are more likely utilisation figures, and `p1` or `p2` are more likely names.
+            let percentiles = layout
                 .cells(*index)
                 .filter(|cell| !cell.ends_with('%'))
                 .filter_map(percentile);
-            let is_labelled =
-                names.filter(|at| *at >= 0.5).count() >= 2 && layout.preview.len() < 100;
-            (is_titled && column.name.percentile().is_none() && !column.name.is_latency())
-                || is_labelled
+            let has_percentile_labels = percentiles.filter(|quantile| *quantile >= 0.5).count()
+                >= 2
+                && layout.preview.len() < 100;
+            (has_percentile_title
+                && column.name.percentile().is_none()
+                && !column.name.is_latency())
+                || has_percentile_labels
         })
 }
 
@@ -256,10 +261,10 @@ pub(super) fn read_rows(
         _ => choose_among(&layout.columns, |index| index != label, request)?,
     };
     let notation = notation(layout, layout.cells(column))?;
-    let number = |cell: &str| Notation::DecimalPoint.number(&cell.replace(',', "."));
+    let parse_number = |cell: &str| Notation::DecimalPoint.number(&cell.replace(',', "."));
     let is_fraction = layout
         .cells(label)
-        .filter_map(number)
+        .filter_map(parse_number)
         .all(|number| number <= 1.0);
     let scale = if is_fraction { 100.0 } else { 1.0 };
     let (mut values, mut skipped): (Vec<(f64, Value)>, u64) = (Vec::new(), 0);
@@ -267,23 +272,23 @@ pub(super) fn read_rows(
     let mut text = input.whole(FORMAT)?.as_bytes();
     data_rows(layout, Input::open(&mut text)?, |line, cells| {
         let name = cells.get(label).copied().unwrap_or_default();
-        let at = number(name).map_or_else(
+        let row_quantile = parse_number(name).map_or_else(
             || Name::new(name).percentile(),
             |number| probability(number * scale),
         );
         let cell = cells.get(column).copied().unwrap_or_default();
-        check_width(layout, line, cells, at.is_some())?;
-        // Other rows may be in other units, such as a throughput.
+        check_width(layout, line, cells, row_quantile.is_some())?;
+        // Ignore unit errors in non-percentile rows, which may hold other quantities such as throughput.
         let latency = layout.latency(notation, (line, cells), column);
         match (
-            at,
-            if at.is_some() {
+            row_quantile,
+            if row_quantile.is_some() {
                 latency?
             } else {
                 latency.unwrap_or_default()
             },
         ) {
-            (Some(at), Some(value)) => values.push((at, value)),
+            (Some(quantile), Some(value)) => values.push((quantile, value)),
             (Some(_), None) => {
                 return Err(format!(
                     "line {line}: expected a latency, found \"{}\"",
@@ -298,8 +303,8 @@ pub(super) fn read_rows(
     })?;
     let column = &layout.columns[column];
     column.check_unit(request)?;
-    let in_labels = || layout.cells(label).find_map(|cell| Name::new(cell).unit());
-    let unit = request.unit(column.name.unit().or_else(in_labels));
+    let unit_from_labels = || layout.cells(label).find_map(|cell| Name::new(cell).unit());
+    let unit = request.unit(column.name.unit().or_else(unit_from_labels));
     let mut extracted = Extracted::percentiles(FORMAT, &values, unit);
     extracted.mean = mean.map(|mean| mean.in_unit(unit.span));
     extracted.selection.push(quoted("column", &column.title));

@@ -5,15 +5,15 @@ use std::io::{Chain, Read, Take};
 use csv::{ReaderBuilder, StringRecord, Terminator};
 
 use crate::input::Refusal;
-use crate::latency_import::stream::{MAX_BYTES, too_long};
+use crate::latency_import::stream::{MAX_BYTES, line_too_long_error};
 
-/// The delimiter of a table with one column: a character that text does not contain.
+/// A pseudo-delimiter for single-column tables: a control character that does not occur in text.
 pub(super) const SINGLE_COLUMN: u8 = 0x1f;
 
-/// Stands for two or more spaces, which separate aligned cells that contain single spaces.
+/// A pseudo-delimiter for two or more spaces, which separate aligned cells that may contain single spaces.
 pub(super) const GAP: u8 = 0x1e;
 
-/// Stands for a vertical box-drawing character.
+/// A pseudo-delimiter for the vertical box-drawing characters.
 pub(super) const BOX: u8 = 0x1d;
 
 /// Whether spaces separate the cells. A missing cell then shifts all later cells of its row.
@@ -21,7 +21,7 @@ pub(super) fn is_aligned(delimiter: u8) -> bool {
     delimiter == b' ' || delimiter == GAP
 }
 
-fn is_rule(letter: char) -> bool {
+fn is_border_char(letter: char) -> bool {
     letter.is_whitespace() || matches!(letter, '-' | '=' | ':' | '+' | '\u{2500}'..='\u{257f}')
 }
 
@@ -34,7 +34,7 @@ pub(super) struct Rows<R> {
 
 impl<R: Read> Rows<R> {
     pub(super) fn new(input: R, delimiter: u8) -> Self {
-        // With a final line end, every row ends on the line before the reader's position.
+        // Append a newline, so that every row (including the last) ends on the line before the reader's position.
         let input = input.chain(&b"\n"[..]).take(0);
         let mut builder = ReaderBuilder::new();
         builder
@@ -50,25 +50,27 @@ impl<R: Read> Rows<R> {
         }
     }
 
-    /// The line number and trimmed cells of the next row. Blank rows and rules such as `---|---` are passed over.
+    /// Returns the line number and trimmed cells of the next row. Skips blank rows and borders such as `---|---`.
     pub(super) fn next_row(&mut self) -> Result<Option<(u64, Vec<&str>)>, Refusal> {
-        let start = loop {
-            let start = self.reader.position().line();
+        let start_line = loop {
+            let line_number = self.reader.position().line();
             self.reader.get_mut().set_limit(MAX_BYTES as u64 + 1);
-            let read = self.reader.read_record(&mut self.record);
+            let read_result = self.reader.read_record(&mut self.record);
             if self.reader.get_ref().limit() == 0 {
-                return Err(too_long(start));
+                return Err(line_too_long_error(line_number));
             }
-            if !read.map_err(|error| format!("line {start}: cannot read the input: {error}"))? {
+            if !read_result
+                .map_err(|error| format!("line {line_number}: cannot read the input: {error}"))?
+            {
                 return Ok(None);
             }
-            if !self.record.as_slice().chars().all(is_rule) {
-                break start;
+            if !self.record.as_slice().chars().all(is_border_char) {
+                break line_number;
             }
         };
-        if self.is_unclosed() {
+        if self.has_unclosed_quote() {
             return Err(format!(
-                "line {start}: expected a closing quote, found the end of the file"
+                "line {start_line}: expected a closing quote, found the end of the file"
             )
             .into());
         }
@@ -87,9 +89,9 @@ impl<R: Read> Rows<R> {
         Ok(Some((self.reader.position().line() - 1, cells)))
     }
 
-    /// Whether the row has consumed the final line end inside quotes.
-    fn is_unclosed(&self) -> bool {
-        let (_, end) = self.reader.get_ref().get_ref().get_ref();
-        end.is_empty() && self.record.as_slice().ends_with('\n')
+    /// Whether the row has an unclosed quote, which swallows the newline appended to the input.
+    fn has_unclosed_quote(&self) -> bool {
+        let (_, unread_newline) = self.reader.get_ref().get_ref().get_ref();
+        unread_newline.is_empty() && self.record.as_slice().ends_with('\n')
     }
 }

@@ -1,4 +1,4 @@
-//! The tables of single requests that load generators write.
+//! Recognises the per-request result tables that load generators write.
 
 use netsplit_base::time::Span;
 
@@ -6,14 +6,14 @@ use super::layout::Layout;
 use crate::latency_import::reports::K6_REQUESTS;
 use crate::latency_import::values::{MILLISECOND, NANOSECOND, SECOND};
 
-/// Where a tool's table has its latencies.
+/// Describes which column and unit a tool uses for latencies.
 pub(super) struct Schema {
     pub(super) format: &'static str,
     pub(super) column: usize,
     pub(super) unit: Span,
     /// The column that names the series of a row.
     pub(super) series_column: Option<usize>,
-    /// The series to read unless another is requested; all if `None`.
+    /// The default series. `None` reads all series.
     pub(super) series: Option<&'static str>,
 }
 
@@ -26,30 +26,31 @@ pub(super) fn detect(layout: &Layout) -> Option<Schema> {
         series_column,
         series: None,
     };
-    let with = |title: &str, other: &str| layout.find(other).and(layout.find(title));
+    let find_column =
+        |title: &str, required_title: &str| layout.find(required_title).and(layout.find(title));
     if layout.header_line == 0 {
-        let first = layout.preview.first()?;
+        let first_row = layout.preview.first()?;
         let has_digits = |column: usize, count: usize| {
-            first
+            first_row
                 .get(column)
                 .is_some_and(|cell| cell.len() == count && cell.parse::<u64>().is_ok())
         };
-        // Both start with a Unix time: vegeta's is in nanoseconds, and JMeter's in milliseconds.
-        if has_digits(0, 19) && first.len() >= 6 {
+        // Headerless vegeta and JMeter rows start with a Unix timestamp: in nanoseconds for vegeta, in milliseconds for JMeter.
+        if has_digits(0, 19) && first_row.len() >= 6 {
             return Some(schema(
                 "vegeta CSV results",
                 2,
                 NANOSECOND,
-                (first.len() > 10).then_some(10),
+                (first_row.len() > 10).then_some(10),
             ));
         }
-        let has_success = first
+        let has_success = first_row
             .get(7)
             .is_some_and(|cell| cell == "true" || cell == "false");
         return (has_digits(0, 13) && has_success)
             .then(|| schema("JMeter results", 1, MILLISECOND, Some(2)));
     }
-    if let Some(column) = with("metric_value", "metric_name") {
+    if let Some(column) = find_column("metric_value", "metric_name") {
         let k6 = schema(
             "k6 CSV output",
             column,
@@ -61,22 +62,27 @@ pub(super) fn detect(layout: &Layout) -> Option<Schema> {
             ..k6
         });
     }
-    let jmeter = with("elapsed", "responseCode").or_else(|| with("elapsed", "threadName"));
-    let known = [
-        (jmeter, "JMeter results", MILLISECOND),
-        (with("ttime", "ctime"), "ab gnuplot data", MILLISECOND),
+    let jmeter_column =
+        find_column("elapsed", "responseCode").or_else(|| find_column("elapsed", "threadName"));
+    let known_tools = [
+        (jmeter_column, "JMeter results", MILLISECOND),
         (
-            with("response-time", "DNS+dialup"),
+            find_column("ttime", "ctime"),
+            "ab gnuplot data",
+            MILLISECOND,
+        ),
+        (
+            find_column("response-time", "DNS+dialup"),
             "hey CSV output",
             SECOND,
         ),
         (
-            with("request-duration", "DNS+dialup"),
+            find_column("request-duration", "DNS+dialup"),
             "oha CSV output",
             SECOND,
         ),
     ];
-    known.into_iter().find_map(|(column, format, unit)| {
+    known_tools.into_iter().find_map(|(column, format, unit)| {
         Some(schema(format, column?, unit, layout.find("label")))
     })
 }

@@ -13,11 +13,11 @@ use super::graph::group;
 use super::load::Entry;
 use super::replicas;
 use super::scenario::{Fit, MAX_REPLICAS};
-use super::statistics::Sorted;
+use super::statistics::SortedSamples;
 use crate::system_import::report::{EntryFit, QuantileFit};
 use crate::system_import::traces::{Visit, Visits, Vocabulary};
 
-/// The number of visits that the check simulates, within its bounds on requests.
+/// The target number of visits to simulate. The resulting request count is then clamped to a minimum and a maximum.
 const VISIT_BUDGET: f64 = 200_000.0;
 
 /// The number of points of each distribution in the report.
@@ -25,41 +25,41 @@ const CURVE_POINTS: u32 = 50;
 
 /// The fit of each entry point at the scenario's rate, and then at each higher load level.
 pub(crate) fn entries(fit: Fit<'_>, document: &Document) -> Result<Vec<EntryFit>, Issues> {
-    let mut entries = at_level(fit, document, fit.visits, 1.0)?;
-    let Some(lowest) = fit.capacity.lowest_rate else {
+    let mut entries = compare_at_level(fit, document, fit.visits, 1.0)?;
+    let Some(lowest_rate) = fit.capacity.lowest_rate else {
         return Ok(entries);
     };
-    let name = |entries: &mut [EntryFit], rate: f64| {
+    let label_with_rate = |entries: &mut [EntryFit], rate: f64| {
         for entry in entries {
             entry.name = format!("{} at {}", entry.name, Unit::PerSecond.print(rate));
         }
     };
-    name(&mut entries, lowest);
+    label_with_rate(&mut entries, lowest_rate);
     for level in &fit.capacity.higher {
-        let factor = level.rate / lowest;
-        let mut scaled = scaled(document, factor)?;
-        set_replicas(&mut scaled, fit, &level.visits)?;
-        let mut more = at_level(fit, &scaled, &level.visits, factor)?;
-        name(&mut more, level.rate);
-        entries.extend(more);
+        let factor = level.rate / lowest_rate;
+        let mut scaled_document = with_scaled_rates(document, factor)?;
+        set_replicas(&mut scaled_document, fit, &level.visits)?;
+        let mut level_entries = compare_at_level(fit, &scaled_document, &level.visits, factor)?;
+        label_with_rate(&mut level_entries, level.rate);
+        entries.extend(level_entries);
     }
     Ok(entries)
 }
 
-/// The scenario with all rates multiplied.
-fn scaled(document: &Document, factor: f64) -> Result<Document, Issues> {
-    let mut scaled = document.clone();
+/// Returns the scenario with every workload rate multiplied by `factor`.
+fn with_scaled_rates(document: &Document, factor: f64) -> Result<Document, Issues> {
+    let mut scaled_document = document.clone();
     let workloads = document.value()["workload"].as_object().into_iter();
     for (client, workload) in workloads.flatten() {
         if let Some(Ok(Rate(rate))) = workload["rate"].as_str().map(str::parse::<Rate>) {
             let rate = json!(Rate((rate * factor).min(1e6)).to_string());
-            scaled.set(&format!("workload.{client}.rate"), rate)?;
+            scaled_document.set(&format!("workload.{client}.rate"), rate)?;
         }
     }
-    Ok(scaled)
+    Ok(scaled_document)
 }
 
-/// Gives each service the replicas that it had at a level, unless the manifests decide their number.
+/// Sets each service's replica count to the count observed in `visits`, unless the manifests determine it.
 fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Result<(), Issues> {
     let mut nodes = group(
         visits
@@ -81,17 +81,17 @@ fn set_replicas(document: &mut Document, fit: Fit<'_>, visits: &Visits) -> Resul
     Ok(())
 }
 
-/// Compares a scenario with the `visits` of a level, whose rate is `factor` times the lowest.
-fn at_level(
+/// Compares a simulation of the scenario with the `visits` recorded at one load level. That level's rate is `factor` times the lowest rate.
+fn compare_at_level(
     fit: Fit<'_>,
     document: &Document,
     visits: &Visits,
     factor: f64,
 ) -> Result<Vec<EntryFit>, Issues> {
-    // Fifty times the traces make the run's sampling error negligible beside theirs.
-    let enough = (50 * visits.roots().count()).clamp(1000, 10_000) as f64;
-    let requests = (VISIT_BUDGET / fit.visits_per_request()).clamp(20.0, enough);
-    let mut simulated = simulate(document, requests / (factor * fit.load.rate()))?;
+    // Simulating 50 requests per trace makes the simulation's sampling error negligible compared with that of the traces.
+    let max_requests = (50 * visits.roots().count()).clamp(1000, 10_000) as f64;
+    let requests = (VISIT_BUDGET / fit.visits_per_request()).clamp(20.0, max_requests);
+    let mut latencies_by_type = simulate(document, requests / (factor * fit.load.rate()))?;
     let operation = |root: &Visit| (root.node, root.operation);
     let roots = group(visits.roots().map(|(id, root)| (id, operation(root))));
     let entry = |entry: &Entry| {
@@ -104,8 +104,10 @@ fn at_level(
             .filter_map(|operation| roots.get(operation))
             .flatten();
         let durations: Vec<_> = entry_visits.map(|root| visits[*root].duration).collect();
-        let (traces, observed) = (durations.len() as u64, Sorted::of(durations));
-        let simulated = simulated.remove(&endpoint.id).map(Sorted::of);
+        let (traces, observed) = (durations.len() as u64, SortedSamples::of(durations));
+        let simulated = latencies_by_type
+            .remove(&endpoint.id)
+            .map(SortedSamples::of);
         let seconds = |nanos: u64| nanos as f64 / 1e9;
         let quantile = |probability| QuantileFit {
             probability,
@@ -119,7 +121,7 @@ fn at_level(
             "{} {}",
             fit.graph.nodes[endpoint.node].label, endpoint.label
         );
-        // Redacted names may be equal.
+        // Redaction can make two names identical, so append the unique endpoint id.
         if endpoint.label.contains(Vocabulary::HIDDEN) {
             name = format!("{name} as {}", endpoint.id);
         }
@@ -138,7 +140,7 @@ fn at_level(
     Ok(entries.filter(|entry| entry.traces > 0).collect())
 }
 
-/// The latencies of each request type in a run that measures for about `seconds`.
+/// Simulates about `seconds` of measured time, and returns the latencies of each request type.
 fn simulate(document: &Document, seconds: f64) -> Result<BTreeMap<String, Vec<u64>>, Issues> {
     let (scenario, mut document) = (document.scenario()?, document.clone());
     let duration = (seconds.min(70_000.0) + scenario.cool_down.as_secs()).ceil();

@@ -1,17 +1,17 @@
 //! Infers how callers handle failed calls: timeouts, retries and optional dependencies.
 //!
-//! A failure that none of these reproduces is *absorbed*: the call counts as a success of the same length, and if its caller failed, that
-//! failure is the caller's own. The model then keeps the recorded latency and error rate, and the dependency stays required.
+//! A failure that none of these mechanisms can reproduce is *absorbed*: the call is treated as a success with the same duration. If its caller also
+//! failed, that failure is attributed to the caller. The model thus keeps the recorded latency and error rate, and the dependency stays required.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::graph::{EndpointId, Graph, NodeId, group};
 use super::retries::{self, Repeats, Retry};
-use super::statistics::{Sorted, rounded};
+use super::statistics::{SortedSamples, rounded};
 use super::variants::inherits_error;
 use crate::system_import::traces::{Role, Visit, VisitId, Visits};
 
-/// The number of unanswered calls of equal length that show a timeout, if no server span outlasts its client span.
+/// The minimum number of unanswered calls of similar duration needed to infer a timeout, unless a server span outlasts its client span.
 const MIN_TIMEOUTS: usize = 3;
 
 /// The shortest timeout that is inferred, in nanoseconds.
@@ -29,11 +29,11 @@ pub(crate) struct Policy {
 pub(crate) struct Failures {
     /// The call policies by caller and callee.
     pub(crate) policies: BTreeMap<(NodeId, NodeId), Policy>,
-    /// Optional dependencies: each endpoint with a node whose failure it survives.
+    /// Optional dependencies, as pairs of an endpoint and a node whose failure the endpoint tolerates.
     pub(crate) optional: BTreeSet<(EndpointId, NodeId)>,
     /// The callers and callees of absorbed failures.
     pub(crate) absorbed: BTreeSet<(NodeId, NodeId)>,
-    /// The attempts that a retry policy of the model repeats.
+    /// The failed attempts whose retries are reproduced by a fitted retry policy.
     pub(super) repeats: Repeats,
     /// The visits within calls that timed out.
     pub(super) stalled: BTreeSet<VisitId>,
@@ -42,18 +42,18 @@ pub(crate) struct Failures {
 impl Failures {
     /// Infers the failure handling, and rewrites the failed visits into the form that the model reproduces.
     pub(super) fn fit(visits: &mut Visits, graph: &Graph) -> Self {
-        let awaited = visits.iter().filter_map(|(id, visit)| {
+        let awaited_calls = visits.iter().filter_map(|(id, visit)| {
             let caller = visit.caller?;
             let is_awaited = !visit.is_async && visits[caller].role != Role::Broker;
             is_awaited.then(|| (id, (graph.node_of(caller), graph.node_of(id))))
         });
-        let mut links = group(awaited);
+        let mut links = group(awaited_calls);
         links.retain(|_, calls| calls.iter().any(|id| visits[*id].is_error));
         let (mut failures, mut rewrites) = (Self::default(), BTreeMap::new());
         for (link, calls) in links {
             failures.fit_link(link, &calls, visits, graph, &mut rewrites);
         }
-        // Callees go first, so that an absorbed call also absorbs the failures that caused it.
+        // Rewrite callees before callers, so that absorbing a call also absorbs the failures that caused it.
         for (id, rewrite) in rewrites.into_iter().rev() {
             failures.rewrite(id, rewrite, visits, graph);
         }
@@ -68,13 +68,14 @@ impl Failures {
         graph: &Graph,
         rewrites: &mut BTreeMap<VisitId, Rewrite>,
     ) {
-        let caller = |id: VisitId| visits[id].caller.unwrap_or(id);
-        let endpoint = |id: VisitId| graph.endpoint_of[caller(id)];
+        let caller_of = |id: VisitId| visits[id].caller.unwrap_or(id);
+        let caller_endpoint = |id: VisitId| graph.endpoint_of[caller_of(id)];
         let mut repeats = Repeats::new();
         let timeout = timeout(calls, visits);
-        for (endpoint, endpoint_calls) in group(calls.iter().map(|id| (*id, endpoint(*id)))) {
+        for (endpoint, endpoint_calls) in group(calls.iter().map(|id| (*id, caller_endpoint(*id))))
+        {
             let requests: Vec<_> = endpoint_calls
-                .chunk_by(|a, b| caller(*a) == caller(*b))
+                .chunk_by(|a, b| caller_of(*a) == caller_of(*b))
                 .collect();
             repeats.extend(retries::find(&requests, visits));
             if is_optional(&requests, timeout, visits) {
@@ -84,9 +85,9 @@ impl Failures {
         let retry = Retry::fit(&repeats, calls, visits);
         let is_reproduced = retry.is_none_or(|retry| retry.is_independent);
         for id in calls.iter().copied().filter(|id| visits[*id].is_error) {
-            let is_explained = visits[caller(id)].is_error
+            let is_explained = visits[caller_of(id)].is_error
                 || retry.is_some() && repeats.contains_key(&id)
-                || self.optional.contains(&(endpoint(id), link.1))
+                || self.optional.contains(&(caller_endpoint(id), link.1))
                     && visits[id].role != Role::Cache;
             let rewrite = match timeout {
                 _ if !is_explained || !is_reproduced => {
@@ -98,8 +99,9 @@ impl Failures {
             };
             rewrites.insert(id, rewrite);
         }
-        let is_late = |id: &&VisitId| timeout.is_some_and(|max| visits[**id].observed > max);
-        for id in calls.iter().filter(is_late) {
+        let exceeds_timeout =
+            |id: &&VisitId| timeout.is_some_and(|max| visits[**id].observed > max);
+        for id in calls.iter().filter(exceeds_timeout) {
             rewrites.entry(*id).or_insert(Rewrite::Absorb);
         }
         if is_reproduced {
@@ -113,10 +115,11 @@ impl Failures {
     fn rewrite(&mut self, id: VisitId, rewrite: Rewrite, visits: &mut Visits, graph: &Graph) {
         match rewrite {
             Rewrite::TimeOut(timeout) => {
-                let (is_error, is_known) = (inherits_error(id, visits), visits[id].was_abandoned());
+                let (is_error, is_duration_known) =
+                    (inherits_error(id, visits), visits[id].was_abandoned());
                 let visit = &mut visits.0[id];
                 (visit.is_error, visit.timed_out) = (is_error, true);
-                if !is_known || visit.duration <= timeout {
+                if !is_duration_known || visit.duration <= timeout {
                     // The trace only shows that the callee needed longer than the timeout.
                     visit.duration = 2 * timeout;
                 }
@@ -124,39 +127,40 @@ impl Failures {
             }
             Rewrite::Fail => shorten(id, visits[id].observed, visits),
             Rewrite::Absorb => {
-                let mut failed = vec![id];
-                while let Some(id) = failed.pop() {
+                let mut pending_visits = vec![id];
+                while let Some(id) = pending_visits.pop() {
                     let link = [visits[id].caller.unwrap_or(id), id].map(|id| graph.node_of(id));
                     let timeout = self
                         .policies
                         .get(&link.into())
                         .and_then(|policy| policy.timeout);
-                    let max = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
-                    if visits[id].observed > max {
+                    let max_duration = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
+                    if visits[id].observed > max_duration {
                         self.stalled.extend(visits.subtree(id));
                     }
-                    shorten(id, visits[id].observed.min(max), visits);
+                    shorten(id, visits[id].observed.min(max_duration), visits);
                     (visits.0[id].is_error, visits.0[id].timed_out) = (false, false);
                     self.repeats.remove(&id);
-                    failed.extend(visits[id].callees.clone().filter(|id| visits[*id].failed()));
+                    pending_visits
+                        .extend(visits[id].callees.clone().filter(|id| visits[*id].failed()));
                 }
             }
         }
     }
 }
 
-/// Scales a visit and its calls down to `max` nanoseconds.
-fn shorten(id: VisitId, max: u64, visits: &mut Visits) {
-    if visits[id].duration <= max {
+/// Scales a visit and its calls down so that the visit lasts at most `max_duration` nanoseconds.
+fn shorten(id: VisitId, max_duration: u64, visits: &mut Visits) {
+    if visits[id].duration <= max_duration {
         return;
     }
-    let factor = max as f64 / visits[id].duration as f64;
-    let scaled = |time: u64| (time as f64 * factor) as u64;
-    for inner in visits.subtree(id) {
-        let visit = &mut visits.0[inner];
-        visit.duration = scaled(visit.duration);
-        if inner != id {
-            (visit.start, visit.observed) = (scaled(visit.start), scaled(visit.observed));
+    let factor = max_duration as f64 / visits[id].duration as f64;
+    let scale = |time: u64| (time as f64 * factor) as u64;
+    for subtree_id in visits.subtree(id) {
+        let visit = &mut visits.0[subtree_id];
+        visit.duration = scale(visit.duration);
+        if subtree_id != id {
+            (visit.start, visit.observed) = (scale(visit.start), scale(visit.observed));
         }
     }
 }
@@ -176,8 +180,8 @@ fn hit_timeout(id: VisitId, timeout: u64, visits: &Visits) -> bool {
     visits[id].is_unanswered && visits[id].observed >= timeout / 3 * 2
 }
 
-/// The time after which slow calls ended without a response. A busy caller ends its spans late, so this is their lower quartile,
-/// and a few successes may be longer.
+/// Infers a timeout from slow calls that ended without a response. A busy caller ends its spans late, so the estimate is the lower quartile of their
+/// durations, and a few successful calls may exceed it.
 fn timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
     let attempts = || calls.iter().map(|id| &visits[*id]);
     let successes = || {
@@ -185,21 +189,23 @@ fn timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
             .filter(|call| !call.is_error)
             .map(|call| call.observed)
     };
-    let sorted = Sorted::of(successes());
-    let (usual, slow) = (sorted.quantile(0.5), sorted.quantile(0.95));
-    let min = usual.max(slow / 3 * 2).max(MIN_TIMEOUT);
-    let late = || attempts().filter(|call| call.is_unanswered && call.observed > min);
-    let times = Sorted::of(late().map(|call| call.observed));
-    let (edge, count) = (times.quantile(0.25), late().count());
-    let timeout = edge.max(slow);
-    let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= edge / 4;
-    let is_shown =
-        late().any(Visit::was_abandoned) || count >= MIN_TIMEOUTS && usual > 0 && edge / 2 > usual;
-    let is_limit = successes().filter(|time| *time > timeout).count() < count;
-    (is_cluster && is_shown && is_limit).then(|| rounded(timeout).0)
+    let success_times = SortedSamples::of(successes());
+    let (median, p95) = (success_times.quantile(0.5), success_times.quantile(0.95));
+    let min_timeout = median.max(p95 / 3 * 2).max(MIN_TIMEOUT);
+    let slow_unanswered =
+        || attempts().filter(|call| call.is_unanswered && call.observed > min_timeout);
+    let times = SortedSamples::of(slow_unanswered().map(|call| call.observed));
+    let (lower_quartile, unanswered_count) = (times.quantile(0.25), slow_unanswered().count());
+    let timeout = lower_quartile.max(p95);
+    let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= lower_quartile / 4;
+    let has_evidence = slow_unanswered().any(Visit::was_abandoned)
+        || unanswered_count >= MIN_TIMEOUTS && median > 0 && lower_quartile / 2 > median;
+    let is_rarely_exceeded = successes().filter(|time| *time > timeout).count() < unanswered_count;
+    (is_cluster && has_evidence && is_rarely_exceeded).then(|| rounded(timeout).0)
 }
 
-/// True if most requests succeeded although all their calls to a node failed. `requests` has the calls of each.
+/// Whether a dependency is optional: of the requests whose calls to it all failed, most still succeeded. `requests` lists each request's calls to that
+/// dependency.
 fn is_optional(requests: &[&[VisitId]], timeout: Option<u64>, visits: &Visits) -> bool {
     // A database that rejects a statement, or a cache that reports a miss as an error, is still available.
     let is_outage = |id: &VisitId| match visits[*id].role {
@@ -208,7 +214,7 @@ fn is_optional(requests: &[&[VisitId]], timeout: Option<u64>, visits: &Visits) -
     };
     let outages = requests.iter().filter(|calls| calls.iter().all(is_outage));
     let callers = outages.filter_map(|calls| visits[calls[0]].caller);
-    let (failed, survived): (Vec<_>, Vec<_>) =
+    let (failed_callers, successful_callers): (Vec<_>, Vec<_>) =
         callers.partition(|id| visits[*id].is_error || visits[*id].has_error_status);
-    survived.len() > failed.len()
+    successful_callers.len() > failed_callers.len()
 }

@@ -6,7 +6,7 @@ use netsplit_base::luck::Distribution;
 
 use super::capacity::{Capacity, Limit};
 use super::failures::Failures;
-use super::statistics::{Sorted, rounded};
+use super::statistics::{SortedSamples, rounded};
 use super::{keep_alive, replicas};
 use crate::system_import::slug::Slugs;
 use crate::system_import::traces::{Name, Names, Role, Visit, VisitId, Visits, Vocabulary};
@@ -23,7 +23,7 @@ const MIN_SPLIT_DIFFERENCE: f64 = 0.15;
 /// If this many rare paths differ in only one segment, that segment is treated as an id.
 const MIN_SIBLINGS: usize = 5;
 
-/// Later segments of a path are not searched for ids.
+/// Only this many leading segments of a path are searched for ids.
 const MAX_SEGMENTS: usize = 12;
 
 pub(crate) type NodeId = usize;
@@ -36,18 +36,18 @@ pub(crate) struct Node {
     /// The host, port and database of a store, as far as spans name them.
     pub(crate) address: String,
     pub(crate) role: Role,
-    /// The instances that ran at the same time; 0 if spans do not name them.
+    /// The number of instances that ran at the same time; 0 if the spans do not identify instances.
     pub(crate) instances: usize,
-    /// `None` if the traces show no limit to its capacity.
+    /// The fitted capacity limit; `None` if the traces show no limit.
     pub(crate) limit: Option<Limit>,
 }
 
 #[derive(Debug)]
 pub(crate) struct Endpoint {
     pub(crate) node: NodeId,
-    /// The name of its handler, transaction or topic.
+    /// The name of the endpoint's handler, transaction or topic in the scenario.
     pub(crate) id: String,
-    /// Its name in the traces, without the words that may be user data.
+    /// The endpoint's name in the traces, with possible user data redacted.
     pub(crate) label: String,
     pub(crate) visits: Vec<VisitId>,
 }
@@ -67,19 +67,19 @@ pub(crate) struct Graph {
 
 /// The identity of an endpoint.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Key {
+struct EndpointKey {
     node: NodeId,
     operation: Name,
-    /// Set if it handles the events of a topic, which is then its operation.
+    /// The broker, if the endpoint consumes events. `operation` is then the topic.
     broker: Option<NodeId>,
-    /// Set if it behaves differently for this entry point.
+    /// The entry point, if the endpoint's latency differs for requests from that entry point.
     entry: Option<(NodeId, Name)>,
-    /// Set if it takes part in a recursion.
+    /// The call depth, if the endpoint is part of a recursive call cycle.
     depth: Option<u32>,
 }
 
 impl Graph {
-    /// `sampling` is the probability for traces that do not state one. Failed visits are rewritten; see [`Failures`].
+    /// Builds the graph and rewrites failed visits (see [`Failures`]). `sampling` is the sampling probability of traces that do not state one.
     pub(crate) fn new(
         visits: &mut Visits,
         names: &mut Names,
@@ -91,7 +91,7 @@ impl Graph {
             let broker = visit
                 .caller
                 .filter(|caller| visits[*caller].role == Role::Broker);
-            Key {
+            EndpointKey {
                 node: node_of[id],
                 operation: visits[broker.unwrap_or(id)].operation,
                 broker: broker.map(|broker| node_of[broker]),
@@ -110,10 +110,10 @@ impl Graph {
                 endpoint_of[*visit] = id;
             }
         }
-        // A sample of the traces does not show how long a connection was idle.
-        let is_complete =
+        // Sampled traces cannot show how long a connection was idle, because calls are missing.
+        let is_unsampled =
             (visits.roots()).all(|(_, root)| root.sampling.map_or(sampling, f64::from) >= 1.0);
-        let idle_timeout = is_complete.then(|| keep_alive::idle_timeout(visits, &node_of));
+        let idle_timeout = is_unsampled.then(|| keep_alive::idle_timeout(visits, &node_of));
         let mut graph = Self {
             links: links(visits, &node_of),
             idle_timeout: idle_timeout.flatten(),
@@ -126,10 +126,10 @@ impl Graph {
         graph
     }
 
-    /// The distribution of the `times` of some visits. Stalls stay apart, so that no more calls time out than in the traces.
+    /// Fits a distribution to the `times` of some visits. Stalled visits form a separate mode, so that the model has no more timeouts than the traces.
     pub(super) fn distribution(
         &self,
-        times: &Sorted,
+        times: &SortedSamples,
         mut visits: impl Iterator<Item = VisitId>,
     ) -> Distribution {
         if visits.any(|id| self.failures.stalled.contains(&id)) {
@@ -147,7 +147,8 @@ impl Graph {
         2 * self.links[&(caller, self.node_of(id))]
     }
 
-    /// The waiting before a visit's span that belongs to its node, because the node has a limit. Otherwise it is the caller's self time.
+    /// The queueing time before a visit's server span, if its node has a capacity limit. Otherwise returns 0, and that time counts as the caller's
+    /// self time.
     pub(super) fn waiting_before(&self, id: VisitId, visits: &Visits) -> u64 {
         let node = self.node_of(id);
         let caller = visits[id]
@@ -188,8 +189,10 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
     let (mut nodes, mut node_of) = (Vec::new(), vec![0; visits.0.len()]);
     let mut slugs = Slugs::default();
     for (((name, address), role), node_visits) in &groups {
-        let mut namesakes = groups.range(((*name, Name::default()), Role::Service)..);
-        let is_ambiguous = namesakes.nth(1).is_some_and(|(key, _)| key.0.0 == *name);
+        let mut same_name_groups = groups.range(((*name, Name::default()), Role::Service)..);
+        let is_ambiguous = same_name_groups
+            .nth(1)
+            .is_some_and(|(key, _)| key.0.0 == *name);
         let label = match &names[*address] {
             address if is_ambiguous && !address.is_empty() => {
                 format!("{} {address}", &names[*name])
@@ -212,10 +215,12 @@ fn nodes(visits: &Visits, names: &Names, capacity: &Capacity) -> (Vec<Node>, Vec
 }
 
 /// Merges paths that differ in an id, such as a user name, and then the rarest operations of each node.
-fn merge_rare(keys: &mut [Key], visits: &Visits, names: &mut Names) {
-    let is_free =
-        |(id, key): &(VisitId, Key)| key.broker.is_none() && visits[*id].role != Role::Broker;
-    let groups = |keys: &[Key]| group(keys.iter().copied().enumerate().filter(is_free));
+fn merge_rare(keys: &mut [EndpointKey], visits: &Visits, names: &mut Names) {
+    let is_mergeable = |(id, key): &(VisitId, EndpointKey)| {
+        key.broker.is_none() && visits[*id].role != Role::Broker
+    };
+    let groups =
+        |keys: &[EndpointKey]| group(keys.iter().copied().enumerate().filter(is_mergeable));
     let mut siblings: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (key, ids) in groups(keys).into_iter().filter(|(_, ids)| ids.len() < 3) {
         let segments: Vec<_> = names[key.operation].split('/').collect();
@@ -235,29 +240,34 @@ fn merge_rare(keys: &mut [Key], visits: &Visits, names: &mut Names) {
     }
     let mut operations: Vec<_> = groups(keys).into_iter().collect();
     operations.sort_by_key(|(key, ids)| (key.node, usize::MAX - ids.len()));
-    for of_node in operations.chunk_by(|(left, _), (right, _)| left.node == right.node) {
-        for visit in of_node.iter().skip(MAX_OPERATIONS).flat_map(|rare| &rare.1) {
+    for node_operations in operations.chunk_by(|(left, _), (right, _)| left.node == right.node) {
+        for visit in node_operations
+            .iter()
+            .skip(MAX_OPERATIONS)
+            .flat_map(|rare| &rare.1)
+        {
             keys[*visit].operation = names.intern("other");
         }
     }
 }
 
-/// True if the endpoint of a visit may be divided. Entry points, topics and their handlers are found by name.
-fn may_split(visit: &Visit, key: Key) -> bool {
+/// Whether a visit's endpoint may be split into several. Entry points, topics and topic handlers may not, because they are looked up by name.
+fn may_split(visit: &Visit, key: EndpointKey) -> bool {
     visit.caller.is_some()
         && key.broker.is_none()
         && !matches!(visit.role, Role::Broker | Role::Cache)
 }
 
-fn split_by_entry(keys: &mut [Key], visits: &Visits) {
-    let median =
-        |ids: &[VisitId]| Sorted::of(ids.iter().map(|id| visits[*id].duration)).quantile(0.5);
-    let free = keys.iter().copied().enumerate();
+fn split_by_entry(keys: &mut [EndpointKey], visits: &Visits) {
+    let median = |ids: &[VisitId]| {
+        SortedSamples::of(ids.iter().map(|id| visits[*id].duration)).quantile(0.5)
+    };
+    let indexed_keys = keys.iter().copied().enumerate();
     for endpoint_visits in
-        group(free.filter(|(id, key)| may_split(&visits[*id], *key))).into_values()
+        group(indexed_keys.filter(|(id, key)| may_split(&visits[*id], *key))).into_values()
     {
-        let usual = median(&endpoint_visits) as f64;
-        let entry = |id: &VisitId| {
+        let overall_median = median(&endpoint_visits) as f64;
+        let with_entry_point = |id: &VisitId| {
             (
                 *id,
                 (
@@ -266,11 +276,12 @@ fn split_by_entry(keys: &mut [Key], visits: &Visits) {
                 ),
             )
         };
-        for (entry, part) in group(endpoint_visits.iter().map(entry)) {
-            if part.len() >= MIN_SPLIT_VISITS
-                && (median(&part) as f64 - usual).abs() > MIN_SPLIT_DIFFERENCE * usual
+        for (entry, entry_visits) in group(endpoint_visits.iter().map(with_entry_point)) {
+            if entry_visits.len() >= MIN_SPLIT_VISITS
+                && (median(&entry_visits) as f64 - overall_median).abs()
+                    > MIN_SPLIT_DIFFERENCE * overall_median
             {
-                for visit in part {
+                for visit in entry_visits {
                     keys[visit].entry = Some(entry);
                 }
             }
@@ -279,53 +290,60 @@ fn split_by_entry(keys: &mut [Key], visits: &Visits) {
 }
 
 /// Gives endpoints that call each other in a cycle one handler per call depth, so that every request ends.
-fn split_recursion(keys: &mut [Key], visits: &Visits) {
+fn split_recursion(keys: &mut [EndpointKey], visits: &Visits) {
     let call = |(id, visit): (VisitId, &Visit)| Some((keys[visit.caller?], keys[id]));
     let calls = visits
         .iter()
         .filter(|(_, visit)| visit.role != Role::Broker);
     let mut calls: BTreeSet<_> = calls.filter_map(call).collect();
-    let in_cycle = loop {
+    let cyclic_keys = loop {
         let (callers, callees): (BTreeSet<_>, BTreeSet<_>) = calls.iter().copied().unzip();
-        let before = calls.len();
+        let previous_count = calls.len();
         calls.retain(|(caller, callee)| callees.contains(caller) && callers.contains(callee));
-        if calls.len() == before {
+        if calls.len() == previous_count {
             break callers;
         }
     };
     for (key, visit) in keys.iter_mut().zip(&visits.0) {
-        if may_split(visit, *key) && in_cycle.contains(key) {
+        if may_split(visit, *key) && cyclic_keys.contains(key) {
             key.depth = Some(visit.depth);
         }
     }
 }
 
-fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Vec<Endpoint> {
+fn endpoints(
+    keys: &[EndpointKey],
+    visits: &Visits,
+    names: &Names,
+    nodes: &[Node],
+) -> Vec<Endpoint> {
     let labels = nodes.iter().map(|node| node.label.as_str());
     let vocabulary = Vocabulary::new(names.identities().chain(labels));
-    let redacted = |key: &Key| vocabulary.handler_name(&names[key.operation]);
+    let redacted_name = |key: &EndpointKey| vocabulary.handler_name(&names[key.operation]);
     let groups = group(keys.iter().copied().enumerate());
     // Request types and topics share one namespace, and every service handles them by name.
-    let mut global = Slugs::reserving(&["read", "write", "any"]);
-    let mut known = BTreeMap::new();
+    let mut global_slugs = Slugs::reserving(&["read", "write", "any"]);
+    let mut global_ids = BTreeMap::new();
     for (key, endpoint_visits) in &groups {
         let is_global =
             |id: &VisitId| visits[*id].caller.is_none() || visits[*id].role == Role::Broker;
         if endpoint_visits.iter().any(is_global) {
-            known.insert(*key, global.unique(&redacted(key)));
+            global_ids.insert(*key, global_slugs.unique(&redacted_name(key)));
         }
     }
-    let mut local = BTreeMap::new();
-    let endpoint = |(key, visits): (Key, Vec<VisitId>)| {
+    let mut slugs_by_node = BTreeMap::new();
+    let endpoint = |(key, visits): (EndpointKey, Vec<VisitId>)| {
         let label = vocabulary.redact(&names[key.operation]);
-        let named = Key {
+        let lookup_key = EndpointKey {
             node: key.broker.unwrap_or(key.node),
             broker: None,
             ..key
         };
-        let id = known.get(&named).cloned().unwrap_or_else(|| {
-            let slugs = local.entry(key.node).or_insert_with(|| global.clone());
-            slugs.unique(&redacted(&key))
+        let id = global_ids.get(&lookup_key).cloned().unwrap_or_else(|| {
+            let slugs = slugs_by_node
+                .entry(key.node)
+                .or_insert_with(|| global_slugs.clone());
+            slugs.unique(&redacted_name(&key))
         });
         Endpoint {
             node: key.node,
@@ -337,14 +355,15 @@ fn endpoints(keys: &[Key], visits: &Visits, names: &Names, nodes: &[Node]) -> Ve
     groups.into_iter().map(endpoint).collect()
 }
 
-/// The time by which a caller's span exceeds its callee's, each way. The lower quartile is used, because the rest is waiting.
+/// Estimates each link's one-way latency as half the time by which the caller's span exceeds the callee's. Uses the lower quartile, because higher
+/// values include queueing.
 fn links(visits: &Visits, node_of: &[NodeId]) -> BTreeMap<(NodeId, NodeId), u64> {
     let link = |(id, visit): (VisitId, &Visit)| Some((id, (node_of[visit.caller?], node_of[id])));
     let latency = |(link, calls): (_, Vec<VisitId>)| {
         let excess = |id: &VisitId| visits[*id].excess() / 2;
         (
             link,
-            rounded(Sorted::of(calls.iter().map(excess)).quantile(0.25)).0,
+            rounded(SortedSamples::of(calls.iter().map(excess)).quantile(0.25)).0,
         )
     };
     group(visits.iter().filter_map(link))

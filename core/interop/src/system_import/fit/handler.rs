@@ -13,7 +13,7 @@ use super::statistics::rounded;
 use super::variants::{self, Variant};
 use crate::system_import::traces::{Role, VisitId, Visits};
 
-/// Weaker correlations are left out.
+/// Correlations below this threshold are omitted from the scenario.
 const MIN_CORRELATION: f64 = 0.05;
 
 /// The handlers of all endpoints.
@@ -26,13 +26,13 @@ pub(super) struct Handlers<'a> {
 
 /// The properties of an endpoint that decide how its calls are written.
 struct Caller {
-    /// The nodes whose failures it survives.
+    /// The nodes whose failures the endpoint tolerates.
     optional: BTreeSet<NodeId>,
-    /// True if only reads reach it. A write runs the `load` of a `cached` step even on a hit, and ignores a failed cache.
+    /// True if only read requests reach the endpoint. A write runs the `load` of a `cached` step even on a hit, and ignores a failed cache.
     only_reads: bool,
 }
 
-/// A share as a percentage with four decimals.
+/// Formats a ratio as a percentage with up to four decimals.
 pub(super) fn percent(share: f64) -> String {
     format!("{}%", (share * 1e6).round() / 1e4)
 }
@@ -71,37 +71,38 @@ impl<'a> Handlers<'a> {
             steps
         };
         match &self.variants[endpoint][..] {
-            [only] => steps(only),
-            several => {
+            [only_variant] => steps(only_variant),
+            all_variants => {
                 let branch = |variant: &Variant| json!({ "weight": variant.visits.len(), "do": steps(variant) });
-                vec![json!({ "branch": several.iter().map(branch).collect::<Vec<_>>() })]
+                vec![json!({ "branch": all_variants.iter().map(branch).collect::<Vec<_>>() })]
             }
         }
     }
 
-    /// The self-time step. If only a fraction of the self time needs the CPU, that fraction of requests uses it; two steps would narrow the distribution.
+    /// Builds the step for an endpoint's self time. If only a fraction of that time needs the CPU, the same fraction of requests uses the CPU.
+    /// Splitting each request into two steps would narrow the distribution.
     fn self_time(&self, endpoint: EndpointId, variant: &Variant) -> Value {
         let node = &self.graph.nodes[self.graph.endpoints[endpoint].node];
         match node.limit.map(|limit| limit.resource) {
             Some(Resource::Cpu(share)) if share < 1.0 => {
-                let branch = |(step, share): (&str, f64)| json!({ "weight": (100.0 * share).round() as u32, "do": [self.timed(step, variant)] });
+                let branch = |(step, share): (&str, f64)| json!({ "weight": (100.0 * share).round() as u32, "do": [self.duration_step(step, variant)] });
                 let branches = [("work", share), ("wait", 1.0 - share)].map(branch);
                 json!({ "branch": branches })
             }
-            _ => self.timed("work", variant),
+            _ => self.duration_step("work", variant),
         }
     }
 
-    fn timed(&self, kind: &str, variant: &Variant) -> Value {
+    fn duration_step(&self, kind: &str, variant: &Variant) -> Value {
         let ids = variant.visits.iter().map(|(id, _)| *id);
         let mut step =
             json!({ kind: self.graph.distribution(&variant.self_times, ids).to_string() });
         let entries =
             (variant.visits.iter()).map(|(id, _)| self.graph.endpoint_of[self.visits[*id].root]);
-        let sum: f64 = entries
+        let correlation_sum: f64 = entries
             .filter_map(|entry| self.correlations.get(&entry))
             .sum();
-        let correlation = (sum / variant.visits.len() as f64 * 100.0).round() / 100.0;
+        let correlation = (correlation_sum / variant.visits.len() as f64 * 100.0).round() / 100.0;
         if correlation >= MIN_CORRELATION && variant.visits.len() > 1 {
             step["correlation"] = percent(correlation).into();
         }
@@ -109,14 +110,14 @@ impl<'a> Handlers<'a> {
     }
 
     fn failures(&self, variant: &Variant) -> Option<Value> {
-        let failed = (variant.visits.iter()).filter(|(id, _)| {
+        let own_failures = (variant.visits.iter()).filter(|(id, _)| {
             self.visits[*id].is_error && !variants::inherits_error(*id, self.visits)
         });
-        let share = failed.count() as f64 / variant.visits.len() as f64;
-        (share > 0.0).then(|| json!({ "fail": { "500": percent(share) } }))
+        let error_rate = own_failures.count() as f64 / variant.visits.len() as f64;
+        (error_rate > 0.0).then(|| json!({ "fail": { "500": percent(error_rate) } }))
     }
 
-    /// For each step of a variant, its miss path if it is a cache hit.
+    /// Returns the cache miss path of each step of a variant, or `None` for steps that are not cache hits.
     fn misses(&self, endpoint: EndpointId, hit: &Variant) -> Vec<Option<Miss>> {
         let miss = |index| cache_aside::miss(hit, index, &self.variants[endpoint], self.graph);
         (0..hit.shape.len()).map(miss).collect()
@@ -133,19 +134,19 @@ impl<'a> Handlers<'a> {
             Some(_) => visits[id].role == Role::Broker,
             None => operation(&graph.endpoints[graph.endpoint_of[id]].label) == "write",
         };
-        let path = |id: &VisitId| std::iter::successors(Some(*id), |id| visits[*id].caller);
-        let mut above = graph.endpoints[endpoint].visits.iter().flat_map(path);
+        let call_chain = |id: &VisitId| std::iter::successors(Some(*id), |id| visits[*id].caller);
+        let mut upstream_visits = graph.endpoints[endpoint].visits.iter().flat_map(call_chain);
         let has_cache = graph.nodes.iter().any(|node| node.role == Role::Cache);
         Caller {
             optional: optional
                 .map(|pair| pair.1)
                 .chain(misses.map(|miss| miss.cache))
                 .collect(),
-            only_reads: has_cache && !above.any(is_write),
+            only_reads: has_cache && !upstream_visits.any(is_write),
         }
     }
 
-    /// The cache is warm, so this lookup hits until the cache fails. The recorded misses are variants of their own.
+    /// Builds a cache lookup with its miss path. The cache is warm, so the lookup hits unless the cache fails. Recorded misses are separate variants.
     fn lookup(&self, miss: &Miss, caller: &Caller) -> Value {
         let cache = &self.graph.nodes[miss.cache].id;
         let mut load = self.parts(&miss.load, caller);

@@ -1,25 +1,25 @@
-//! Detects connection set-up: calls that follow an idle time spend longer between the caller's span and the callee's.
+//! Detects connection set-up: after an idle period, the gap between the caller's span and the callee's span is longer.
 //!
 //! A handshake is a small part of a healthy call, but it doubles the effect of a network delay. One link rarely has enough calls to show
 //! it, so all links are tested together and share one idle timeout.
 //!
-//! Caches also cool down while a service is idle, which slows calls gradually. Ranks cannot tell that from a step, so they only decide
-//! whether idle time matters. The timeout is where a step explains the times best.
+//! Caches also go cold while a service is idle, which slows calls gradually. A rank test cannot distinguish that from a sudden step, so it only
+//! decides whether idle time matters. The estimated timeout is the idle time at which a step function fits best.
 //!
-//! A step has other causes too, and a wrong timeout makes predictions worse, so the result is reported but not simulated.
+//! Such a step can have other causes, and a wrong timeout makes predictions worse, so the result is reported but not simulated.
 
 use super::graph::{NodeId, group};
-use super::statistics::{Sorted, rounded};
+use super::statistics::{SortedSamples, rounded};
 use crate::system_import::traces::{Role, VisitId, Visits};
 
 /// The shortest idle timeout that is tried, in nanoseconds.
 const MIN_TIMEOUT: u64 = 1_000_000_000;
 
-/// The number of timeouts that are tried. Each is a quarter longer, so the last is about five minutes.
-const CANDIDATES: usize = 27;
+/// The number of candidate timeouts. Each is 25 % longer than the previous one, so the last is about five minutes.
+const CANDIDATE_COUNT: usize = 27;
 
-/// The rank-sum statistic must exceed this many standard errors. That is more than usual, because many timeouts are tried.
-const SIGNIFICANCE: f64 = 4.0;
+/// The rank-sum statistic must exceed this many standard errors. The threshold is high because many candidate timeouts are tested.
+const MIN_Z_SCORE: f64 = 4.0;
 
 /// A call between two instances.
 struct Call {
@@ -27,7 +27,7 @@ struct Call {
     idle: u64,
     /// The rank of this call's excess (client span minus server span) within its instance pair, from -0.5 to 0.5.
     score: f64,
-    /// The logarithm of its excess, so that slow links do not outweigh fast ones.
+    /// The logarithm of the call's excess, so that slow links do not outweigh fast ones.
     log_excess: f64,
 }
 
@@ -42,10 +42,10 @@ pub(super) fn idle_timeout(visits: &Visits, node_of: &[NodeId]) -> Option<u64> {
     let pairs = group(pairs);
     let pairs: Vec<_> = pairs.into_values().map(|ids| calls(ids, visits)).collect();
     let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
-    let is_significant = |time: &u64| significance(&pairs, *time) > SIGNIFICANCE;
-    let timeouts = timeouts.take(CANDIDATES).filter(is_significant);
+    let is_significant = |time: &u64| z_score(&pairs, *time) > MIN_Z_SCORE;
+    let timeouts = timeouts.take(CANDIDATE_COUNT).filter(is_significant);
     let errors = timeouts.map(|time| (time, step_error(&pairs, time)));
-    // Of timeouts that fit equally well, the longest is taken.
+    // If several timeouts fit equally well, choose the longest.
     let (timeout, _) = errors.max_by(|(_, left), (_, right)| right.total_cmp(left))?;
     Some(rounded(timeout).0)
 }
@@ -55,7 +55,7 @@ fn calls(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
     ids.sort_by_key(|id| visits[*id].start);
     let end = |id: VisitId| visits[id].start.saturating_add(visits[id].observed);
     let mut last_end = end(ids[0]);
-    let excess = Sorted::of(ids[1..].iter().map(|id| visits[*id].excess()));
+    let excess = SortedSamples::of(ids[1..].iter().map(|id| visits[*id].excess()));
     let call = |id: &VisitId| {
         let idle = visits[*id].start.saturating_sub(last_end);
         last_end = last_end.max(end(*id));
@@ -70,27 +70,31 @@ fn calls(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
     calls
 }
 
-/// The sum of the absolute deviations from the median, if each pair has one median below `timeout` and another above it.
+/// The error of a step function at `timeout`. Splits each instance pair's calls by idle time, and sums their absolute deviations from the median of
+/// their side.
 fn step_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
-    let deviations = |calls: &[Call], is_late: bool| -> f64 {
-        let side = calls.iter().filter(|call| (call.idle > timeout) == is_late);
-        let side = side.map(|call| call.log_excess);
-        let median = side.clone().nth(side.clone().count() / 2);
-        side.map(|excess| (excess - median.unwrap_or(excess)).abs())
+    let deviations = |calls: &[Call], is_after_timeout: bool| -> f64 {
+        let side_calls = calls
+            .iter()
+            .filter(|call| (call.idle > timeout) == is_after_timeout);
+        let excesses = side_calls.map(|call| call.log_excess);
+        let median = excesses.clone().nth(excesses.clone().count() / 2);
+        excesses
+            .map(|excess| (excess - median.unwrap_or(excess)).abs())
             .sum()
     };
-    let both = |calls: &Vec<Call>| deviations(calls, false) + deviations(calls, true);
-    pairs.iter().map(both).sum()
+    let pair_error = |calls: &Vec<Call>| deviations(calls, false) + deviations(calls, true);
+    pairs.iter().map(pair_error).sum()
 }
 
-/// By how many standard errors calls rank higher after an idle time above `timeout`: a Wilcoxon rank-sum test, stratified by pair.
-fn significance(pairs: &[Vec<Call>], timeout: u64) -> f64 {
-    let (mut sum, mut variance) = (0.0, 0.0);
+/// The z-score of a Wilcoxon rank-sum test, stratified by instance pair, of whether calls are slower after idling for longer than `timeout`.
+fn z_score(pairs: &[Vec<Call>], timeout: u64) -> f64 {
+    let (mut rank_sum, mut variance) = (0.0, 0.0);
     for calls in pairs.iter().filter(|calls| !calls.is_empty()) {
-        let late = calls.iter().filter(|call| call.idle > timeout);
-        let (count, total) = (late.clone().count() as f64, calls.len() as f64);
-        sum += late.map(|call| call.score).sum::<f64>();
+        let calls_after_idle = calls.iter().filter(|call| call.idle > timeout);
+        let (count, total) = (calls_after_idle.clone().count() as f64, calls.len() as f64);
+        rank_sum += calls_after_idle.map(|call| call.score).sum::<f64>();
         variance += count * (total - count) * (total + 1.0) / (12.0 * total * total);
     }
-    sum / f64::sqrt(variance).max(1e-9)
+    rank_sum / f64::sqrt(variance).max(1e-9)
 }

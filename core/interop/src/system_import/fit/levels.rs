@@ -6,13 +6,13 @@ use super::graph::group;
 use super::load::gaps;
 use crate::system_import::traces::{VisitId, Visits};
 
-/// A recording with fewer traces does not show its rate precisely enough to be a level.
+/// The minimum number of traces for a recording to be a load level. Fewer traces do not measure the rate precisely enough.
 const MIN_TRACES: usize = 100;
 
 /// Recordings whose rates differ by less than this factor are one level.
 const MIN_RATE_RATIO: f64 = 1.3;
 
-/// The traces of one load.
+/// The traces recorded at one request rate.
 #[derive(Debug)]
 pub(crate) struct Level {
     pub(crate) visits: Visits,
@@ -20,24 +20,24 @@ pub(crate) struct Level {
     pub(crate) rate: f64,
 }
 
-/// Files that belong together, and the requests that they stand for.
+/// The files of one recording or load level, with the number of requests that their traces represent.
 #[derive(Default)]
-struct Group {
+struct FileGroup {
     files: BTreeSet<u32>,
     traces: usize,
     requests: f64,
     seconds: f64,
 }
 
-impl Group {
+impl FileGroup {
     fn of(roots: &[VisitId], visits: &Visits, sampling: f64) -> Self {
         let gaps = gaps(roots.iter().map(|root| visits[*root].start).collect());
         let weight = |root: &VisitId| 1.0 / visits[*root].sampling.map_or(sampling, f64::from);
-        let weights: f64 = roots.iter().map(weight).sum();
+        let total_weight: f64 = roots.iter().map(weight).sum();
         Self {
             files: roots.iter().map(|root| visits[*root].file).collect(),
             traces: roots.len(),
-            requests: weights * gaps.len() as f64 / roots.len() as f64,
+            requests: total_weight * gaps.len() as f64 / roots.len() as f64,
             seconds: gaps.iter().sum::<u64>() as f64 / 1e9,
         }
     }
@@ -47,14 +47,14 @@ impl Group {
     }
 }
 
-/// The levels, the lowest first, and the number of traces that are in none. There are no levels, or at least two.
+/// Returns the load levels in ascending order, and the number of traces that belong to no level. Never returns exactly one level.
 pub(super) fn of(visits: &Visits, sampling: f64) -> (Vec<Level>, usize) {
     let recordings = recordings(visits).into_iter();
-    let (mut recordings, short): (Vec<_>, Vec<_>) = recordings
-        .map(|roots| Group::of(&roots, visits, sampling))
+    let (mut recordings, short_recordings): (Vec<_>, Vec<_>) = recordings
+        .map(|roots| FileGroup::of(&roots, visits, sampling))
         .partition(|files| files.traces >= MIN_TRACES && files.seconds > 0.0);
     recordings.sort_by(|left, right| left.rate().total_cmp(&right.rate()));
-    let mut levels: Vec<Group> = Vec::new();
+    let mut levels: Vec<FileGroup> = Vec::new();
     for recording in recordings {
         match levels.last_mut() {
             Some(level) if recording.rate() < MIN_RATE_RATIO * level.rate() => {
@@ -65,18 +65,18 @@ pub(super) fn of(visits: &Visits, sampling: f64) -> (Vec<Level>, usize) {
             _ => levels.push(recording),
         }
     }
-    let omitted: usize = short.iter().map(|files| files.traces).sum();
-    if levels.len() < 2 || 4 * omitted > visits.roots().count() {
+    let omitted_traces: usize = short_recordings.iter().map(|files| files.traces).sum();
+    if levels.len() < 2 || 4 * omitted_traces > visits.roots().count() {
         return (Vec::new(), 0);
     }
-    let level = |files: &Group| Level {
+    let level = |files: &FileGroup| Level {
         visits: visits.of_files(&files.files),
         rate: files.rate(),
     };
-    (levels.iter().map(level).collect(), omitted)
+    (levels.iter().map(level).collect(), omitted_traces)
 }
 
-/// The roots of each recording. Files are one recording if their time windows mostly overlap.
+/// The root visits of each recording. Files belong to the same recording if their time windows mostly overlap.
 fn recordings(visits: &Visits) -> Vec<Vec<VisitId>> {
     let window = |roots: Vec<VisitId>| {
         let starts = || roots.iter().map(|root| visits[*root].start);

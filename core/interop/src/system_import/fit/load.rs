@@ -1,13 +1,13 @@
 //! Request rates of entry points, corrected for sampling.
 
 use super::graph::{EndpointId, Graph, group};
-use super::statistics::Sorted;
+use super::statistics::SortedSamples;
 use crate::system_import::traces::{VisitId, Visits};
 
-/// A longer gap between traces separates two recordings, in nanoseconds, unless traces are that rare anyway.
+/// A gap between traces that exceeds this many nanoseconds is a pause between recordings, unless such gaps are typical for the traces.
 const MIN_PAUSE: u64 = 60_000_000_000;
 
-/// The rate that is assumed if all traces start at the same time, per second.
+/// The request rate, per second, that is assumed if all traces start at the same time.
 const ASSUMED_RATE: f64 = 1.0;
 
 /// Maximum number of entry points of a model; rarer ones are left out.
@@ -40,19 +40,25 @@ pub(crate) struct Load {
 pub(super) fn gaps(mut starts: Vec<u64>) -> Vec<u64> {
     starts.sort_unstable();
     let mut gaps: Vec<_> = starts.windows(2).map(|pair| pair[1] - pair[0]).collect();
-    let usual = Sorted::of(gaps.iter().copied()).quantile(0.5);
-    gaps.retain(|gap| *gap <= MIN_PAUSE.max(usual.saturating_mul(30)));
+    let median_gap = SortedSamples::of(gaps.iter().copied()).quantile(0.5);
+    gaps.retain(|gap| *gap <= MIN_PAUSE.max(median_gap.saturating_mul(30)));
     gaps
 }
 
 impl Load {
-    /// `sampling` is the probability for traces that do not state one. `total` is the sum of the rates, if it is known.
-    pub(crate) fn new(visits: &Visits, graph: &Graph, sampling: f64, total: Option<f64>) -> Self {
+    /// Estimates the rate of each entry point. `sampling` is the sampling probability of traces that do not state one. `total_rate`, if known, is the
+    /// sum of all rates.
+    pub(crate) fn new(
+        visits: &Visits,
+        graph: &Graph,
+        sampling: f64,
+        total_rate: Option<f64>,
+    ) -> Self {
         let starts: Vec<_> = visits.roots().map(|(_, root)| root.start).collect();
-        let (traces, gaps) = (starts.len(), gaps(starts));
+        let (trace_count, gaps) = (starts.len(), gaps(starts));
         let seconds = gaps.iter().sum::<u64>() as f64 / 1e9;
         let is_measured = seconds > 0.0;
-        let traced = if is_measured {
+        let trace_rate = if is_measured {
             gaps.len() as f64 / seconds
         } else {
             ASSUMED_RATE
@@ -63,14 +69,14 @@ impl Load {
             Entry {
                 endpoint,
                 roots,
-                rate: traced * requests / traces as f64,
+                rate: trace_rate * requests / trace_count as f64,
             }
         };
         let entries = group(visits.roots().map(|(id, _)| (id, graph.endpoint_of[id])));
         let mut entries: Vec<_> = entries.into_iter().map(entry).collect();
-        let sum: f64 = entries.iter().map(|entry| entry.rate).sum();
+        let estimated_total: f64 = entries.iter().map(|entry| entry.rate).sum();
         for entry in &mut entries {
-            entry.rate *= total.map_or(1.0, |total| total / sum);
+            entry.rate *= total_rate.map_or(1.0, |total| total / estimated_total);
         }
         entries.sort_by(|left, right| right.rate.total_cmp(&left.rate));
         let omitted = entries.len().saturating_sub(MAX_ENTRIES);
@@ -78,7 +84,7 @@ impl Load {
         Self {
             entries,
             omitted,
-            pauses: traces - 1 - gaps.len(),
+            pauses: trace_count - 1 - gaps.len(),
             is_measured,
             knows_sampling: visits.roots().any(|(_, root)| root.sampling.is_some()),
         }

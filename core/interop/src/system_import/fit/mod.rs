@@ -1,4 +1,4 @@
-//! Fits a scenario to visits.
+//! Fits a scenario to the visits in traces. A visit is one request handled by one node.
 //!
 //! | module | estimates |
 //! |---|---|
@@ -14,8 +14,8 @@
 //! | [`levels`], [`capacity`], [`queueing`] | thread counts and CPU shares, from recordings at several loads |
 //! | [`check`] | observed against simulated latency |
 //!
-//! Self time already includes the queueing that occurred, so a service without a fitted limit gets enough threads not to queue again.
-//! A service with one has that queueing taken out of its self time.
+//! A visit's self time (its duration minus its calls) already includes any queueing. A service without a fitted capacity limit therefore gets enough
+//! threads to avoid queueing again. For a service with a limit, the queueing is subtracted from the self time.
 
 mod cache_aside;
 pub(super) mod capacity;

@@ -1,7 +1,7 @@
-//! Queueing formulas, and the limit whose waiting time grows with load as the observed one does. Times are seconds.
+//! Queueing formulas, and a search for the resource limit that best explains how waiting time grows with load. Times are in seconds.
 
-/// Maximum number of busy threads per replica for which a thread count is searched.
-const MAX_BUSY: f64 = 1000.0;
+/// Caps the number of busy threads per replica, which bounds the search for a thread count.
+const MAX_BUSY_THREADS: f64 = 1000.0;
 
 /// The number of evenly spaced CPU shares that are tried.
 const CPU_SHARE_STEPS: u32 = 20;
@@ -15,7 +15,7 @@ pub(crate) enum Resource {
     Cpu(f64),
 }
 
-/// The requests of a node at one load. Times are means, and include waiting.
+/// The demand on a node at one load level. Times are means, and include queueing.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Demand {
     /// Requests per second and replica.
@@ -23,7 +23,7 @@ pub(super) struct Demand {
     pub(super) replicas: f64,
     /// The time at the node, including its downstream calls.
     pub(super) total: f64,
-    /// The squared coefficient of variation of that time, at the lowest load.
+    /// The squared coefficient of variation of `total`, at the lowest load.
     pub(super) variability: f64,
     /// The time at the node, excluding its downstream calls.
     pub(super) self_time: f64,
@@ -35,9 +35,9 @@ pub(super) struct Demand {
 
 impl Resource {
     /// Every thread count that could cause a visible wait at the highest load.
-    pub(super) fn thread_counts(highest: &Demand) -> Vec<Self> {
-        let busy = (highest.rate * highest.total).min(MAX_BUSY);
-        let max_threads = (busy + 4.0 * busy.sqrt()) as u32 + 1;
+    pub(super) fn thread_counts(peak_demand: &Demand) -> Vec<Self> {
+        let busy_threads = (peak_demand.rate * peak_demand.total).min(MAX_BUSY_THREADS);
+        let max_threads = (busy_threads + 4.0 * busy_threads.sqrt()) as u32 + 1;
         (1..=max_threads).map(Self::Threads).collect()
     }
 
@@ -46,18 +46,19 @@ impl Resource {
         (1..=CPU_SHARE_STEPS).map(share).collect()
     }
 
-    /// The mean wait, if `included` of the demand's times is waiting. It is infinite beyond saturation.
-    fn wait(self, demand: &Demand, included: f64) -> f64 {
+    /// Predicts the mean queueing time, given that the demand's times already include `observed_wait` of queueing. The result is infinite beyond
+    /// saturation.
+    fn wait(self, demand: &Demand, observed_wait: f64) -> f64 {
         match self {
             Self::Threads(threads) => {
-                let service = (demand.total - included).max(1e-9);
+                let service_time = (demand.total - observed_wait).max(1e-9);
                 // Round-robin balancing makes the arrivals at a replica more regular.
                 let variability = [1.0 / demand.replicas, demand.variability];
-                queue_wait(threads, demand.rate, service, variability)
+                queue_wait(threads, demand.rate, service_time, variability)
             }
             Self::Cpu(share) => {
                 // Processor sharing stretches work by 1 / (1 - utilisation).
-                let work = share * (demand.self_time - included).max(0.0);
+                let work = share * (demand.self_time - observed_wait).max(0.0);
                 let utilisation = demand.rate * work;
                 work * utilisation / (1.0 - utilisation).max(0.0)
             }
@@ -75,12 +76,12 @@ impl Resource {
         }
     }
 
-    /// The part of the lowest load's self time that is waiting, by bisection.
-    pub(super) fn included_wait(self, lowest: &Demand) -> f64 {
-        let (mut low, mut high) = (0.0, lowest.self_time);
+    /// Finds, by bisection, how much of the self time at the lowest load is queueing.
+    pub(super) fn included_wait(self, baseline: &Demand) -> f64 {
+        let (mut low, mut high) = (0.0, baseline.self_time);
         for _ in 0..20 {
             let middle = f64::midpoint(low, high);
-            if self.wait(lowest, middle) > middle {
+            if self.wait(baseline, middle) > middle {
                 low = middle;
             } else {
                 high = middle;
@@ -90,18 +91,22 @@ impl Resource {
     }
 
     /// The candidate with the least squared error. Logarithms are compared, because a wait's error grows with the wait.
-    pub(super) fn best(candidates: Vec<Self>, lowest: &Demand, higher: &[Demand]) -> Option<Self> {
+    pub(super) fn best(
+        candidates: Vec<Self>,
+        baseline: &Demand,
+        higher_loads: &[Demand],
+    ) -> Option<Self> {
         let error = |resource: Option<Self>| -> f64 {
-            let included = resource.map_or(0.0, |resource| resource.included_wait(lowest));
-            let square = |demand: &Demand| {
+            let baseline_wait = resource.map_or(0.0, |resource| resource.included_wait(baseline));
+            let squared_error = |demand: &Demand| {
                 let wait = resource.map_or(0.0, |resource| {
-                    resource.wait(demand, included + demand.growth)
+                    resource.wait(demand, baseline_wait + demand.growth)
                 });
-                let [predicted, observed] = [wait - included, demand.growth]
+                let [predicted, observed] = [wait - baseline_wait, demand.growth]
                     .map(|growth| libm::log(growth.max(0.0) + demand.noise + 1e-9));
                 (predicted - observed) * (predicted - observed)
             };
-            higher.iter().map(square).sum()
+            higher_loads.iter().map(squared_error).sum()
         };
         let options = [None].into_iter().chain(candidates.into_iter().map(Some));
         let errors = options.map(|resource| (resource, error(resource)));
@@ -111,25 +116,36 @@ impl Resource {
     }
 }
 
-/// The probability of waiting in an M/M/c queue with a mean of `busy` threads in use.
-fn erlang_c(threads: u32, busy: f64) -> f64 {
-    let erlang_b = |loss: f64, thread: u32| busy * loss / (f64::from(thread) + busy * loss);
+/// The probability of waiting in an M/M/c queue. `offered_load` is the mean number of busy threads.
+fn erlang_c(threads: u32, offered_load: f64) -> f64 {
+    let erlang_b =
+        |loss: f64, thread: u32| offered_load * loss / (f64::from(thread) + offered_load * loss);
     let loss = (1..=threads).fold(1.0, erlang_b);
-    let utilisation = (busy / f64::from(threads)).min(1.0);
+    let utilisation = (offered_load / f64::from(threads)).min(1.0);
     loss / (1.0 - utilisation * (1.0 - loss))
 }
 
-/// The mean wait of a G/G/c queue: Erlang C, scaled as by Allen and Cunneen, with the correction of Krämer and Langenbach-Belz.
-/// `arrivals` and `services` are squared coefficients of variation.
-fn queue_wait(threads: u32, rate: f64, service: f64, [arrivals, services]: [f64; 2]) -> f64 {
-    let (busy, count) = (rate * service, f64::from(threads));
-    let utilisation = busy / count;
+/// The mean wait of a G/G/c queue: Erlang C with the Allen-Cunneen approximation and the Krämer and Langenbach-Belz correction. `arrival_scv` and
+/// `service_scv` are squared coefficients of variation.
+fn queue_wait(
+    threads: u32,
+    rate: f64,
+    service_time: f64,
+    [arrival_scv, service_scv]: [f64; 2],
+) -> f64 {
+    let (offered_load, thread_count) = (rate * service_time, f64::from(threads));
+    let utilisation = offered_load / thread_count;
     if utilisation >= 1.0 {
         return f64::INFINITY;
     }
-    let (sum, regularity) = (arrivals + services, (1.0 - arrivals) * (1.0 - arrivals));
-    let correction = libm::exp(-2.0 * (1.0 - utilisation) * regularity / (3.0 * utilisation * sum));
-    erlang_c(threads, busy) * service / (count - busy) * sum / 2.0 * correction
+    let (total_scv, regularity) = (
+        arrival_scv + service_scv,
+        (1.0 - arrival_scv) * (1.0 - arrival_scv),
+    );
+    let correction =
+        libm::exp(-2.0 * (1.0 - utilisation) * regularity / (3.0 * utilisation * total_scv));
+    erlang_c(threads, offered_load) * service_time / (thread_count - offered_load) * total_scv / 2.0
+        * correction
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Assembles the scenario.
+//! Assembles a scenario from the fitted nodes, handlers and request rates.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use super::graph::{EndpointId, Graph, Node, NodeId};
 use super::handler::{Handlers, percent};
 use super::load::Load;
 use super::queueing::Resource;
-use super::statistics::{Sorted, rounded};
+use super::statistics::{SortedSamples, rounded};
 use crate::system_import::draft::Draft;
 use crate::system_import::traces::{Role, Visit, Visits};
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
@@ -17,13 +17,13 @@ use netsplit_model::scenario::Provenance::{Assumed, Measured};
 /// Minimum number of threads that a replica is assumed to have; it is Tomcat's default.
 const MIN_THREADS: f64 = 200.0;
 
-/// Maximum number of replicas that are taken from the names of instances.
+/// Caps the replica count that is inferred from instance names.
 pub(super) const MAX_REPLICAS: usize = 50;
 
-/// Fewer requests may all reach one of several replicas by chance.
+/// The minimum number of requests needed to conclude that a service has one replica. Fewer could all reach the same replica by chance.
 const MIN_REQUESTS: usize = 10;
 
-/// The number of visits that one run simulates, if it then has a reasonable number of requests.
+/// The target number of visits in one run. The resulting request count is then clamped to a reasonable range.
 const VISIT_BUDGET: f64 = 40_000.0;
 
 /// The HTTP methods that do not change data.
@@ -53,14 +53,14 @@ impl<'a> Fit<'a> {
         for (node, endpoints) in &by_node {
             self.node(&mut draft, &self.graph.nodes[*node], endpoints, &handlers);
         }
-        let node = |endpoint: &EndpointId| self.graph.endpoints[*endpoint].node;
+        let node_of = |endpoint: &EndpointId| self.graph.endpoints[*endpoint].node;
         for (caller, callees) in &calls {
             for callee in callees {
-                self.link(&mut draft, (node(caller), node(callee)));
+                self.link(&mut draft, (node_of(caller), node_of(callee)));
             }
         }
         self.workload(&mut draft);
-        self.run(&mut draft);
+        self.set_duration_and_slos(&mut draft);
         draft
     }
 
@@ -81,24 +81,24 @@ impl<'a> Fit<'a> {
             );
         }
         if let Some(retry) = policy.retry {
-            let known = if retry.is_limit { Measured } else { Assumed };
-            draft.set(&path("retry"), retry.settings(), known);
+            let provenance = if retry.is_limit { Measured } else { Assumed };
+            draft.set(&path("retry"), retry.settings(), provenance);
         }
     }
 
-    /// The endpoints that requests can reach in the model, each with those that it calls.
+    /// Maps each endpoint that is reachable from an entry point to the endpoints that it calls.
     fn calls(self, handlers: &Handlers<'_>) -> BTreeMap<EndpointId, BTreeSet<EndpointId>> {
-        let mut open: Vec<_> = self
+        let mut pending_endpoints: Vec<_> = self
             .load
             .entries
             .iter()
             .map(|entry| entry.endpoint)
             .collect();
         let mut calls = BTreeMap::new();
-        while let Some(endpoint) = open.pop() {
+        while let Some(endpoint) = pending_endpoints.pop() {
             calls.entry(endpoint).or_insert_with(|| {
                 let callees = handlers.callees(endpoint);
-                open.extend(&callees);
+                pending_endpoints.extend(&callees);
                 callees
             });
         }
@@ -120,25 +120,26 @@ impl<'a> Fit<'a> {
             self.graph
                 .service_time(*id, self.visits[*id].duration, self.visits)
         });
-        let durations = Sorted::of(durations);
+        let durations = SortedSamples::of(durations);
         self.graph
             .distribution(&durations, ids.copied())
             .to_string()
     }
 
-    /// Ten times the mean number of requests in service (Little's law), so that the model does not queue them a second time.
+    /// The assumed thread count: ten times the mean number of requests in service (Little's law), so that the model does not add queueing of its own.
     fn threads(self, endpoints: &[EndpointId]) -> u32 {
-        let busy: f64 = self
+        let busy_seconds: f64 = self
             .visits_of(endpoints)
             .map(|visit| visit.duration as f64 / 1e9)
             .sum();
-        let roots: usize = self
+        let trace_count: usize = self
             .load
             .entries
             .iter()
             .map(|entry| entry.roots.len())
             .sum();
-        let in_service = busy / roots as f64 * self.load.rate() * self.capacity.peak();
+        let in_service =
+            busy_seconds / trace_count as f64 * self.load.rate() * self.capacity.peak();
         ((in_service / 10.0).ceil() * 100.0).clamp(MIN_THREADS, 100_000.0) as u32
     }
 
@@ -166,8 +167,8 @@ impl<'a> Fit<'a> {
         handlers: &Handlers<'_>,
     ) {
         let by_endpoint = |value: &dyn Fn(EndpointId) -> Value| -> Map<_, _> {
-            let named = |id: &EndpointId| (self.graph.endpoints[*id].id.clone(), value(*id));
-            endpoints.iter().map(named).collect()
+            let to_entry = |id: &EndpointId| (self.graph.endpoints[*id].id.clone(), value(*id));
+            endpoints.iter().map(to_entry).collect()
         };
         let mut value = match node.role {
             Role::Service | Role::Telemetry => {
@@ -181,16 +182,17 @@ impl<'a> Fit<'a> {
                 json!({ "kind": "cache", "work": self.service_time(endpoints), "warm": true, "ttl": null })
             }
             Role::Broker => {
-                let is_untraced = endpoints.iter().any(|id| handlers.callees(*id).is_empty());
-                let untraced = is_untraced.then(|| draft.placeholder_consumer());
+                let has_untraced_consumers =
+                    endpoints.iter().any(|id| handlers.callees(*id).is_empty());
+                let placeholder = has_untraced_consumers.then(|| draft.placeholder_consumer());
                 let topic = |id| {
                     let consumers = handlers.callees(id).into_iter();
                     let node = |consumer: EndpointId| self.graph.endpoints[consumer].node;
-                    let mut to: Vec<_> = consumers
+                    let mut subscribers: Vec<_> = consumers
                         .map(|consumer| &*self.graph.nodes[node(consumer)].id)
                         .collect();
-                    to.extend(untraced.filter(|_| to.is_empty()));
-                    json!({ "to": to, "parallel": MIN_THREADS as u32 })
+                    subscribers.extend(placeholder.filter(|_| subscribers.is_empty()));
+                    json!({ "to": subscribers, "parallel": MIN_THREADS as u32 })
                 };
                 json!({ "kind": "broker", "topics": by_endpoint(&topic) })
             }
@@ -202,7 +204,7 @@ impl<'a> Fit<'a> {
         draft.set(&path, value, Measured);
         self.limits(draft, node, endpoints);
         if node.role == Role::Service {
-            let known = if node.instances > 1
+            let provenance = if node.instances > 1
                 || node.instances == 1 && self.requests_to(endpoints) >= MIN_REQUESTS
             {
                 Measured
@@ -210,17 +212,17 @@ impl<'a> Fit<'a> {
                 Assumed
             };
             let replicas = node.instances.clamp(1, MAX_REPLICAS);
-            return draft.set(&format!("{path}.replicas"), json!(replicas), known);
+            return draft.set(&format!("{path}.replicas"), json!(replicas), provenance);
         }
-        let failed = self
+        let error_count = self
             .visits_of(endpoints)
             .filter(|visit| visit.is_error)
             .count();
-        if failed > 0 {
-            let share = percent(failed as f64 / self.visits_of(endpoints).count() as f64);
-            let errors =
+        if error_count > 0 {
+            let share = percent(error_count as f64 / self.visits_of(endpoints).count() as f64);
+            let error_fault =
                 json!({ "fault": "errors", "at": "0s", "target": node.id, "share": share });
-            draft.push("faults", errors, Measured);
+            draft.push("faults", error_fault, Measured);
         }
     }
 
@@ -230,7 +232,7 @@ impl<'a> Fit<'a> {
         roots.collect::<BTreeSet<_>>().len()
     }
 
-    /// One client for each service that has entry points.
+    /// Adds a client and a workload for each service that has entry points.
     fn workload(self, draft: &mut Draft) {
         let mut by_node: BTreeMap<NodeId, Vec<_>> = BTreeMap::new();
         for entry in &self.load.entries {
@@ -239,24 +241,24 @@ impl<'a> Fit<'a> {
                 .or_default()
                 .push(entry);
         }
-        let known = if self.load.is_measured {
+        let provenance = if self.load.is_measured {
             Measured
         } else {
             Assumed
         };
-        let is_only = by_node.len() == 1;
+        let has_one_client = by_node.len() == 1;
         for (node, entries) in by_node {
-            let to = &self.graph.nodes[node].id;
-            let client = draft.free_name(&if is_only {
+            let target = &self.graph.nodes[node].id;
+            let client = draft.free_name(&if has_one_client {
                 "users".to_owned()
             } else {
-                format!("{to}-users")
+                format!("{target}-users")
             });
             let rate: f64 = entries.iter().map(|entry| entry.rate).sum();
             let mut types = Vec::new();
             for entry in entries {
                 let endpoint = &self.graph.endpoints[entry.endpoint];
-                let share = significant(100.0 * entry.rate / rate);
+                let share = round_significant(100.0 * entry.rate / rate);
                 let request = json!({ "share": share, "does": operation(&endpoint.label) });
                 draft.set(&format!("requests.{}", endpoint.id), request, Measured);
                 if !has_method(&endpoint.label, &READ_METHODS)
@@ -266,26 +268,26 @@ impl<'a> Fit<'a> {
                 }
                 types.push(&endpoint.id);
             }
-            let rate = format!("{}/s", significant(rate.clamp(0.001, 1e6)));
-            let workload = json!({ "loop": "open", "to": to, "mix": { "requests": types } });
+            let rate = format!("{}/s", round_significant(rate.clamp(0.001, 1e6)));
+            let workload = json!({ "loop": "open", "to": target, "mix": { "requests": types } });
             draft.set(
                 &format!("nodes.{client}"),
                 json!({ "kind": "client" }),
                 Measured,
             );
             draft.set(&format!("workload.{client}"), workload, Measured);
-            draft.set(&format!("workload.{client}.rate"), json!(rate), known);
+            draft.set(&format!("workload.{client}.rate"), json!(rate), provenance);
             draft.set(
-                &format!("network.links.{client}->{to}.latency"),
+                &format!("network.links.{client}->{target}.latency"),
                 json!("0s"),
                 Assumed,
             );
         }
     }
 
-    /// The length of a run, and SLOs that leave the recorded system a margin.
-    fn run(self, draft: &mut Draft) {
-        let latencies = Sorted::of(self.visits.roots().map(|(_, root)| root.duration));
+    /// Sets the run's duration, and SLOs that the recorded system meets with some margin.
+    fn set_duration_and_slos(self, draft: &mut Draft) {
+        let latencies = SortedSamples::of(self.visits.roots().map(|(_, root)| root.duration));
         let min_requests = (5.0 * VISIT_BUDGET / self.visits_per_request()).clamp(20.0, 500.0);
         let requests = (VISIT_BUDGET / self.visits_per_request()).clamp(min_requests, 3000.0);
         let cool_down = (2.0 * latencies.quantile(0.99) as f64 / 1e9)
@@ -298,7 +300,7 @@ impl<'a> Fit<'a> {
         draft.scenario["duration"] = json!(format!("{duration}s"));
         draft.scenario["cool_down"] = json!(format!("{cool_down}s"));
         let slos = self.slos(&latencies).into_iter();
-        let slos = slos.map(|want| json!({ "want": want }));
+        let slos = slos.map(|slo| json!({ "want": slo }));
         draft.set("objectives", slos.collect(), Assumed);
     }
 
@@ -311,12 +313,16 @@ impl<'a> Fit<'a> {
             .map(|entry| entry.endpoint)
             .collect();
         let is_kept = move |visit: &&Visit| entries.contains(&self.graph.endpoint_of[visit.root]);
-        let higher = self
+        let higher_load_visits = self
             .capacity
             .higher
             .iter()
             .flat_map(|level| &level.visits.0);
-        self.visits.0.iter().filter(is_kept).chain(higher)
+        self.visits
+            .0
+            .iter()
+            .filter(is_kept)
+            .chain(higher_load_visits)
     }
 
     pub(super) fn visits_per_request(self) -> f64 {
@@ -343,6 +349,6 @@ fn has_method(label: &str, methods: &[&str]) -> bool {
 }
 
 /// Rounds to three significant digits.
-fn significant(value: f64) -> f64 {
+fn round_significant(value: f64) -> f64 {
     format!("{value:.2e}").parse().unwrap_or(value)
 }

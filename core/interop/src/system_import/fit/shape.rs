@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::graph::{EndpointId, Graph};
 use crate::system_import::traces::{VisitId, Visits};
 
-/// A shape with more steps is reduced to a count per callee.
+/// A shape with more steps than this is simplified to one loop per callee.
 const MAX_STEPS: usize = 40;
 
 /// The longest sequence that is recognised as the body of a loop.
@@ -14,7 +14,7 @@ const MAX_PERIOD: usize = 6;
 /// Maximum number of iterations of a loop that a scenario allows.
 pub(crate) const MAX_COUNT: usize = 1000;
 
-/// A step that calls, or contains steps that do.
+/// A step of a shape: a single call, or a group of nested steps.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Part {
     Call(EndpointId),
@@ -28,7 +28,7 @@ pub(super) enum Part {
 }
 
 impl Part {
-    /// The endpoints that it calls.
+    /// The endpoints that this step calls.
     pub(super) fn callees(&self) -> Vec<EndpointId> {
         match self {
             Self::Call(callee) => vec![*callee],
@@ -42,12 +42,12 @@ impl Part {
 
 /// The number of steps, including nested ones.
 pub(super) fn size(parts: &[Part]) -> usize {
-    let inner = |part: &Part| match part {
+    let nested_size = |part: &Part| match part {
         Part::Call(_) => 0,
         Part::Repeat { body, .. } | Part::Async(body) => size(body),
         Part::Parallel(lanes) => lanes.iter().map(|lane| size(lane)).sum(),
     };
-    parts.len() + parts.iter().map(inner).sum::<usize>()
+    parts.len() + parts.iter().map(nested_size).sum::<usize>()
 }
 
 /// An awaited call. Times are nanoseconds.
@@ -56,12 +56,12 @@ struct Call {
     endpoint: EndpointId,
     start: u64,
     observed: u64,
-    /// Its duration in the model: the callee's, plus the latency of the link and the wait for a callee that has a limit.
+    /// The call's duration in the model: the callee's duration, plus network latency and any queueing at a capacity-limited callee.
     modelled: u64,
 }
 
 impl Call {
-    /// The time after which another call counts as later. Rounded timestamps make sequential calls overlap slightly.
+    /// The time from which another call counts as sequential. It is 10 % early, because rounded timestamps make sequential calls overlap slightly.
     fn end(&self) -> u64 {
         self.start
             .saturating_add(self.observed - self.observed / 10)
@@ -70,53 +70,61 @@ impl Call {
 
 /// The shape of a visit, and its self time: the part of its duration that the calls of the shape do not explain.
 pub(super) fn of(id: VisitId, visits: &Visits, graph: &Graph) -> (Vec<Part>, u64) {
-    let (unawaited, awaited): (Vec<_>, Vec<_>) =
+    let (async_calls, awaited_calls): (Vec<_>, Vec<_>) =
         (visits[id].callees.clone()).partition(|callee| visits[*callee].is_async);
-    let calls = calls(id, &awaited, visits, graph);
+    let calls = calls(id, &awaited_calls, visits, graph);
     let (parts, times): (Vec<_>, Vec<_>) = stages(&calls).map(stage).unzip();
-    let (mut parts, mut waited) = (loops(&parts), total(times));
+    let (mut parts, mut wait_time) = (collapse_loops(&parts), total(times));
     if size(&parts) > MAX_STEPS {
-        (parts, waited) = by_callee(&calls, waited);
+        (parts, wait_time) = loop_per_callee(&calls, wait_time);
     }
     let mut counts = BTreeMap::new();
-    for callee in unawaited {
+    for callee in async_calls {
         *counts.entry(graph.endpoint_of[callee]).or_default() += 1;
     }
     if !counts.is_empty() {
-        let at_once = |(endpoint, count)| repeated(endpoint, count, count);
+        let concurrent_calls = |(endpoint, count)| repeated(endpoint, count, count);
         parts.push(Part::Async(
-            counts.into_iter().take(MAX_STEPS).map(at_once).collect(),
+            counts
+                .into_iter()
+                .take(MAX_STEPS)
+                .map(concurrent_calls)
+                .collect(),
         ));
     }
-    let self_time = visits[id].duration.saturating_sub(waited);
+    let self_time = visits[id].duration.saturating_sub(wait_time);
     (parts, graph.service_time(id, self_time, visits))
 }
 
 /// The awaited calls of a visit. All attempts of a retried call are one call.
 fn calls(id: VisitId, attempts: &[VisitId], visits: &Visits, graph: &Graph) -> Vec<Call> {
     let mut retries = BTreeSet::new();
-    let call = |first: &VisitId| {
-        if retries.contains(first) {
+    let call = |first_attempt: &VisitId| {
+        if retries.contains(first_attempt) {
             return None;
         }
-        let mut last = *first;
-        while let Some(next) = graph.failures.repeats.get(&last) {
+        let mut last_attempt = *first_attempt;
+        while let Some(next) = graph.failures.repeats.get(&last_attempt) {
             retries.insert(*next);
-            last = *next;
+            last_attempt = *next;
         }
-        let (start, visit) = (visits[*first].start, &visits[last]);
-        let modelled = if visit.timed_out {
+        let (start, visit) = (visits[*first_attempt].start, &visits[last_attempt]);
+        let modelled_time = if visit.timed_out {
             visit.observed
         } else {
-            let network = graph.network_time(graph.node_of(id), last);
-            total([visit.duration, network, graph.waiting_before(last, visits)])
+            let network = graph.network_time(graph.node_of(id), last_attempt);
+            total([
+                visit.duration,
+                network,
+                graph.waiting_before(last_attempt, visits),
+            ])
         };
-        let earlier = visit.start.saturating_sub(start);
+        let retry_time = visit.start.saturating_sub(start);
         Some(Call {
-            endpoint: graph.endpoint_of[last],
+            endpoint: graph.endpoint_of[last_attempt],
             start,
-            observed: total([earlier, visit.observed]),
-            modelled: total([earlier, modelled]),
+            observed: total([retry_time, visit.observed]),
+            modelled: total([retry_time, modelled_time]),
         })
     };
     attempts.iter().filter_map(call).collect()
@@ -129,8 +137,8 @@ fn total(times: impl IntoIterator<Item = u64>) -> u64 {
 /// Divides calls into groups that do not overlap each other.
 fn stages(calls: &[Call]) -> impl Iterator<Item = &[Call]> {
     let mut end = 0;
-    calls.chunk_by(move |last, next| {
-        end = end.max(last.end());
+    calls.chunk_by(move |previous, next| {
+        end = end.max(previous.end());
         next.start < end
     })
 }
@@ -152,30 +160,32 @@ fn stage(calls: &[Call]) -> (Part, u64) {
         return (part, makespan(calls, lanes.len()));
     }
     let duration = |lane: &Vec<Call>| total(lane.iter().map(|call| call.modelled));
-    let longest = lanes.iter().map(duration).max().unwrap_or_default();
+    let longest_duration = lanes.iter().map(duration).max().unwrap_or_default();
     let steps = |lane: &Vec<Call>| {
         let calls: Vec<_> = lane.iter().map(|call| Part::Call(call.endpoint)).collect();
-        loops(&calls)
+        collapse_loops(&calls)
     };
     let mut lanes: Vec<_> = lanes.iter().map(steps).collect();
     lanes.sort();
-    let merged = lanes.chunk_by(PartialEq::eq).map(|same| match same {
-        [only] => only.clone(),
-        _ => vec![Part::Repeat {
-            count: same.len(),
-            concurrency: same.len(),
-            body: same[0].clone(),
-        }],
-    });
-    (Part::Parallel(merged.collect()), longest)
+    let merged_lanes = lanes
+        .chunk_by(PartialEq::eq)
+        .map(|equal_lanes| match equal_lanes {
+            [lane] => lane.clone(),
+            _ => vec![Part::Repeat {
+                count: equal_lanes.len(),
+                concurrency: equal_lanes.len(),
+                body: equal_lanes[0].clone(),
+            }],
+        });
+    (Part::Parallel(merged_lanes.collect()), longest_duration)
 }
 
 /// The time that calls take if each starts as soon as one of `concurrency` workers is free.
 fn makespan(calls: &[Call], concurrency: usize) -> u64 {
     let mut workers = vec![0_u64; concurrency];
     for call in calls.iter().take(MAX_COUNT) {
-        if let Some(first) = workers.iter_mut().min() {
-            *first = first.saturating_add(call.modelled);
+        if let Some(earliest_worker) = workers.iter_mut().min() {
+            *earliest_worker = earliest_worker.saturating_add(call.modelled);
         }
     }
     workers.into_iter().max().unwrap_or_default()
@@ -193,17 +203,17 @@ fn repeated(endpoint: EndpointId, count: usize, concurrency: usize) -> Part {
 }
 
 /// Replaces consecutive repetitions of a sequence by a loop.
-fn loops(mut parts: &[Part]) -> Vec<Part> {
+fn collapse_loops(mut parts: &[Part]) -> Vec<Part> {
     let mut result = Vec::new();
     while let Some(first) = parts.first() {
-        let repeats = |period: usize| {
+        let find_repetition = |period: usize| {
             let chunks = parts.chunks_exact(period).take(MAX_COUNT);
             let count = chunks
                 .take_while(|chunk| *chunk == &parts[..period])
                 .count();
             (count > 1).then_some((period, count))
         };
-        let (period, count) = (1..=MAX_PERIOD).find_map(repeats).unwrap_or((1, 1));
+        let (period, count) = (1..=MAX_PERIOD).find_map(find_repetition).unwrap_or((1, 1));
         result.push(match count {
             1 => first.clone(),
             _ => Part::Repeat {
@@ -217,17 +227,17 @@ fn loops(mut parts: &[Part]) -> Vec<Part> {
     result
 }
 
-/// One loop per callee, with the average concurrency of calls that together took `waited`.
-fn by_callee(calls: &[Call], waited: u64) -> (Vec<Part>, u64) {
-    let busy = total(calls.iter().map(|call| call.modelled));
-    let concurrency = (busy.div_ceil(waited.max(1)) as usize).clamp(1, MAX_COUNT);
+/// Simplifies calls to one loop per callee. The loops use the calls' average concurrency over `wait_time`, the time that the caller waited for them.
+fn loop_per_callee(calls: &[Call], wait_time: u64) -> (Vec<Part>, u64) {
+    let total_call_time = total(calls.iter().map(|call| call.modelled));
+    let concurrency = (total_call_time.div_ceil(wait_time.max(1)) as usize).clamp(1, MAX_COUNT);
     let mut calls = calls.to_vec();
     calls.sort_by_key(|call| call.endpoint);
-    let same = calls.chunk_by(|left, right| left.endpoint == right.endpoint);
-    let step = |same: &[Call]| {
-        let part = repeated(same[0].endpoint, same.len(), concurrency);
-        (part, makespan(same, concurrency))
+    let callee_groups = calls.chunk_by(|left, right| left.endpoint == right.endpoint);
+    let step = |callee_calls: &[Call]| {
+        let part = repeated(callee_calls[0].endpoint, callee_calls.len(), concurrency);
+        (part, makespan(callee_calls, concurrency))
     };
-    let (parts, times): (Vec<_>, Vec<_>) = same.take(4 * MAX_STEPS).map(step).unzip();
+    let (parts, times): (Vec<_>, Vec<_>) = callee_groups.take(4 * MAX_STEPS).map(step).unzip();
     (parts, total(times))
 }

@@ -8,7 +8,7 @@ const PROBABILITIES: [f64; 16] = [
     0.0, 0.02, 0.1, 0.25, 0.4, 0.5, 0.6, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.9995, 1.0,
 ];
 
-/// A point is left out if its neighbours predict it within this fraction of itself or of the median.
+/// A point is omitted if interpolating its neighbours has at most this error, relative to the larger of the point's value and the median.
 const TOLERANCE: f64 = 0.03;
 
 /// The longest time that a distribution can have.
@@ -16,9 +16,9 @@ const HOUR: u64 = 3_600_000_000_000;
 
 /// Samples in ascending order; there is at least one.
 #[derive(Clone, Debug)]
-pub(crate) struct Sorted(Vec<u64>);
+pub(crate) struct SortedSamples(Vec<u64>);
 
-impl Sorted {
+impl SortedSamples {
     /// Sorts samples. An empty input becomes a single sample of 0.
     pub(crate) fn of(samples: impl IntoIterator<Item = u64>) -> Self {
         let mut samples: Vec<_> = samples.into_iter().collect();
@@ -35,37 +35,37 @@ impl Sorted {
 
     /// The 95 % confidence interval of a quantile, from the order statistics.
     pub(crate) fn interval(&self, probability: f64) -> [u64; 2] {
-        let error = (probability * (1.0 - probability) / self.0.len() as f64).sqrt();
-        [-1.96, 1.96].map(|errors| self.quantile(probability + errors * error))
+        let standard_error = (probability * (1.0 - probability) / self.0.len() as f64).sqrt();
+        [-1.96, 1.96].map(|z_score| self.quantile(probability + z_score * standard_error))
     }
 
     /// The fraction of samples below a value, with ties counted half.
     pub(crate) fn rank(&self, value: u64) -> f64 {
-        let below = self.0.partition_point(|sample| *sample < value);
-        let up_to = self.0.partition_point(|sample| *sample <= value);
-        (below + up_to) as f64 / (2 * self.0.len()) as f64
+        let count_below = self.0.partition_point(|sample| *sample < value);
+        let count_at_most = self.0.partition_point(|sample| *sample <= value);
+        (count_below + count_at_most) as f64 / (2 * self.0.len()) as f64
     }
 
-    /// A distribution with as few points as describe the samples.
+    /// Fits a distribution with as few points as are needed to describe the samples.
     pub(crate) fn distribution(&self) -> Distribution {
         let point = |probability: f64| (probability, self.interpolated(probability));
         let mut points = vec![point(0.0)];
-        let (mut skipped, median) = (Vec::new(), self.interpolated(0.5));
+        let (mut skipped_points, median) = (Vec::new(), self.interpolated(0.5));
         for pair in PROBABILITIES[1..].windows(2) {
             let (from, to) = (points[points.len() - 1], point(pair[1]));
-            skipped.push(point(pair[0]));
-            let is_predicted = |(at, value): &(f64, f64)| {
-                let predicted = from.1 + (to.1 - from.1) * (at - from.0) / (to.0 - from.0);
+            skipped_points.push(point(pair[0]));
+            let is_predicted = |(probability, value): &(f64, f64)| {
+                let predicted = from.1 + (to.1 - from.1) * (probability - from.0) / (to.0 - from.0);
                 (predicted - value).abs() <= TOLERANCE * value.max(median) + 1000.0
             };
-            if !skipped.iter().all(is_predicted) {
+            if !skipped_points.iter().all(is_predicted) {
                 points.push(point(pair[0]));
-                skipped.clear();
+                skipped_points.clear();
             }
         }
         points.push(point(1.0));
         let points: Vec<_> = (points.into_iter())
-            .map(|(at, value)| (at, rounded(value as u64)))
+            .map(|(probability, value)| (probability, rounded(value as u64)))
             .collect();
         if points.iter().all(|point| point.1 == points[0].1) {
             return Distribution::Constant(points[0].1);
@@ -73,11 +73,11 @@ impl Sorted {
         Distribution::Quantiles(points)
     }
 
-    /// Like [`Self::distribution`], but without values in the widest relative gap between two samples.
+    /// Like [`Self::distribution`], but splits the samples at their widest relative gap and never generates values inside that gap.
     pub(crate) fn bimodal_distribution(&self) -> Distribution {
-        let floor = self.quantile(0.5) as f64 + 1.0;
+        let offset = self.quantile(0.5) as f64 + 1.0;
         let ratio =
-            |index: &usize| (self.0[*index] as f64 + floor) / (self.0[index - 1] as f64 + floor);
+            |index: &usize| (self.0[*index] as f64 + offset) / (self.0[index - 1] as f64 + offset);
         let gap = (1..self.0.len()).max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
         let Some(gap) = gap.filter(|gap| ratio(gap) > 1.5) else {
             return self.distribution();
@@ -91,28 +91,32 @@ impl Sorted {
         for (samples, from, to) in [(fast, 0.0, split), (slow, split + 1.0, 1e6)] {
             let mode_points = match Self(samples.to_vec()).distribution() {
                 Distribution::Quantiles(quantiles) => quantiles,
-                _ => [0.0, 1.0].map(|at| (at, rounded(samples[0]))).to_vec(),
+                _ => [0.0, 1.0]
+                    .map(|probability| (probability, rounded(samples[0])))
+                    .to_vec(),
             };
-            let scaled = |(at, time): (f64, Span)| ((from + at * (to - from)).round() as u32, time);
-            points.extend(mode_points.into_iter().map(scaled));
+            let rescale = |(fraction, time): (f64, Span)| {
+                ((from + fraction * (to - from)).round() as u32, time)
+            };
+            points.extend(mode_points.into_iter().map(rescale));
         }
         points.dedup_by_key(|point| point.0);
         let points = points
             .into_iter()
-            .map(|(at, time)| (f64::from(at) / 1e6, time));
+            .map(|(millionths, time)| (f64::from(millionths) / 1e6, time));
         Distribution::Quantiles(points.collect())
     }
 
-    /// The quantile with each sample at the middle of its share of the probability, which preserves the mean.
+    /// The linearly interpolated quantile. Each sample sits at the midpoint of its probability interval, which preserves the mean.
     fn interpolated(&self, probability: f64) -> f64 {
-        let last = self.0.len() - 1;
-        let index = (probability * self.0.len() as f64 - 0.5).clamp(0.0, last as f64);
+        let last_index = self.0.len() - 1;
+        let index = (probability * self.0.len() as f64 - 0.5).clamp(0.0, last_index as f64);
         let [low, high] = [index.floor(), index.ceil()].map(|index| self.0[index as usize] as f64);
         low + (high - low) * index.fract()
     }
 }
 
-/// A time with three significant digits, in whole microseconds.
+/// Rounds a time to three significant digits and whole microseconds.
 pub(crate) fn rounded(nanos: u64) -> Span {
     let nanos = nanos.min(HOUR);
     let unit = 10_u64.pow(nanos.max(1).ilog10().saturating_sub(2).max(3));
@@ -125,7 +129,7 @@ mod tests {
 
     #[test]
     fn evenly_spread_samples_need_two_points() {
-        let samples = Sorted::of((0..=1000).map(|step| 10_000_000 + step * 10_000));
+        let samples = SortedSamples::of((0..=1000).map(|step| 10_000_000 + step * 10_000));
         let expected = "quantiles(0%: 10ms, 100%: 20ms)";
         assert_eq!(samples.distribution().to_string(), expected);
         assert_eq!(samples.quantile(0.5), 15_000_000);
@@ -134,6 +138,6 @@ mod tests {
     #[test]
     fn the_median_of_100_samples_lies_between_ranks_41_and_60() {
         // 50 +- 1.96 * sqrt(100 / 4) = 40.2 and 59.8.
-        assert_eq!(Sorted::of(1..=100).interval(0.5), [41, 60]);
+        assert_eq!(SortedSamples::of(1..=100).interval(0.5), [41, 60]);
     }
 }

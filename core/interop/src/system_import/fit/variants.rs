@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use super::graph::{Endpoint, EndpointId, Graph};
 use super::shape::{self, Part};
-use super::statistics::Sorted;
+use super::statistics::SortedSamples;
 use crate::system_import::traces::{Role, VisitId, Visits};
 
 /// The most frequent shapes of an endpoint are kept, up to this number.
 const MAX_SHAPES: usize = 12;
 
-/// The other visits are divided into this many groups by duration, each represented by its median visit.
-const STRATA: usize = 8;
+/// Visits with rare shapes are divided by duration into at most this many groups (strata). Each group uses the shape of its median visit.
+const MAX_STRATA: usize = 8;
 
 /// Maximum total steps of the frequent shapes. The same limit applies to the strata.
 const MAX_STEPS: usize = 200;
@@ -25,12 +25,12 @@ pub(super) struct Variant {
     pub(super) shape: Vec<Part>,
     /// Each visit with its self time.
     pub(super) visits: Vec<(VisitId, u64)>,
-    pub(super) self_times: Sorted,
+    pub(super) self_times: SortedSamples,
 }
 
 impl Variant {
     fn new(shape: Vec<Part>, visits: Vec<(VisitId, u64)>) -> Self {
-        let self_times = Sorted::of(visits.iter().map(|visit| visit.1));
+        let self_times = SortedSamples::of(visits.iter().map(|visit| visit.1));
         Self {
             shape,
             visits,
@@ -41,59 +41,70 @@ impl Variant {
 
 /// True if a visit failed after one of its awaited calls did.
 pub(super) fn inherits_error(id: VisitId, visits: &Visits) -> bool {
-    let failed = |callee: VisitId| visits[callee].failed() && !visits[callee].is_async;
-    visits[id].is_error && visits[id].callees.clone().any(failed)
+    let is_awaited_failure = |callee: VisitId| visits[callee].failed() && !visits[callee].is_async;
+    visits[id].is_error && visits[id].callees.clone().any(is_awaited_failure)
 }
 
 /// The variants of an endpoint, the most frequent first.
 pub(super) fn of(endpoint: &Endpoint, visits: &Visits, graph: &Graph) -> Vec<Variant> {
-    // The model cuts a request short when a call fails, so visits that were cut short must not be a variant too.
-    let mut complete = endpoint.visits.clone();
-    complete.retain(|id| !inherits_error(*id, visits));
-    let fitted = if complete.is_empty() {
+    // The simulation already aborts a request when a call fails, so visits aborted by a failed call must not form their own variant.
+    let mut complete_visits = endpoint.visits.clone();
+    complete_visits.retain(|id| !inherits_error(*id, visits));
+    let visits_to_fit = if complete_visits.is_empty() {
         &endpoint.visits
     } else {
-        &complete
+        &complete_visits
     };
     let mut by_shape: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for id in fitted {
+    for id in visits_to_fit {
         let (shape, self_time) = shape::of(*id, visits, graph);
         by_shape.entry(shape).or_default().push((*id, self_time));
     }
     let mut shapes: Vec<_> = by_shape.into_iter().collect();
     shapes.sort_by_key(|(_, members)| usize::MAX - members.len());
-    let mut steps = 0;
-    let fits = |(shape, _): &&(Vec<Part>, _)| {
-        steps += shape::size(shape);
-        steps <= MAX_STEPS
+    let mut step_count = 0;
+    let fits_budget = |(shape, _): &&(Vec<Part>, _)| {
+        step_count += shape::size(shape);
+        step_count <= MAX_STEPS
     };
-    let kept = shapes.iter().take(MAX_SHAPES).take_while(fits).count();
-    let rare = shapes.split_off(kept);
-    let frequent = shapes
+    let kept_count = shapes
+        .iter()
+        .take(MAX_SHAPES)
+        .take_while(fits_budget)
+        .count();
+    let rare_shapes = shapes.split_off(kept_count);
+    let frequent_variants = shapes
         .into_iter()
         .map(|(shape, members)| Variant::new(shape, members));
-    frequent.chain(strata(&rare, visits)).collect()
+    frequent_variants
+        .chain(strata(&rare_shapes, visits))
+        .collect()
 }
 
 /// A shape, and its visits with their self times.
 type Group = (Vec<Part>, Vec<(VisitId, u64)>);
 
-fn strata(rare: &[Group], visits: &Visits) -> Vec<Variant> {
-    let members =
-        (rare.iter()).flat_map(|(shape, members)| members.iter().map(move |visit| (shape, *visit)));
+fn strata(rare_shapes: &[Group], visits: &Visits) -> Vec<Variant> {
+    let members = (rare_shapes.iter())
+        .flat_map(|(shape, members)| members.iter().map(move |visit| (shape, *visit)));
     let mut members: Vec<_> = members.collect();
     members.sort_by_key(|(_, (id, _))| visits[*id].duration);
-    let largest = rare.iter().map(|(shape, _)| shape::size(shape)).max();
-    let count = (MAX_STEPS / largest.unwrap_or_default().max(1)).clamp(1, STRATA);
+    let max_shape_size = rare_shapes
+        .iter()
+        .map(|(shape, _)| shape::size(shape))
+        .max();
+    let stratum_count =
+        (MAX_STEPS / max_shape_size.unwrap_or_default().max(1)).clamp(1, MAX_STRATA);
     let stratum = |members: &[(&Vec<Part>, (VisitId, u64))]| {
         let shape = members[members.len() / 2].0.clone();
         Variant::new(shape, members.iter().map(|member| member.1).collect())
     };
-    let size = members.len().div_ceil(count).max(1);
-    members.chunks(size).map(stratum).collect()
+    let stratum_size = members.len().div_ceil(stratum_count).max(1);
+    members.chunks(stratum_size).map(stratum).collect()
 }
 
-/// Sums over the steps of one request: of each step's spread, and of its spread times its standardised rank.
+/// Running `[sum, sum of squares]` totals over the steps of one request. `spreads` sums each step's spread (p90 minus p10), and `scores` sums the
+/// spread times the step's standardised rank.
 #[derive(Clone, Copy, Default)]
 struct Sums {
     spreads: [f64; 2],
@@ -112,7 +123,7 @@ impl Sums {
 }
 
 /// The sum of the products of all pairs, from the sum and the sum of squares.
-fn pairs([sum, squares]: [f64; 2]) -> f64 {
+fn pairwise_product_sum([sum, squares]: [f64; 2]) -> f64 {
     sum * sum - squares
 }
 
@@ -138,8 +149,8 @@ pub(super) fn correlations(
         let entry = entries.entry(graph.endpoint_of[root]).or_default();
         *entry = (
             entry.0 + 1,
-            entry.1 + pairs(sums.scores),
-            entry.2 + pairs(sums.spreads),
+            entry.1 + pairwise_product_sum(sums.scores),
+            entry.2 + pairwise_product_sum(sums.spreads),
         );
     }
     entries.retain(|_, (count, _, weight)| *count >= MIN_CORRELATION_TRACES && *weight > 0.0);

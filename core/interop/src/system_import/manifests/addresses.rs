@@ -1,4 +1,4 @@
-//! Finds host names in environments and arguments, and the Services that answer them.
+//! Finds host names in environment variables and arguments, and resolves them to Services.
 
 use super::system::{System, Workload};
 
@@ -6,8 +6,8 @@ use super::system::{System, Workload};
 const ADDRESS_KEYS: &str = "host hosts hostname addr address addresses url urls uri endpoint endpoints server servers \
     broker brokers upstream backend target";
 
-/// Last words of variables whose value is no address, even if a Service has that name.
-const OTHER_KEYS: &str = "user username password pass passwd pwd secret token key name database db schema type driver dialect \
+/// A variable whose name ends with one of these words does not hold an address, even if its value matches a Service's name.
+const NON_ADDRESS_KEYS: &str = "user username password pass passwd pwd secret token key name database db schema type driver dialect \
     engine profile profiles active namespace exporter topic queue group id mode env client connection provider";
 
 /// Variables that tell a tracer the name of its service.
@@ -24,12 +24,12 @@ const TRACER_KEYS: [&str; 5] = [
 pub(super) struct Address {
     name: String,
     namespace: Option<String>,
-    /// True if it is certainly an address inside the cluster. No other text may be reported.
+    /// True if the text is certainly an in-cluster address. Only such text may appear in notes, because other values may be secrets.
     is_certain: bool,
 }
 
 impl Workload {
-    /// Searches an environment variable, or arguments if `key` is empty.
+    /// Searches the value of the environment variable `key` for addresses. An empty `key` means that `value` holds command-line arguments.
     pub(super) fn search(&mut self, key: &str, value: &str) {
         self.note_launch(key, value);
         if TRACER_KEYS.contains(&key) {
@@ -40,32 +40,40 @@ impl Workload {
             let names = names.filter_map(|pair| pair.trim().strip_prefix("service.name="));
             return self.traced_as.extend(names.map(str::to_owned));
         }
-        let is_plain = !key.is_empty() && !value.contains([' ', '\n', '=']);
-        let mut before = key;
+        let is_simple_variable = !key.is_empty() && !value.contains([' ', '\n', '=']);
+        let mut previous_token = key;
         let tokens =
             value.split(|letter: char| letter.is_whitespace() || "=,;\"'[]".contains(letter));
         for token in tokens.filter(|token| !token.is_empty()) {
-            let is_keyed = ends_with_any(if is_plain { key } else { before }, ADDRESS_KEYS);
-            let may_be_bare = is_keyed || is_plain && !ends_with_any(key, OTHER_KEYS);
-            if let Some(mut address) = parse(token, is_keyed, may_be_bare) {
+            let has_address_key = ends_with_any(
+                if is_simple_variable {
+                    key
+                } else {
+                    previous_token
+                },
+                ADDRESS_KEYS,
+            );
+            let allows_bare_name =
+                has_address_key || is_simple_variable && !ends_with_any(key, NON_ADDRESS_KEYS);
+            if let Some(mut address) = parse(token, has_address_key, allows_bare_name) {
                 // A token before an `@` may be a piece of a password.
-                let is_whole = token.contains('@') || !value.contains('@');
-                address.is_certain &= is_whole && !ends_with_any(key, OTHER_KEYS);
+                let is_outside_password = token.contains('@') || !value.contains('@');
+                address.is_certain &= is_outside_password && !ends_with_any(key, NON_ADDRESS_KEYS);
                 self.addresses.push(address);
             }
-            before = token;
+            previous_token = token;
         }
     }
 }
 
 fn ends_with_any(key: &str, words: &str) -> bool {
     let mut parts = key.rsplit(|letter: char| !letter.is_ascii_alphabetic());
-    let last = parts.find(|part| !part.is_empty()).unwrap_or_default();
-    (words.split_whitespace()).any(|word| last.eq_ignore_ascii_case(word))
+    let last_word = parts.find(|part| !part.is_empty()).unwrap_or_default();
+    (words.split_whitespace()).any(|word| last_word.eq_ignore_ascii_case(word))
 }
 
 /// Parses `scheme://user:password@name.namespace.svc.cluster.local:port/path`, of which only the name is required.
-fn parse(token: &str, is_keyed: bool, may_be_bare: bool) -> Option<Address> {
+fn parse(token: &str, has_address_key: bool, allows_bare_name: bool) -> Option<Address> {
     let (scheme, rest) = token.split_once("://").unwrap_or(("", token));
     let rest = if scheme == "dns" {
         rest.trim_start_matches('/')
@@ -87,14 +95,14 @@ fn parse(token: &str, is_keyed: bool, may_be_bare: bool) -> Option<Address> {
         }
         _ => return None,
     };
-    let is_label = name.starts_with(|letter: char| letter.is_ascii_alphabetic())
+    let is_dns_label = name.starts_with(|letter: char| letter.is_ascii_alphabetic())
         && (name.chars()).all(|letter| letter.is_ascii_alphanumeric() || "-_".contains(letter))
         && name.len() <= 63;
     let is_address =
-        is_qualified || !scheme.is_empty() || has_port || may_be_bare && port.is_empty();
-    let is_network = !["", "file", "unix", "sqlite", "s3", "gs"].contains(&scheme);
-    let is_local = namespace.is_none() && (is_network || is_keyed && has_port);
-    (is_label && is_address && name != "localhost").then(|| Address {
+        is_qualified || !scheme.is_empty() || has_port || allows_bare_name && port.is_empty();
+    let has_network_scheme = !["", "file", "unix", "sqlite", "s3", "gs"].contains(&scheme);
+    let is_local = namespace.is_none() && (has_network_scheme || has_address_key && has_port);
+    (is_dns_label && is_address && name != "localhost").then(|| Address {
         name: name.to_owned(),
         namespace,
         is_certain: is_qualified || is_local,
@@ -110,10 +118,10 @@ impl System {
                 let namespace = address.namespace.as_deref();
                 let has_name = |name: &String| name.eq_ignore_ascii_case(&address.name);
                 let target = self.services.iter().position(|service| {
-                    // `redis.io` is not the Service `redis`, nor is `pod-0.redis` in the namespace `redis`.
-                    let is_known = service.id.namespace.is_some() || address.is_certain;
-                    let is_reached = match namespace {
-                        Some(namespace) if !is_known => namespace == "default",
+                    // The second label is not always a namespace: `redis.io` is an external host, and `pod-0.redis` is a pod of the Service `redis`.
+                    let can_check_namespace = service.id.namespace.is_some() || address.is_certain;
+                    let namespace_matches = match namespace {
+                        Some(namespace) if !can_check_namespace => namespace == "default",
                         _ => service.id.is_in(namespace.or(caller_namespace)),
                     };
                     let is_pod = namespace == Some(service.id.name.as_str())
@@ -121,7 +129,7 @@ impl System {
                             .name
                             .ends_with(|letter: char| letter.is_ascii_digit());
                     is_pod
-                        || is_reached
+                        || namespace_matches
                             && (has_name(&service.id.name) || service.aliases.iter().any(has_name))
                 });
                 match target {

@@ -31,13 +31,16 @@ pub(super) fn read(autoscalers: &[Value], system: &mut System) {
             )),
         }
     }
-    for (workload, targeting) in by_target {
+    for (workload, target_autoscalers) in by_target {
         let workload = &mut system.workloads[workload];
-        if let [(name, spec)] = &targeting[..] {
+        if let [(name, spec)] = &target_autoscalers[..] {
             apply(name, spec, workload, &mut system.notes);
             continue;
         }
-        let names: Vec<_> = targeting.iter().map(|(name, _)| name.as_str()).collect();
+        let names: Vec<_> = target_autoscalers
+            .iter()
+            .map(|(name, _)| name.as_str())
+            .collect();
         system.notes.mistake(&format!(
             "the autoscalers {} share the target {}; they conflict, so none is simulated",
             names.join(" and "),
@@ -69,7 +72,7 @@ fn apply(name: &str, spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     workload.settings.insert("autoscale", autoscale);
 }
 
-/// The key of `autoscale` that holds the target, and its value. Of several metrics of one kind, the lowest target decides.
+/// Returns the autoscaler's target as a key and value of `autoscale`. If several metrics have the same kind, the lowest target wins.
 fn target(
     name: &str,
     spec: &Value,
@@ -82,19 +85,19 @@ fn target(
             .get("containerResource")
             .unwrap_or(&metric["resource"])
     });
-    let mut cpu: Vec<_> = resources.filter(|metric| metric["name"] == "cpu").collect();
-    let lags: Vec<_> = metrics.iter().filter_map(lag::target).collect();
+    let mut cpu_metrics: Vec<_> = resources.filter(|metric| metric["name"] == "cpu").collect();
+    let lag_targets: Vec<_> = metrics.iter().filter_map(lag::target).collect();
     if metrics.is_empty() {
-        cpu.push(&Value::Null);
-    } else if cpu.len().max(lags.len()) < metrics.len() {
+        cpu_metrics.push(&Value::Null);
+    } else if cpu_metrics.len().max(lag_targets.len()) < metrics.len() {
         notes.list("Only CPU metrics, or else consumer lag, are simulated, so the other metrics of these autoscalers are ignored", name);
     }
-    let percents = cpu
+    let percents = cpu_metrics
         .into_iter()
         .filter_map(|metric| cpu_target(name, spec, metric, workload, notes));
     match percents.reduce(f64::min) {
         Some(percent) => Some(("target", json!(format!("{percent}%")))),
-        None => Some(("lag", json!(lags.iter().min()?))),
+        None => Some(("lag", json!(lag_targets.iter().min()?))),
     }
 }
 
@@ -107,7 +110,7 @@ fn cpu_target(
     notes: &mut Notes,
 ) -> Option<f64> {
     let (requests, target) = (&workload.requests, &workload.id.name);
-    let mut measured = requests.total;
+    let mut measured_request = requests.total;
     if let Some(container) = metric["container"].as_str() {
         let Some((_, request)) = requests
             .containers
@@ -124,38 +127,43 @@ fn cpu_target(
             notes.list("Sidecars are not simulated, so the metrics that name a sidecar are ignored in these autoscalers", name);
             return None;
         }
-        measured = *request;
+        measured_request = *request;
     }
-    let absolute =
+    let absolute_target =
         cores(&metric["target"]["averageValue"]).or_else(|| cores(&metric["targetAverageValue"]));
-    let versions = [
+    let utilization_fields = [
         &metric["target"]["averageUtilization"],
         &metric["targetAverageUtilization"],
         &spec["targetCPUUtilizationPercentage"],
     ];
-    let percent = f64::from(versions.into_iter().find_map(whole_number).unwrap_or(80));
-    let relative = measured
+    let percent = f64::from(
+        utilization_fields
+            .into_iter()
+            .find_map(whole_number)
+            .unwrap_or(80),
+    );
+    let relative_target = measured_request
         .filter(|request| *request > 0.0)
         .map(|request| request * percent / 100.0);
-    let Some(usage) = absolute.or(relative) else {
+    let Some(usage) = absolute_target.or(relative_target) else {
         notes.mistake(&format!(
             "autoscaler {name} cannot scale, because a container of {target} has no CPU request"
         ));
         return None;
     };
-    // Without a request, the target is 100 % of a request of that size.
+    // If the workload has no CPU settings, use the target usage as its CPU request, which makes the target 100 %.
     let cpu = workload
         .settings
         .entry("cpu")
         .or_insert_with(|| json!({ "request": usage }));
     let request = cpu["request"].as_f64().or(cpu["limit"].as_f64())?;
-    if absolute.is_none() && measured > Some(request) {
+    if absolute_target.is_none() && measured_request > Some(request) {
         notes.list("Kubernetes measures utilisation against the CPU requests of all containers. Sidecars are assumed to be idle, so the target is converted to a higher percentage of the main container's request for these autoscalers", name);
     }
     Some((100.0 * usage / request).round())
 }
 
-/// The rules for one direction.
+/// Converts the `scaleUp` or `scaleDown` rules of an autoscaler.
 fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
     let mut limits = json!({});
     if let Some(window) = whole_number(&rules["stabilizationWindowSeconds"]) {
@@ -178,7 +186,10 @@ fn limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
         } else {
             ("percent", json!(format!("{count}%")))
         };
-        if limits.get(field).is_some() || limits.get("period").is_some_and(|first| *first != period)
+        if limits.get(field).is_some()
+            || limits
+                .get("period")
+                .is_some_and(|existing| *existing != period)
         {
             let introduction = "An autoscaler's `scaleUp` and `scaleDown` each support one Pods and one Percent policy with the same `periodSeconds`, so other policies are ignored for";
             notes.list(introduction, name);

@@ -1,4 +1,4 @@
-//! Compose files to workloads and Services.
+//! Converts Docker Compose files into workloads and Services.
 
 use serde_json::{Map, Value, json};
 
@@ -41,41 +41,46 @@ pub(super) fn services(document: &Value) -> Option<Value> {
 }
 
 /// Overrides values as a later Compose file does.
-pub(super) fn merge(earlier: &mut Value, later: Value) {
-    match (earlier, later) {
-        (Value::Object(earlier), Value::Object(later)) => {
-            for (key, value) in later {
-                merge(earlier.entry(key).or_insert(Value::Null), value);
+pub(super) fn merge(base: &mut Value, overrides: Value) {
+    match (base, overrides) {
+        (Value::Object(base_map), Value::Object(override_map)) => {
+            for (key, value) in override_map {
+                merge(base_map.entry(key).or_insert(Value::Null), value);
             }
         }
         (_, Value::Null) => {}
-        (earlier, later) => *earlier = later,
+        (slot, replacement) => *slot = replacement,
     }
 }
 
-/// Removes the entries that a mask marks with `true`: those that a later definition tags `!override` or `!reset`.
-pub(super) fn clear(earlier: &mut Value, mask: &Value) {
-    let (Some(earlier), Some(mask)) = (earlier.as_object_mut(), mask.as_object()) else {
+/// Removes the entries that `mask` marks with `true`. These are the entries that a later definition tags with `!override` or `!reset`.
+pub(super) fn clear(base: &mut Value, mask: &Value) {
+    let (Some(base), Some(mask)) = (base.as_object_mut(), mask.as_object()) else {
         return;
     };
-    for (key, inner) in mask {
-        if inner.is_boolean() {
-            earlier.remove(key);
-        } else if let Some(value) = earlier.get_mut(key) {
-            clear(value, inner);
+    for (key, child_mask) in mask {
+        if child_mask.is_boolean() {
+            base.remove(key);
+        } else if let Some(value) = base.get_mut(key) {
+            clear(value, child_mask);
         }
     }
 }
 
 /// A service with the settings that it inherits through a chain of `extends`.
-fn extended(name: &str, services: &Value, replaced: &Value, notes: &mut Notes) -> Value {
-    let base = |name: &str| {
+fn resolve_extends(
+    name: &str,
+    services: &Value,
+    override_mask: &Value,
+    notes: &mut Notes,
+) -> Value {
+    let base_of = |name: &str| {
         let extends = &services[name]["extends"];
         let base = extends.as_str().or(extends["service"].as_str());
         base.filter(|_| extends["file"].is_null())
     };
     let mut chain = vec![name];
-    while let Some(next) = base(chain[chain.len() - 1]) {
+    while let Some(next) = base_of(chain[chain.len() - 1]) {
         let problem = if services.get(next).is_none() {
             "a service that is not defined"
         } else if chain.contains(&next) {
@@ -95,15 +100,15 @@ fn extended(name: &str, services: &Value, replaced: &Value, notes: &mut Notes) -
     }
     let mut service = Value::Null;
     for name in chain.into_iter().rev() {
-        clear(&mut service, &replaced[name]);
+        clear(&mut service, &override_mask[name]);
         merge(&mut service, services[name].clone());
     }
     service
 }
 
-pub(super) fn read(services: &Value, replaced: &Value, system: &mut System) {
+pub(super) fn read(services: &Value, override_mask: &Value, system: &mut System) {
     for (name, _) in services.as_object().into_iter().flatten() {
-        let mut service = extended(name, services, replaced, &mut system.notes);
+        let mut service = resolve_extends(name, services, override_mask, &mut system.notes);
         interpolate(&mut service, &mut system.notes);
         let workload = workload(&printable(name), &service, &mut system.notes);
         let networks = service["networks"].as_object().into_iter().flatten();
@@ -226,7 +231,7 @@ fn list_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
     }
 }
 
-/// A duration such as `1m30s`, in the syntax of a scenario. The default is in seconds.
+/// Converts a duration such as `1m30s` to scenario syntax. `default` is in seconds.
 fn duration(value: &Value, default: u32, name: &str, notes: &mut Notes) -> String {
     let parsed = text(value).and_then(|text| milliseconds(&text));
     if parsed.is_none() && !value.is_null() {
@@ -255,13 +260,13 @@ fn milliseconds(text: &str) -> Option<u64> {
             ("m", 6e4),
             ("h", 3.6e6),
         ];
-        sum += number.parse::<f64>().ok()? * units.iter().find(|(known, _)| *known == unit)?.1;
+        sum += number.parse::<f64>().ok()? * units.iter().find(|(name, _)| *name == unit)?.1;
         rest = tail;
     }
     (!text.is_empty()).then_some(sum.round() as u64)
 }
 
-/// Replaces variables by their defaults. The environment of this process is never read. An empty result is no value.
+/// Replaces variables with their defaults, and an empty result with null. Never reads this process's environment.
 fn interpolate(value: &mut Value, notes: &mut Notes) {
     match value {
         Value::String(text) if text.contains('$') => {
@@ -279,35 +284,35 @@ fn interpolate(value: &mut Value, notes: &mut Notes) {
 }
 
 fn substitute(mut rest: &str, notes: &mut Notes) -> String {
-    // For each open brace, whether its text is kept.
-    let (mut result, mut open) = (String::new(), Vec::new());
-    let mut hidden = 0_usize;
+    // `open_braces` records, for each open brace, whether the text inside it is kept.
+    let (mut result, mut open_braces) = (String::new(), Vec::new());
+    let mut hidden_depth = 0_usize;
     while let Some(letter) = rest.chars().next() {
         rest = &rest[letter.len_utf8()..];
         let is_escape = letter == '$' && rest.starts_with('$');
         if letter == '$' && !is_escape {
-            let inside = rest.strip_prefix('{');
-            let start = inside.unwrap_or(rest);
+            let after_brace = rest.strip_prefix('{');
+            let start = after_brace.unwrap_or(rest);
             let end = start.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
             let (name, tail) = start.split_at(end.unwrap_or(start.len()));
             rest = tail;
-            if inside.is_some() {
+            if after_brace.is_some() {
                 let default = tail.strip_prefix(":-").or(tail.strip_prefix('-'));
-                // Only braces prove that the name is a variable, and not a piece of a password.
+                // Report only `${name}`: a `$name` without braces may be part of a password.
                 if default.is_none() {
                     notes.list("These Compose variables have no default and are treated as empty; import the output of `docker compose config` to fill them in", name);
                 }
-                open.push(default.is_some());
-                hidden += usize::from(default.is_none());
+                open_braces.push(default.is_some());
+                hidden_depth += usize::from(default.is_none());
                 rest = default.unwrap_or(tail);
             }
         } else if letter == '}'
-            && let Some(is_kept) = open.pop()
+            && let Some(is_kept) = open_braces.pop()
         {
-            hidden -= usize::from(!is_kept);
+            hidden_depth -= usize::from(!is_kept);
         } else {
             rest = &rest[usize::from(is_escape)..];
-            result.extend((hidden == 0).then_some(letter));
+            result.extend((hidden_depth == 0).then_some(letter));
         }
     }
     result

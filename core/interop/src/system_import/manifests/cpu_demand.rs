@@ -1,7 +1,7 @@
 //! Turns measured CPU usage into CPU time per request, by the utilisation law: demand = usage / throughput.
 //!
-//! Self time up to a cap is `work` and the rest is `wait`; the cap makes the mean work equal the demand. Demand beyond the self time, such
-//! as garbage collection, is background work.
+//! A handler's self time is split at a cap: the part below becomes `work` (CPU time) and the rest becomes `wait`. The cap is chosen so that the mean
+//! work equals the demand. Demand beyond the self time, such as garbage collection, becomes background work.
 
 use netsplit_base::luck::Distribution;
 use netsplit_base::time::Span;
@@ -11,22 +11,22 @@ use netsplit_model::scenario::Document;
 use netsplit_model::scenario::Provenance::{Assumed, Measured};
 use serde_json::{Value, json};
 
-use super::self_time::{self, Pool, mapped};
+use super::self_time::{self, Pool, map_times};
 use super::system::{System, items};
 use super::top::Usage;
 use crate::system_import::draft::Draft;
 use crate::system_import::fit::scenario::Fit;
 
 /// `kubectl top` prints whole millicores.
-const RESOLUTION: f64 = 0.001;
+const ONE_MILLICORE: f64 = 0.001;
 
 /// The number of requests that are simulated to estimate the wait for the CPU.
-const REQUESTS: f64 = 2000.0;
+const SIMULATED_REQUESTS: f64 = 2000.0;
 
 const BISECTIONS: u32 = 48;
 
 impl System {
-    /// Gives a service its measured CPU time. Returns false, and notes why, if the measurement cannot be used.
+    /// Applies a service's measured CPU usage. If the measurement cannot be used, adds a note and returns false.
     pub(super) fn apply_usage(
         &mut self,
         draft: &mut Draft,
@@ -34,37 +34,39 @@ impl System {
         pool: &Pool,
         usage: Usage,
     ) -> bool {
-        let (traced, node) = (
+        let (traced_node, node) = (
             &fit.graph.nodes[pool.traced],
             &draft.scenario["nodes"][&pool.name],
         );
         let limit = node["cpu"]["limit"].as_f64();
-        let refusal = if node["kind"] != "service" {
+        let skip_reason = if node["kind"] != "service" {
             Some(
                 "CPU is modelled only for services, so the measured CPU usage of these nodes is ignored",
             )
-        } else if traced.limit.is_some() {
+        } else if traced_node.limit.is_some() {
             Some(
                 "The capacity of these services is measured from traces, so their CPU usage is ignored",
             )
         } else if !fit.load.is_measured {
             Some("The traces show no request rate, so the CPU usage of these services is ignored")
-        } else if limit.is_some_and(|limit| usage.cores > (1.0 + RESOLUTION) * limit * usage.pods) {
+        } else if limit
+            .is_some_and(|limit| usage.cores > (1.0 + ONE_MILLICORE) * limit * usage.pods)
+        {
             Some(
                 "These services use more CPU than their limit, so their CPU usage is ignored; exclude sidecars with `kubectl top pods --containers`",
             )
         } else {
             None
         };
-        if let Some(introduction) = refusal {
-            self.notes.list(introduction, &traced.label);
+        if let Some(introduction) = skip_reason {
+            self.notes.list(introduction, &traced_node.label);
             return false;
         }
-        let cores = usage.cores.max(RESOLUTION);
+        let cores = usage.cores.max(ONE_MILLICORE);
         let demand = cores / (pool.rate(fit) * fit.capacity.peak());
         self.provision(draft, &pool.name, usage);
         set_demand(draft, fit, pool, demand);
-        let ceiling = match limit {
+        let capacity_note = match limit {
             Some(limit) => format!(
                 "At its CPU limit, a replica serves {}; the measured pods saturate at {:.1} times the recorded load",
                 Unit::PerSecond.print(limit / demand),
@@ -76,7 +78,7 @@ impl System {
             ),
         };
         self.notes.others.push(format!(
-            "{} uses {:.0}m of CPU, which is {} per request. {ceiling}.",
+            "{} uses {:.0}m of CPU, which is {} per request. {capacity_note}.",
             pool.name,
             1000.0 * cores,
             Unit::Seconds.print(demand)
@@ -84,7 +86,7 @@ impl System {
         true
     }
 
-    /// Gives a service the pods that were running, and enough cores for their usage.
+    /// Sets a service's replica count to the number of measured pods, and gives each enough cores for the measured usage.
     fn provision(&mut self, draft: &mut Draft, name: &str, usage: Usage) {
         let node = &draft.scenario["nodes"][name];
         let bound = |key: &str| node["autoscale"][key].as_f64();
@@ -122,39 +124,40 @@ impl System {
 fn set_demand(draft: &mut Draft, fit: Fit<'_>, pool: &Pool, demand: f64) {
     let node = &draft.scenario["nodes"][&pool.name];
     let times = self_times(node, fit, pool);
-    let mean = |cap: Span| -> f64 {
-        let capped = |self_time: &Distribution| mapped(self_time, &|time| time.min(cap))?.mean();
+    let mean_work = |cap: Span| -> f64 {
+        let capped_mean =
+            |self_time: &Distribution| map_times(self_time, &|time| time.min(cap))?.mean();
         times
             .iter()
-            .filter_map(|(share, self_time)| Some(share * capped(self_time)?))
+            .filter_map(|(share, self_time)| Some(share * capped_mean(self_time)?))
             .sum()
     };
     let (mut low, mut cap) = (Span::ZERO, Span(1 << BISECTIONS));
-    let idle = mean(cap) - demand;
+    let non_cpu_time = mean_work(cap) - demand;
     for _ in 0..BISECTIONS {
         let middle = Span(u64::midpoint(low.0, cap.0));
-        *(if mean(middle) < demand {
+        *(if mean_work(middle) < demand {
             &mut low
         } else {
             &mut cap
         }) = middle;
     }
-    // The traced times include the wait for the CPU, which the model adds again.
+    // The traced times already include waiting for the CPU. Subtract it, because the simulation adds it again.
     let delay = cpu_delay(node, pool.rate(fit), demand).unwrap_or_default();
-    let kept = (1.0 - delay / idle.max(1e-9)).clamp(0.0, 1.0);
+    let wait_scale = (1.0 - delay / non_cpu_time.max(1e-9)).clamp(0.0, 1.0);
     let cap = whole_micros(cap.as_secs()).max(Span(1000));
     self_time::rewrite(draft, &pool.name, Measured, &|self_time| {
-        let wait = |time: Span| whole_micros(kept * (time.as_secs() - cap.as_secs()));
-        mapped(self_time, &|time| time.min(cap)).zip(mapped(self_time, &wait))
+        let wait = |time: Span| whole_micros(wait_scale * (time.as_secs() - cap.as_secs()));
+        map_times(self_time, &|time| time.min(cap)).zip(map_times(self_time, &wait))
     });
-    let background = whole_micros(-idle);
+    let background_work = whole_micros(-non_cpu_time);
     let handlers = draft.scenario["nodes"][&pool.name]["handlers"].as_object_mut();
     let handlers = handlers
-        .filter(|_| background > Span::ZERO)
+        .filter(|_| background_work > Span::ZERO)
         .into_iter()
         .flatten();
     for steps in handlers.filter_map(|(_, steps)| steps.as_array_mut()) {
-        steps.push(json!({ "async": [[{ "work": background.to_string() }]] }));
+        steps.push(json!({ "async": [[{ "work": background_work.to_string() }]] }));
     }
 }
 
@@ -171,23 +174,23 @@ fn self_times(node: &Value, fit: Fit<'_>, pool: &Pool) -> Vec<(f64, Distribution
             .iter()
             .filter(|endpoint| endpoint.node == pool.traced)
     };
-    let visits: usize = endpoints().map(|endpoint| endpoint.visits.len()).sum();
-    let mut open: Vec<_> = endpoints()
+    let visit_count: usize = endpoints().map(|endpoint| endpoint.visits.len()).sum();
+    let mut pending_steps: Vec<_> = endpoints()
         .map(|endpoint| {
             (
-                endpoint.visits.len() as f64 / visits as f64,
+                endpoint.visits.len() as f64 / visit_count as f64,
                 &node["handlers"][&endpoint.id],
             )
         })
         .collect();
     let mut times = Vec::new();
-    while let Some((share, steps)) = open.pop() {
+    while let Some((share, steps)) = pending_steps.pop() {
         for step in items(steps) {
             times.extend(self_time::work_of(step).map(|work| (share, work)));
             let weight = |arm: &Value| arm["weight"].as_f64().unwrap_or(1.0);
             let arms = items(&step["branch"]);
             let total: f64 = arms.iter().map(weight).sum();
-            open.extend(
+            pending_steps.extend(
                 arms.iter()
                     .map(|arm| (share * weight(arm) / total, &arm["do"])),
             );
@@ -196,13 +199,13 @@ fn self_times(node: &Value, fit: Fit<'_>, pool: &Pool) -> Vec<(f64, Distribution
     times
 }
 
-/// The mean time in seconds that sharing and throttling add to a visit, from a simulation of the service's CPU alone.
+/// Estimates the mean delay in seconds that CPU sharing and throttling add to a visit, by simulating only the service's CPU.
 fn cpu_delay(node: &Value, rate: f64, demand: f64) -> Option<f64> {
     let handlers = json!({ "any": [{ "work": whole_micros(demand).to_string() }] });
     let service = json!({ "kind": "service", "replicas": node["replicas"], "concurrency": node["concurrency"], "cpu": node["cpu"], "handlers": handlers });
     let scenario = json!({
         "v": 1,
-        "duration": whole_micros((REQUESTS / rate).clamp(1.0, 3600.0)).to_string(),
+        "duration": whole_micros((SIMULATED_REQUESTS / rate).clamp(1.0, 3600.0)).to_string(),
         "cool_down": "0s",
         "network": { "latency": "0s" },
         "nodes": { "users": { "kind": "client" }, "app": service },

@@ -14,7 +14,7 @@ use crate::system_import::draft::Draft;
 /// Maximum number of replicas of a store.
 const MAX_VOTERS: u64 = 9;
 
-/// The workloads of one cluster.
+/// The workloads of one consensus cluster.
 #[derive(Debug)]
 pub(super) struct Ensemble {
     product: Product,
@@ -25,7 +25,7 @@ pub(super) struct Ensemble {
 }
 
 impl Workload {
-    /// Keeps the words of a consensus member's environment variable, or of its arguments if `key` is empty.
+    /// Records the words in a consensus member's environment variable, or in its arguments if `key` is empty.
     pub(super) fn note_launch(&mut self, key: &str, value: &str) {
         if matches!(self.role, Role::Consensus(_)) {
             let text = format!("{key} {value}").to_ascii_lowercase();
@@ -36,7 +36,7 @@ impl Workload {
         }
     }
 
-    /// True if it is launched with an option whose name ends in `key`, and this value.
+    /// Whether the workload is launched with an option whose name ends in `key` and whose value is `value`.
     fn has_option(&self, key: &str, value: &str) -> bool {
         self.launch_words
             .windows(2)
@@ -50,7 +50,7 @@ impl Workload {
                 .iter()
                 .any(|word| words.contains(&word.as_str()))
         };
-        let is_named = |part| self.id.name.contains(part);
+        let name_contains = |part| self.id.name.contains(part);
         let is_stateful = self.kind == "StatefulSet";
         match product {
             Product::Etcd => {
@@ -74,18 +74,18 @@ impl Workload {
                 if has_any(&["-server", "--server", "-dev"])
                     || self.has_option("server", "true")
                     || is_stateful
-                    || is_named("server") =>
+                    || name_contains("server") =>
             {
                 Some(true)
             }
             Product::Consul => {
-                (self.kind == "DaemonSet" || is_named("client") || is_named("agent"))
+                (self.kind == "DaemonSet" || name_contains("client") || name_contains("agent"))
                     .then_some(false)
             }
         }
     }
 
-    /// The words that may name its peers. The product's name is also its command, so that counts only as part of an address.
+    /// The launch words that may be host names of peers. The product's name is also its command, so it counts only when used as an address.
     fn peer_names(&self, product: Product) -> impl Iterator<Item = &str> {
         let pairs = self.launch_words.windows(2);
         pairs
@@ -99,20 +99,20 @@ impl Workload {
     }
 }
 
-/// A name without its final number.
+/// Strips a trailing number from a name: `etcd-1` becomes `etcd`.
 fn stem(name: &str) -> &str {
     name.trim_end_matches(|letter: char| !letter.is_ascii_alphabetic())
 }
 
-/// Disjoint sets of workloads, as a label for each workload.
+/// A disjoint-set structure that maps each workload to the label of its cluster.
 struct Clusters(BTreeMap<WorkloadId, WorkloadId>);
 
 impl Clusters {
     fn join(&mut self, first: WorkloadId, second: WorkloadId) {
-        let (kept, replaced) = (self.0[&first], self.0[&second]);
-        if kept != replaced {
-            for label in self.0.values_mut().filter(|label| **label == replaced) {
-                *label = kept;
+        let (kept_label, old_label) = (self.0[&first], self.0[&second]);
+        if kept_label != old_label {
+            for label in self.0.values_mut().filter(|label| **label == old_label) {
+                *label = kept_label;
             }
         }
     }
@@ -131,7 +131,7 @@ impl System {
         for product in [Product::Etcd, Product::Consul, Product::ZooKeeper] {
             let mut agents = Vec::new();
             for workloads in self.clusters(product) {
-                let with_vote = |vote| -> Vec<_> {
+                let members_with_vote = |vote| -> Vec<_> {
                     workloads
                         .iter()
                         .copied()
@@ -139,7 +139,7 @@ impl System {
                         .collect()
                 };
                 match [Some(true), None]
-                    .map(with_vote)
+                    .map(members_with_vote)
                     .into_iter()
                     .find(|voters| !voters.is_empty())
                 {
@@ -155,7 +155,8 @@ impl System {
         }
     }
 
-    /// Workloads form a cluster if they name each other. Single instances that name no peer do if only a number tells their names apart.
+    /// Groups workloads that refer to each other into clusters. Single instances with no peers are grouped if their names differ only by a trailing
+    /// number.
     fn clusters(&self, product: Product) -> Vec<Vec<WorkloadId>> {
         let workloads = self.workloads.iter().enumerate();
         let members: Vec<_> = workloads
@@ -166,10 +167,10 @@ impl System {
         let mut clusters = Clusters(members.iter().map(|(id, _)| (*id, *id)).collect());
         for (id, member) in &members {
             let names: BTreeSet<_> = member.peer_names(product).collect();
-            let is_named = |name: &String| names.contains(name.to_ascii_lowercase().as_str());
+            let is_peer_name = |name: &String| names.contains(name.to_ascii_lowercase().as_str());
             let services = self.services.iter().filter(|service| {
                 service.id.is_in(member.id.namespace.as_deref())
-                    && (is_named(&service.id.name) || service.aliases.iter().any(is_named))
+                    && (is_peer_name(&service.id.name) || service.aliases.iter().any(is_peer_name))
             });
             for peer in services.flat_map(|service| &service.workloads) {
                 if clusters.0.contains_key(peer) {
@@ -188,7 +189,7 @@ impl System {
         clusters.groups()
     }
 
-    /// Adds the agents that name no server to the product's cluster, if it has exactly one.
+    /// Adds agents that refer to no server to the product's cluster, provided that there is exactly one cluster.
     fn attach_agents(&mut self, product: Product, agents: Vec<WorkloadId>) {
         let mut ensembles = self
             .ensembles
@@ -212,13 +213,13 @@ impl System {
             .find(|ensemble| ensemble.workloads.contains(&id))
     }
 
-    /// The first workload of a workload's node.
+    /// The first workload of the consensus cluster that `id` belongs to, or `id` itself if it is in no cluster.
     pub(super) fn representative(&self, id: WorkloadId) -> WorkloadId {
         self.ensemble_of(id)
             .map_or(id, |ensemble| ensemble.workloads[0])
     }
 
-    /// The name of a workload's node: for `etcd-1` and `etcd-2`, `etcd`.
+    /// The name of a workload's node. Cluster members share one name: `etcd-1` and `etcd-2` both yield `etcd`.
     pub(super) fn node_label(&self, id: WorkloadId) -> String {
         let Some(Ensemble {
             product, voters, ..
@@ -226,17 +227,17 @@ impl System {
         else {
             return self.label(id);
         };
-        if let [only] = voters[..] {
-            return self.label(only);
+        if let [only_voter] = voters[..] {
+            return self.label(only_voter);
         }
         let stems: BTreeSet<_> = voters
             .iter()
             .map(|id| stem(&self.workloads[*id].id.name))
             .collect();
-        let shared = stems
+        let shared_stem = stems
             .first()
             .filter(|stem| stems.len() == 1 && !stem.is_empty());
-        shared.unwrap_or(&product.name()).to_ascii_lowercase()
+        shared_stem.unwrap_or(&product.name()).to_ascii_lowercase()
     }
 
     /// Adds a store for each cluster, and reports the assumptions.
@@ -250,14 +251,14 @@ impl System {
             let Some(node) = &self.workloads[voters[0]].node else {
                 continue;
             };
-            let declared: u64 = voters
+            let declared_count: u64 = voters
                 .iter()
                 .map(|id| u64::from(self.workloads[*id].count()))
                 .sum();
-            let replicas = declared.min(MAX_VOTERS);
+            let replicas = declared_count.min(MAX_VOTERS);
             let store = json!({ "kind": "store", "replication": replication(*product, replicas) });
             draft.set(&format!("nodes.{node}"), store, Assumed);
-            let provenance = if replicas == declared {
+            let provenance = if replicas == declared_count {
                 Declared
             } else {
                 Assumed
@@ -267,7 +268,7 @@ impl System {
                 json!(replicas),
                 provenance,
             );
-            if replicas < declared {
+            if replicas < declared_count {
                 self.notes.list(
                     "A store has at most 9 replicas, so further members are left out of",
                     node,
@@ -291,22 +292,24 @@ impl System {
     }
 }
 
-/// The product's defaults. The cluster is already running, so it does not wait for its first election.
+/// The product's default replication settings. The cluster starts with a leader, because the real one is already running.
 fn replication(product: Product, replicas: u64) -> Value {
     let source = if product == Product::ZooKeeper {
         Product::Etcd
     } else {
         product
     };
-    let listed = node_defaults()
+    let product_default = node_defaults()
         .into_iter()
         .find(|default| default.product == source.name());
-    let mut value = listed.map(|default| default.value).unwrap_or_default();
+    let mut value = product_default
+        .map(|default| default.value)
+        .unwrap_or_default();
     value["first_leader"] = json!(1);
     if replicas == 1
         && let Some(keys) = value.as_object_mut()
     {
-        // These keys need a follower.
+        // These settings are only valid for a store with at least one follower.
         keys.retain(|key, _| key != "sticky_followers" && key != "announce_commits");
     }
     if product == Product::ZooKeeper {
@@ -377,11 +380,11 @@ mod tests {
         for (replicas, expected) in [(0, ""), (1, "meta=1"), (5, "meta=5"), (40, "meta=9")] {
             let pod =
                 json!({ "spec": { "containers": [{ "image": "confluentinc/cp-zookeeper:7" }] } });
-            let set = json!({
+            let stateful_set = json!({
                 "apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": { "name": "meta" },
                 "spec": { "replicas": replicas, "template": pod },
             });
-            assert_eq!(stores(&set.to_string()), expected);
+            assert_eq!(stores(&stateful_set.to_string()), expected);
         }
     }
 

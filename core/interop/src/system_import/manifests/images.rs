@@ -1,4 +1,4 @@
-//! The role of a workload, by its image and name.
+//! Infers a workload's role from its image and name.
 
 use crate::system_import::slug::slug;
 
@@ -14,7 +14,7 @@ pub(super) enum Role {
     LoadGenerator,
 }
 
-/// A store whose members need a majority.
+/// A consensus store, which needs a majority of its members to be available.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Product {
     Etcd,
@@ -31,13 +31,13 @@ impl Product {
         }
     }
 
-    /// The product of a name such as `cp-zookeeper` or `etcd2`, but not of a tool such as `consul-template`.
-    fn named(name: &str) -> Option<Self> {
+    /// Recognises the product in a name such as `cp-zookeeper` or `etcd2`. Related tools such as `consul-template` do not match.
+    fn from_name(name: &str) -> Option<Self> {
         let name = name.to_ascii_lowercase();
         let mut words = name
             .split(|letter: char| !letter.is_ascii_alphabetic())
             .filter(|word| {
-                !word.is_empty() && !EDITIONS.split(' ').any(|edition| edition == *word)
+                !word.is_empty() && !EDITION_WORDS.split(' ').any(|edition| edition == *word)
             });
         let word = words.next().filter(|_| words.next().is_none())?;
         [Self::Etcd, Self::Consul, Self::ZooKeeper]
@@ -47,7 +47,7 @@ impl Product {
 }
 
 /// Words that may accompany the name of a [`Product`].
-const EDITIONS: &str = "cp docker kubernetes mirrored coreos bitnami apache enterprise fips server cluster node alpine amd arm";
+const EDITION_WORDS: &str = "cp docker kubernetes mirrored coreos bitnami apache enterprise fips server cluster node alpine amd arm";
 
 /// Keywords that identify a role. The first match wins: `redis-exporter` is telemetry, and `mongo-express` is a service.
 const ROLE_KEYWORDS: [(Role, &str); 6] = [
@@ -76,8 +76,8 @@ const ROLE_KEYWORDS: [(Role, &str); 6] = [
     ),
 ];
 
-/// Words in the names and images of containers that accompany an application.
-const SIDECARS: &str = "istio-proxy proxyv2 linkerd-proxy envoy sidecar cloud-sql-proxy cloudsql-proxy daprd vault-agent";
+/// Keywords that identify a sidecar container by its name or image.
+const SIDECAR_KEYWORDS: &str = "istio-proxy proxyv2 linkerd-proxy envoy sidecar cloud-sql-proxy cloudsql-proxy daprd vault-agent";
 
 fn has_any(name: &str, words: &str) -> bool {
     let name = format!("-{}-", slug(name));
@@ -89,10 +89,11 @@ fn role_by_keyword(name: &str) -> Option<Role> {
     entry.map(|(role, _)| *role)
 }
 
-/// The image's own name decides, or else the workload's. The publisher and the tag do not count.
+/// Infers the role from the image's base name, or else from the workload's name. The tag is ignored, and the publisher matters only for generic image
+/// names.
 pub(super) fn role(image: &str, name: &str) -> Role {
     let image_name = base_name(image);
-    if let Some(product) = Product::named(image_name).or_else(|| Product::named(name)) {
+    if let Some(product) = Product::from_name(image_name).or_else(|| Product::from_name(name)) {
         return Role::Consensus(product);
     }
     let by_publisher = || match image_name {
@@ -110,7 +111,7 @@ fn base_name(image: &str) -> &str {
 }
 
 pub(super) fn is_sidecar(image: &str, name: &str) -> bool {
-    has_any(name, SIDECARS)
-        || has_any(base_name(image), SIDECARS)
+    has_any(name, SIDECAR_KEYWORDS)
+        || has_any(base_name(image), SIDECAR_KEYWORDS)
         || role(image, name) == Role::Telemetry
 }

@@ -1,4 +1,4 @@
-//! Istio's policies on the calls of a scenario.
+//! Applies Istio policies to the calls of a scenario.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,25 +19,29 @@ impl System {
         self.check_mesh();
         let import = match config_import::import_mesh(&json!(self.mesh).to_string()) {
             Ok(import) if !import.policies.is_empty() => import,
-            failed => {
-                let cause = match failed {
-                    Ok(empty) => empty.notes.into_iter().next(),
+            result => {
+                let cause = match result {
+                    Ok(empty_import) => empty_import.notes.into_iter().next(),
                     Err(refusal) => Some(refusal.to_string()),
                 };
                 let note = cause.map(|cause| format!("No Istio policy was imported: {cause}"));
                 return self.notes.others.extend(note);
             }
         };
-        let mut used = BTreeSet::new();
+        let mut used_policies = BTreeSet::new();
         for (from, to) in calls {
             let names = self.policies_of(&import.policies, from, to);
             let is_default = |name: &&&String| !name.contains(':') || name.contains(":default");
             if let Some(name) = names.iter().find(is_default).or(names.first()) {
                 self.set_policy(draft, &format!("{from}->{to}"), &import.policies[*name]);
-                used.insert(*name);
+                used_policies.insert(*name);
             }
         }
-        for name in import.policies.keys().filter(|name| !used.contains(name)) {
+        for name in import
+            .policies
+            .keys()
+            .filter(|name| !used_policies.contains(name))
+        {
             let introduction = "These Istio policies are not simulated, because no call targets their host or because another route takes precedence";
             self.notes.list(introduction, name);
         }
@@ -45,20 +49,22 @@ impl System {
         self.notes.others.extend(notes);
     }
 
-    /// Sets a declared policy. A traced timeout stays, and so does a traced retry unless the mesh retries errors too.
+    /// Applies an Istio policy to a call. A timeout inferred from traces takes precedence. So does an inferred retry policy, unless Istio also retries
+    /// errors.
     fn set_policy(&mut self, draft: &mut Draft, call: &str, policy: &Value) {
-        let (path, traced) = (
+        let (path, traced_policy) = (
             format!("calls.{call}"),
             draft.scenario["calls"][call].clone(),
         );
-        if traced.is_null() {
+        if traced_policy.is_null() {
             return draft.set(&path, policy.clone(), Declared);
         }
         let retry = &policy["retry"];
-        let retries_errors = retry["attempts"].as_u64() >= traced["retry"]["attempts"].as_u64()
+        let retries_errors = retry["attempts"].as_u64()
+            >= traced_policy["retry"]["attempts"].as_u64()
             && (retry["on"].is_null() || items(&retry["on"]).contains(&json!("error")));
         for (key, value) in policy.as_object().into_iter().flatten() {
-            if traced[key].is_null() || key == "retry" && retries_errors {
+            if traced_policy[key].is_null() || key == "retry" && retries_errors {
                 draft.set(&format!("{path}.{key}"), value.clone(), Declared);
             } else {
                 let introduction = "These policies are taken from the traces instead of from Istio";
@@ -67,7 +73,7 @@ impl System {
         }
     }
 
-    /// The names of the policies for a call: the caller's own, or else those for all callers.
+    /// The names of the policies that apply to a call. Caller-specific policies take precedence over policies for all callers.
     fn policies_of<'a>(
         &self,
         policies: &'a BTreeMap<String, Value>,
@@ -75,9 +81,9 @@ impl System {
         to: &str,
     ) -> Vec<&'a String> {
         let is_callee = |id: &usize| self.workloads[*id].node.as_deref() == Some(to);
-        let selects = |service: &&Service| service.workloads.iter().any(is_callee);
+        let selects_callee = |service: &&Service| service.workloads.iter().any(is_callee);
         let mut hosts = Vec::new();
-        for Service { id, .. } in self.services.iter().filter(selects) {
+        for Service { id, .. } in self.services.iter().filter(selects_callee) {
             let namespace = id.namespace.as_deref().unwrap_or("default");
             hosts.extend([id.name.clone(), format!("{}.{namespace}", id.name)]);
         }
@@ -108,7 +114,7 @@ impl System {
             .unwrap_or_default()
     }
 
-    /// Reports competing rules, and the routing that the scenario does not express.
+    /// Reports conflicting rules, and any routing that the scenario cannot express.
     fn check_mesh(&mut self) {
         let mut owners = BTreeMap::new();
         for resource in &self.mesh {
@@ -116,12 +122,12 @@ impl System {
             let hosts = items(&spec["hosts"]).iter().chain([&spec["host"]]);
             let is_scoped = spec["gateways"].is_array() || spec["workloadSelector"].is_object();
             for host in hosts.filter_map(Value::as_str).filter(|_| !is_scoped) {
-                if let Some(first) =
+                if let Some(first_name) =
                     owners.insert((kind, id.namespace.clone(), host), id.name.clone())
                 {
-                    let (second, host) = (&id.name, printable(host));
+                    let (second_name, host) = (&id.name, printable(host));
                     self.notes.mistake(&format!(
-                        "{kind} {first} and {kind} {second} both configure the host {host}"
+                        "{kind} {first_name} and {kind} {second_name} both configure the host {host}"
                     ));
                 }
             }
@@ -137,10 +143,10 @@ impl System {
                 let destinations = items(&route["route"]);
                 if destinations.len() > 1 {
                     let weights = destinations.iter().map(|route| {
-                        let to = &route["destination"];
-                        let name = to["subset"]
+                        let destination = &route["destination"];
+                        let name = destination["subset"]
                             .as_str()
-                            .or(to["host"].as_str())
+                            .or(destination["host"].as_str())
                             .unwrap_or_default();
                         format!(
                             "{} {} %",

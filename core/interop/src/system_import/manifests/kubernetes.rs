@@ -1,4 +1,4 @@
-//! Kubernetes resources to workloads and Services.
+//! Converts Kubernetes resources into workloads and Services.
 
 use std::collections::BTreeMap;
 
@@ -9,23 +9,23 @@ use super::system::{
 };
 use super::{autoscaler, lag, pod};
 
-const WORKLOADS: &str = "Deployment StatefulSet DaemonSet Rollout ReplicaSet ReplicationController DeploymentConfig Pod";
+const WORKLOAD_KINDS: &str = "Deployment StatefulSet DaemonSet Rollout ReplicaSet ReplicationController DeploymentConfig Pod";
 
 /// Kinds that do not affect requests, or that are read on demand.
-const PASSIVE: &str = "Namespace ConfigMap Secret ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding PersistentVolume \
+const PASSIVE_KINDS: &str = "Namespace ConfigMap Secret ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding PersistentVolume \
     PersistentVolumeClaim StorageClass CustomResourceDefinition Gateway Ingress Endpoints EndpointSlice LimitRange";
 
-const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
-const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
+const POD_NAME_LABEL: &str = "statefulset.kubernetes.io/pod-name";
+const POD_INDEX_LABEL: &str = "apps.kubernetes.io/pod-index";
 
 pub(super) fn kind(resource: &Value) -> &str {
     resource["kind"].as_str().unwrap_or_default()
 }
 
-fn is_any(resource: &Value, kinds: &str) -> bool {
+fn has_kind(resource: &Value, kinds: &str) -> bool {
     kinds
         .split_whitespace()
-        .any(|listed| listed == kind(resource))
+        .any(|candidate| candidate == kind(resource))
 }
 
 pub(super) fn identity(resource: &Value) -> Identity {
@@ -36,22 +36,22 @@ pub(super) fn identity(resource: &Value) -> Identity {
     }
 }
 
-/// The resource of a kind and name that `user` can refer to.
+/// Finds the resource with the given kind and name in the namespace of `referrer`.
 pub(super) fn find<'a>(
     manifests: &[&'a Value],
-    wanted: &str,
+    target_kind: &str,
     name: &Value,
-    user: &Identity,
+    referrer: &Identity,
 ) -> Option<&'a Value> {
     manifests.iter().copied().find(|resource| {
-        kind(resource) == wanted
+        kind(resource) == target_kind
             && resource["metadata"]["name"] == *name
-            && identity(resource).is_in(user.namespace.as_deref())
+            && identity(resource).is_in(referrer.namespace.as_deref())
     })
 }
 
 pub(super) fn read(resources: &[Value], system: &mut System) {
-    let (hooks, manifests): (Vec<_>, Vec<_>) = distinct(resources, system)
+    let (hooks, manifests): (Vec<_>, Vec<_>) = deduplicate(resources, system)
         .into_iter()
         .partition(|resource| is_transient_hook(resource));
     for hook in hooks {
@@ -63,13 +63,13 @@ pub(super) fn read(resources: &[Value], system: &mut System) {
         .iter()
         .filter(|resource| kind(resource) == "Rollout");
     let templates: Vec<_> = rollouts
-        .filter_map(|rollout| referenced(&manifests, rollout))
+        .filter_map(|rollout| referenced_deployment(&manifests, rollout))
         .collect();
     for resource in manifests.iter().copied() {
         let group = resource["apiVersion"].as_str().unwrap_or_default();
-        if is_any(resource, WORKLOADS) {
-            // A listing of a cluster also has the ReplicaSets and Pods of each Deployment.
-            let is_owned = is_any(resource, "Pod ReplicaSet ReplicationController")
+        if has_kind(resource, WORKLOAD_KINDS) {
+            // `kubectl get` output also lists the ReplicaSets and Pods that each Deployment owns; skip those.
+            let is_owned = has_kind(resource, "Pod ReplicaSet ReplicationController")
                 && !items(&resource["metadata"]["ownerReferences"]).is_empty();
             if !is_owned && !templates.contains(&resource) {
                 specs.extend(
@@ -79,16 +79,17 @@ pub(super) fn read(resources: &[Value], system: &mut System) {
         } else if kind(resource) == "Service" && group == "v1" {
             services.push(resource);
         } else if kind(resource) == "HorizontalPodAutoscaler" {
-            // A listing of a cluster also has the autoscaler of each ScaledObject.
+            // `kubectl get` output also lists the autoscaler that KEDA creates for each ScaledObject; skip it.
             let owner = &resource["metadata"]["ownerReferences"][0]["name"];
             if find(&manifests, "ScaledObject", owner, &identity(resource)).is_none() {
                 autoscalers.push(resource.clone());
             }
         } else if kind(resource) == "ScaledObject" {
             autoscalers.push(lag::autoscaler(resource, &mut system.notes));
-        } else if is_any(resource, "VirtualService DestinationRule") && group.contains("istio.io") {
+        } else if has_kind(resource, "VirtualService DestinationRule") && group.contains("istio.io")
+        {
             system.mesh.push(resource.clone());
-        } else if !is_any(resource, PASSIVE) {
+        } else if !has_kind(resource, PASSIVE_KINDS) {
             let name = printable(kind(resource));
             system
                 .notes
@@ -113,28 +114,30 @@ fn is_transient_hook(resource: &Value) -> bool {
     })
 }
 
-/// The resources, each in its last version, as `kubectl apply` leaves them.
-fn distinct<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value> {
-    let (mut latest, mut indices) = (Vec::new(), BTreeMap::new());
+/// Keeps only the last definition of each resource, as `kubectl apply` does.
+fn deduplicate<'a>(resources: &'a [Value], system: &mut System) -> Vec<&'a Value> {
+    let (mut latest_versions, mut indices) = (Vec::new(), BTreeMap::new());
     for resource in resources {
         let (kind, id) = (kind(resource), identity(resource));
-        let index = *indices.entry((kind, id.clone())).or_insert(latest.len());
-        if index == latest.len() {
-            latest.push(resource);
+        let index = *indices
+            .entry((kind, id.clone()))
+            .or_insert(latest_versions.len());
+        if index == latest_versions.len() {
+            latest_versions.push(resource);
             continue;
         }
-        latest[index] = resource;
-        if kind == "ConfigMap" || id.name != "unnamed" && !is_any(resource, PASSIVE) {
+        latest_versions[index] = resource;
+        if kind == "ConfigMap" || id.name != "unnamed" && !has_kind(resource, PASSIVE_KINDS) {
             let (kind, name) = (printable(kind), id.name);
             let sentence = format!("{kind} {name} is defined twice; the last definition is used");
             system.notes.mistake(&sentence);
         }
     }
-    latest
+    latest_versions
 }
 
 /// The Deployment from which an Argo Rollout takes its pod template.
-fn referenced<'a>(manifests: &[&'a Value], rollout: &Value) -> Option<&'a Value> {
+fn referenced_deployment<'a>(manifests: &[&'a Value], rollout: &Value) -> Option<&'a Value> {
     let name = rollout["spec"]["workloadRef"].get("name")?;
     find(manifests, "Deployment", name, &identity(rollout))
 }
@@ -143,7 +146,7 @@ fn add_workload(resource: &Value, manifests: &[&Value], system: &mut System) -> 
     let (id, kind, spec) = (identity(resource), kind(resource), &resource["spec"]);
     let template = match kind {
         "Pod" => resource,
-        _ => &referenced(manifests, resource).unwrap_or(resource)["spec"]["template"],
+        _ => &referenced_deployment(manifests, resource).unwrap_or(resource)["spec"]["template"],
     };
     let name = id.name.clone();
     if items(&template["spec"]["containers"]).is_empty() {
@@ -199,12 +202,12 @@ fn add_service(resource: &Value, manifests: &[&Value], system: &mut System) {
     } else if workloads.is_empty() {
         let sentence = format!("Service {} selects no workload in these files", id.name);
         system.notes.mistake(&sentence);
-    } else if selector.contains_key(POD_NAME) || selector.contains_key(POD_INDEX) {
+    } else if selector.contains_key(POD_NAME_LABEL) || selector.contains_key(POD_INDEX_LABEL) {
         let introduction = "These Services select one pod of a StatefulSet, but simulated calls reach all of its pods";
         system.notes.list(introduction, &id.name);
     }
     let is_gateway = |resource: &&&Value| {
-        is_any(resource, "Ingress HTTPRoute") || resource["spec"]["gateways"].is_array()
+        has_kind(resource, "Ingress HTTPRoute") || resource["spec"]["gateways"].is_array()
     };
     let is_routed =
         (manifests.iter().filter(is_gateway)).any(|gateway| mentions(&gateway["spec"], &id.name));
@@ -230,10 +233,10 @@ fn has_label(workload: &Workload, key: &str, value: &str) -> bool {
             .is_some_and(|index| index < workload.bounds().map_or(workload.count(), |(_, max)| max))
     };
     match (workload.kind.as_str(), key) {
-        ("StatefulSet", POD_NAME) => value
+        ("StatefulSet", POD_NAME_LABEL) => value
             .rsplit_once('-')
             .is_some_and(|(name, ordinal)| name == workload.id.name && is_ordinal(ordinal)),
-        ("StatefulSet", POD_INDEX) => is_ordinal(value),
+        ("StatefulSet", POD_INDEX_LABEL) => is_ordinal(value),
         ("DeploymentConfig", "deploymentconfig") => value == workload.id.name,
         ("StatefulSet" | "DaemonSet", "controller-revision-hash")
         | ("Deployment", "pod-template-hash")

@@ -12,7 +12,7 @@ use crate::system_import::fit::scenario::Fit;
 use crate::system_import::traces::{self, Names};
 
 /// Labels that name an application.
-const LABELS: [&str; 6] = [
+const APP_LABELS: [&str; 6] = [
     "app",
     "app.kubernetes.io/name",
     "service.istio.io/canonical-name",
@@ -21,7 +21,7 @@ const LABELS: [&str; 6] = [
     "service",
 ];
 
-/// A name without case, punctuation and a final `service`.
+/// Normalises a name for fuzzy matching: lower case, without punctuation or a trailing `service` or `svc`.
 fn stem(name: &str) -> String {
     let letters = name.chars().filter(char::is_ascii_alphanumeric);
     let name = letters.collect::<String>().to_ascii_lowercase();
@@ -39,25 +39,25 @@ impl System {
             .filter(|(_, node)| draft.scenario["nodes"].get(&node.id).is_some())
             .map(|(id, node)| (id, node, Vec::new()))
             .collect();
-        // Exact names go first, so that a similar name cannot take their workload.
+        // Match exact names first, so that a fuzzy match cannot claim another service's workload.
         for is_exact in [true, false] {
-            for (_, node, matched) in nodes
+            for (_, node, matched_workloads) in nodes
                 .iter_mut()
                 .filter(|(_, _, workloads)| workloads.is_empty())
             {
-                *matched = self.find(node, is_exact);
-                for id in matched {
+                *matched_workloads = self.find(node, is_exact);
+                for id in matched_workloads {
                     self.workloads[*id].node = Some(node.id.clone());
                 }
             }
         }
         let mut pools = self.add_traced_splits(draft, fit, names);
-        for (traced, node, matched) in nodes {
-            if matched.is_empty() {
+        for (traced, node, matched_workloads) in nodes {
+            if matched_workloads.is_empty() {
                 let introduction = "These services and dependencies appear in the traces but match no workload in the manifests";
                 self.notes.list(introduction, &node.label);
             } else if !pools.iter().any(|pool| pool.traced == traced) {
-                self.attach(draft, node, &matched);
+                self.attach(draft, node, &matched_workloads);
                 let (name, share) = (node.id.clone(), 1.0);
                 pools.push(Pool {
                     name,
@@ -111,26 +111,26 @@ impl System {
             let introduction = "These consensus stores keep the behaviour that the traces show, so their elections and their need for a majority are not modelled";
             return self.notes.list(introduction, &node.label);
         }
-        let fitted = &draft.scenario["nodes"][&node.id];
-        if fitted["kind"] != "service" {
+        let fitted_node = &draft.scenario["nodes"][&node.id];
+        if fitted_node["kind"] != "service" {
             return self.notes.list(STORE_SETTINGS, &node.label);
         }
-        let traced = fitted["replicas"].clone();
+        let traced_replicas = fitted_node["replicas"].clone();
         self.declare(draft, &node.id, workloads, node.limit.is_some());
-        if node.instances > 0 && draft.scenario["nodes"][&node.id]["replicas"] != traced {
+        if node.instances > 0 && draft.scenario["nodes"][&node.id]["replicas"] != traced_replicas {
             let introduction = "The traces and the manifests disagree on the replica count of these services, so the count in the manifests is used";
             self.notes.list(introduction, &node.label);
         }
     }
 
-    /// The free workloads of a traced node, by the most reliable name that matches.
+    /// Finds the unassigned workloads that match a traced node, trying the most reliable kind of name first.
     fn find(&self, node: &Node, is_exact: bool) -> Vec<WorkloadId> {
         let label = node
             .label
             .strip_prefix("unknown_service:")
             .unwrap_or(&node.label);
         let mut parts = label.split(['.', ':', '/']);
-        let short = (parts.next().unwrap_or_default(), parts.next());
+        let name_and_namespace = (parts.next().unwrap_or_default(), parts.next());
         let is_traced = node.role == traces::Role::Service && node.instances > 0;
         let host = node
             .address
@@ -139,44 +139,44 @@ impl System {
             .unwrap_or_default();
         let is_store =
             |id: &WorkloadId| matches!(self.workloads[*id].role, Role::Database | Role::Cache);
-        let is_free = |id: &WorkloadId| {
+        let is_available = |id: &WorkloadId| {
             let workload = &self.workloads[*id];
-            let is_similar = workload.role == Role::Service || !is_traced;
-            workload.node.is_none() && workload.count() > 0 && (is_exact || is_similar)
+            let allows_fuzzy_match = workload.role == Role::Service || !is_traced;
+            workload.node.is_none() && workload.count() > 0 && (is_exact || allows_fuzzy_match)
         };
-        let names = [(host, None), (label, None), short].into_iter();
+        let names = [(host, None), (label, None), name_and_namespace].into_iter();
         for (name, namespace) in names.filter(|(name, _)| !name.is_empty()) {
-            let is_same = |other: &String| other == name || !is_exact && stem(other) == stem(name);
-            let having = |test: &dyn Fn(&Workload) -> bool| -> Vec<_> {
+            let is_match = |other: &String| other == name || !is_exact && stem(other) == stem(name);
+            let workloads_where = |predicate: &dyn Fn(&Workload) -> bool| -> Vec<_> {
                 (0..self.workloads.len())
-                    .filter(|id| test(&self.workloads[*id]))
+                    .filter(|id| predicate(&self.workloads[*id]))
                     .collect()
             };
-            let services = self
-                .services
-                .iter()
-                .filter(|service| is_same(&service.id.name) || service.aliases.iter().any(is_same));
-            let selected: BTreeSet<_> = services
+            let services = self.services.iter().filter(|service| {
+                is_match(&service.id.name) || service.aliases.iter().any(is_match)
+            });
+            let selected_workloads: BTreeSet<_> = services
                 .flat_map(|service| service.workloads.iter().copied())
                 .collect();
             let by_name = [
-                having(&|workload| workload.traced_as.iter().any(is_same)),
-                selected.into_iter().collect(),
-                having(&|workload| is_same(&workload.id.name)),
+                workloads_where(&|workload| workload.traced_as.iter().any(is_match)),
+                selected_workloads.into_iter().collect(),
+                workloads_where(&|workload| is_match(&workload.id.name)),
             ];
-            let by_label =
-                LABELS.map(|key| having(&|workload| workload.labels.get(key).is_some_and(is_same)));
+            let by_label = APP_LABELS.map(|key| {
+                workloads_where(&|workload| workload.labels.get(key).is_some_and(is_match))
+            });
             for mut candidates in by_name.into_iter().chain(by_label) {
-                // An address without a host is the name of a database, which an application may share.
-                candidates.retain(|id| is_free(id) && (name != host || is_store(id)));
-                // The traces may come from another namespace than the manifests name.
+                // Match `host` only against stores: it may really be a database name, and an application may have the same name.
+                candidates.retain(|id| is_available(id) && (name != host || is_store(id)));
+                // Prefer the traced namespace, but accept another, because the traces and manifests may come from different namespaces.
                 let namespace_of = |id: &WorkloadId| self.workloads[*id].id.namespace.as_deref();
-                let best = candidates
+                let best_candidate = candidates
                     .iter()
                     .find(|id| namespace_of(id) == namespace)
                     .or(candidates.first());
-                if let Some(best) = best.map(namespace_of) {
-                    candidates.retain(|id| self.workloads[*id].id.is_in(best));
+                if let Some(best_namespace) = best_candidate.map(namespace_of) {
+                    candidates.retain(|id| self.workloads[*id].id.is_in(best_namespace));
                     return candidates;
                 }
             }

@@ -11,7 +11,7 @@
 //! | [`top`], [`cpu_demand`] | read measured CPU usage, and turn it into CPU time per request |
 //! | [`istio`], [`subsets`], [`traced_splits`] | call policies and traffic splits |
 //!
-//! Environments and arguments are only searched for names. Secrets are dropped when they are read.
+//! Environment variables and arguments are only searched for host and service names. The contents of Secrets are discarded on reading.
 
 mod addresses;
 mod autoscaler;

@@ -1,4 +1,4 @@
-//! A pod template and an update strategy as the settings of a service.
+//! Converts a pod template and an update strategy into the settings of a service.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub(super) fn cores(quantity: &Value) -> Option<f64> {
     cores.is_finite().then_some(cores)
 }
 
-/// Sets the CPU of a workload. A quantity of 0 means none.
+/// Sets a workload's CPU request and limit. A quantity of 0 counts as unset.
 pub(super) fn set_cpu(request: &Value, limit: &Value, workload: &mut Workload, notes: &mut Notes) {
     for (field, quantity) in [("request", request), ("limit", limit)] {
         match cores(quantity) {
@@ -33,22 +33,22 @@ pub(super) fn set_cpu(request: &Value, limit: &Value, workload: &mut Workload, n
     }
 }
 
-/// Reads the `spec` of a pod, which has a container. The main container stands for the pod.
+/// Reads a pod's `spec`, which must have at least one container. Only the main container is modelled.
 pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, notes: &mut Notes) {
     let (containers, name) = (items(&pod["containers"]), workload.id.name.clone());
     let field = |container: &Value, key: &str| text(&container[key]).unwrap_or_default();
     let is_main = |container: &&Value| {
         !images::is_sidecar(&field(container, "image"), &field(container, "name"))
     };
-    let named = containers
+    let same_name_container = containers
         .iter()
         .find(|container| container["name"] == name);
-    let main = named
+    let main_container = same_name_container
         .or_else(|| containers.iter().find(is_main))
         .unwrap_or(&containers[0]);
-    workload.role = images::role(&field(main, "image"), &name);
-    resources::read(pod, main, manifests, workload, notes);
-    if !main["resources"]["limits"]["memory"].is_null() {
+    workload.role = images::role(&field(main_container, "image"), &name);
+    resources::read(pod, main_container, manifests, workload, notes);
+    if !main_container["resources"]["limits"]["memory"].is_null() {
         notes.list(MEMORY_LIMITS, &name);
     }
     if pod["topologySpreadConstraints"].is_array() || pod["affinity"]["podAntiAffinity"].is_object()
@@ -69,14 +69,14 @@ pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, n
         ("readiness", "readinessProbe"),
         ("liveness", "livenessProbe"),
     ] {
-        if main[key].is_object() {
+        if main_container[key].is_object() {
             workload
                 .settings
-                .insert(field, probe(&main[key], field == "startup"));
+                .insert(field, probe(&main_container[key], field == "startup"));
             notes.list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
         }
     }
-    // A boot time that is set later must not bring a startup probe with it.
+    // Disable the startup probe explicitly, so that setting a boot time later does not enable one.
     workload
         .settings
         .entry("startup")
@@ -84,8 +84,8 @@ pub(super) fn read(pod: &Value, manifests: &[&Value], workload: &mut Workload, n
     workload.settings.insert("remove_exited", json!(true));
     let grace = whole_number(&pod["terminationGracePeriodSeconds"]).unwrap_or(30);
     let mut shutdown = json!({ "grace": format!("{grace}s") });
-    let hook = &main["lifecycle"]["preStop"];
-    if let Some(delay) = sleep(hook) {
+    let hook = &main_container["lifecycle"]["preStop"];
+    if let Some(delay) = pre_stop_delay(hook) {
         if delay > f64::from(grace) {
             notes.mistake(&format!("the preStop hook of {name} sleeps for {delay} s, but the pod is killed after {grace} s"));
         }
@@ -105,18 +105,18 @@ fn environment(
     manifests: &[&Value],
     workload: &Workload,
 ) -> BTreeMap<String, String> {
-    let data = |reference: &Value| {
+    let config_map_data = |reference: &Value| {
         Some(&find(manifests, "ConfigMap", reference.get("name")?, &workload.id)?["data"])
     };
     let maps = items(&container["envFrom"])
         .iter()
-        .filter_map(|source| data(&source["configMapRef"]));
+        .filter_map(|source| config_map_data(&source["configMapRef"]));
     let mut variables: BTreeMap<_, _> = maps.flat_map(pairs).collect();
     for variable in items(&container["env"]) {
         let source = &variable["valueFrom"];
         let from_map = || {
             let reference = &source["configMapKeyRef"];
-            text(&data(reference)?[reference["key"].as_str()?])
+            text(&config_map_data(reference)?[reference["key"].as_str()?])
         };
         let from_label = || {
             let key = source["fieldRef"]["fieldPath"]
@@ -132,8 +132,8 @@ fn environment(
     variables
 }
 
-/// A probe. Omitted fields and zeros have the same defaults as in a scenario.
-fn probe(declared: &Value, is_startup: bool) -> Value {
+/// Converts a Kubernetes probe. Omitted and zero fields are left unset, because the scenario has the same defaults.
+fn probe(spec: &Value, is_startup: bool) -> Value {
     let mut probe = json!({});
     for (field, key) in [
         ("delay", "initialDelaySeconds"),
@@ -142,8 +142,8 @@ fn probe(declared: &Value, is_startup: bool) -> Value {
         ("failures", "failureThreshold"),
         ("successes", "successThreshold"),
     ] {
-        let applies = !is_startup || !matches!(field, "timeout" | "successes");
-        match whole_number(&declared[key]).filter(|number| applies && *number > 0) {
+        let is_applicable = !is_startup || !matches!(field, "timeout" | "successes");
+        match whole_number(&spec[key]).filter(|number| is_applicable && *number > 0) {
             Some(seconds) if key.ends_with("Seconds") => {
                 probe[field] = json!(format!("{seconds}s"));
             }
@@ -151,7 +151,7 @@ fn probe(declared: &Value, is_startup: bool) -> Value {
             None => {}
         }
     }
-    if !is_startup && (declared["tcpSocket"].is_object() || is_local_command(&declared["exec"])) {
+    if !is_startup && (spec["tcpSocket"].is_object() || is_local_command(&spec["exec"])) {
         probe["check"] = json!("tcp");
     }
     probe
@@ -165,8 +165,8 @@ fn is_local_command(exec: &Value) -> bool {
 }
 
 /// The seconds for which a hook sleeps while the application still accepts requests.
-fn sleep(hook: &Value) -> Option<f64> {
-    const ENDS: [&str; 8] = [
+fn pre_stop_delay(hook: &Value) -> Option<f64> {
+    const STOP_OR_LOOP_WORDS: [&str; 8] = [
         "kill",
         "pkill",
         "killall",
@@ -188,7 +188,7 @@ fn sleep(hook: &Value) -> Option<f64> {
                 .split([' ', ';', '&', '\n'])
                 .filter(|word| !word.is_empty());
             let words = words.filter_map(|word| word.rsplit('/').next());
-            let mut words = words.take_while(|word| !ENDS.contains(word));
+            let mut words = words.take_while(|word| !STOP_OR_LOOP_WORDS.contains(word));
             words.find(|word| *word == "sleep")?;
             let time = words.next()?;
             let unit = if time.ends_with('m') { 60.0 } else { 1.0 };
@@ -201,15 +201,15 @@ fn sleep(hook: &Value) -> Option<f64> {
 pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     let strategy = spec.get("updateStrategy").unwrap_or(&spec["strategy"]);
     let (name, replicas) = (&workload.id.name, f64::from(workload.count()));
-    let count = |value: &Value, round: fn(f64) -> f64| {
+    let pod_count = |value: &Value, round: fn(f64) -> f64| {
         let percent = value
             .as_str()
             .and_then(|text| text.strip_suffix('%')?.parse::<f64>().ok());
         whole_number(value).or(percent.map(|percent| round(replicas * percent / 100.0) as u32))
     };
     let limits = strategy.get("canary").unwrap_or(&strategy["rollingUpdate"]);
-    let mut surge = count(&limits["maxSurge"], f64::ceil);
-    let mut unavailable = count(&limits["maxUnavailable"], f64::floor);
+    let mut surge = pod_count(&limits["maxSurge"], f64::ceil);
+    let mut unavailable = pod_count(&limits["maxUnavailable"], f64::floor);
     match workload.kind.as_str() {
         "Pod" | "ReplicaSet" | "ReplicationController" => return,
         _ if strategy["type"] == "OnDelete" => {
@@ -266,7 +266,7 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     workload.settings.insert("rollout", rollout);
 }
 
-/// Under an autoscaler, a percentage refers to the replicas at the time of the rollout.
+/// Keeps `maxSurge` and `maxUnavailable` as percentages, because an autoscaler may change the replica count before the rollout.
 fn keep_percentages(limits: &Value, rollout: &mut Value) {
     for (field, key) in [
         ("max_surge", "maxSurge"),

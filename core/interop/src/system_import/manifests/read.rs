@@ -10,8 +10,8 @@ use crate::system_import::Refusal;
 use crate::system_import::traces::read_error;
 use netsplit_formats::internal::yaml;
 
-/// The number of bytes that decide between traces and manifests.
-const PEEK: u64 = 65_536;
+/// The number of leading bytes that are inspected to distinguish traces from manifests.
+const PEEK_BYTES: u64 = 65_536;
 
 /// Maximum size of a manifest. `kubectl get -o json` prints about 20 KB for each workload.
 const MAX_BYTES: u64 = 20_000_000;
@@ -22,7 +22,7 @@ const MAX_RESOURCES: usize = 20_000;
 /// Maximum number of workloads.
 const MAX_WORKLOADS: usize = 1000;
 
-const UNRELATED: &str = "expected traces (OTLP, Jaeger or Zipkin v2 JSON), Kubernetes resources with `apiVersion` and `kind`, or a Compose file with `services`; found none of these";
+const UNRELATED_FILE_MESSAGE: &str = "expected traces (OTLP, Jaeger or Zipkin v2 JSON), Kubernetes resources with `apiVersion` and `kind`, or a Compose file with `services`; found none of these";
 
 /// The documents of all files.
 #[derive(Default, Debug)]
@@ -37,28 +37,29 @@ pub(crate) struct Manifests {
 /// A Compose document.
 #[derive(Debug)]
 struct Layer {
-    /// The name of its file, without the ending.
+    /// The document's file name, without the extension.
     stem: String,
     services: Vec<Value>,
-    /// The mask of the settings tagged `!override` or `!reset`, which a service does not inherit through `extends` either.
+    /// Marks the settings tagged `!override` or `!reset`. They are inherited neither from earlier files nor through `extends`.
     mask: Value,
 }
 
 /// Reads the start of a file.
 pub(crate) fn peek(input: impl Read) -> Result<Vec<u8>, String> {
-    let mut start = Vec::new();
-    let read = input.take(PEEK).read_to_end(&mut start);
-    read.map_err(|error| read_error(&error))?;
-    Ok(start)
+    let mut prefix = Vec::new();
+    let result = input.take(PEEK_BYTES).read_to_end(&mut prefix);
+    result.map_err(|error| read_error(&error))?;
+    Ok(prefix)
 }
 
-/// Whether a file with this start can only be a manifest. Traces are always JSON.
-pub(crate) fn is_manifest(start: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(start);
+/// Whether a file that begins with `prefix` must be a manifest rather than traces. Traces are always JSON.
+pub(crate) fn is_manifest(prefix: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(prefix);
     let text = text.trim_start_matches('\u{feff}').trim_start();
-    let has = |keys: &[&str]| keys.iter().any(|key| text.contains(&format!("\"{key}\"")));
+    let has_any_key = |keys: &[&str]| keys.iter().any(|key| text.contains(&format!("\"{key}\"")));
     if text.starts_with(['{', '[']) {
-        return has(&["apiVersion", "services"]) && !has(&["traceId", "traceID", "trace_id"]);
+        return has_any_key(&["apiVersion", "services"])
+            && !has_any_key(&["traceId", "traceID", "trace_id"]);
     }
     !text.is_empty()
 }
@@ -71,17 +72,17 @@ impl Manifests {
     /// Adds a file, and describes its contents.
     pub(crate) fn add(&mut self, name: &str, input: impl Read) -> Result<String, Refusal> {
         let mut bytes = Vec::new();
-        let read = input.take(MAX_BYTES + 1).read_to_end(&mut bytes);
-        read.map_err(|error| read_error(&error))?;
+        let result = input.take(MAX_BYTES + 1).read_to_end(&mut bytes);
+        result.map_err(|error| read_error(&error))?;
         if bytes.len() as u64 > MAX_BYTES {
             return Err("expected traces as JSON, or a manifest of at most 20 MB, found a larger file; split it".to_owned().into());
         }
         let text = String::from_utf8_lossy(&bytes);
-        let unpacked = name.trim_end_matches(".gz");
-        let stem = unpacked.rsplit_once('.').map_or(unpacked, |(stem, _)| stem);
+        let path = name.trim_end_matches(".gz");
+        let stem = path.rsplit_once('.').map_or(path, |(stem, _)| stem);
         let documents = parse(&text).map_err(|problem| {
             if is_helm_values(stem) {
-                Refusal::Unrelated(UNRELATED)
+                Refusal::Unrelated(UNRELATED_FILE_MESSAGE)
             } else if text.contains("{{") && text.contains(".Values") {
                 format!("{problem}; render a Helm chart with `helm template` first").into()
             } else {
@@ -104,55 +105,55 @@ impl Manifests {
                 });
             }
         }
-        let count: usize = layers
+        let service_count: usize = layers
             .iter()
             .flat_map(|layer| &layer.services)
             .filter_map(Value::as_object)
             .map(serde_json::Map::len)
             .sum();
-        let contents = match (resources.len(), count) {
-            (0, 0) if layers.is_empty() => return Err(Refusal::Unrelated(UNRELATED)),
+        let contents = match (resources.len(), service_count) {
+            (0, 0) if layers.is_empty() => return Err(Refusal::Unrelated(UNRELATED_FILE_MESSAGE)),
             (found, _) | (_, found) if found > MAX_RESOURCES => {
                 let problem = format!(
                     "expected at most {MAX_RESOURCES} resources or services in a file, found {found}; import one namespace"
                 );
                 return Err(problem.into());
             }
-            (0, _) => format!("Compose, {}", counted(count, "service")),
+            (0, _) => format!("Compose, {}", counted(service_count, "service")),
             (count, _) => format!("Kubernetes, {}", counted(count, "resource")),
         };
         self.has_include |= has_include;
         self.resources.append(&mut resources);
-        // `compose.override.yaml` extends `compose.yaml`, but precedes it in a folder or glob.
-        let extends = |layer: &Layer| {
+        // Insert a base file before its overrides: `compose.override.yaml` sorts before `compose.yaml` in a folder or glob.
+        let overrides_this_file = |layer: &Layer| {
             layer
                 .stem
                 .strip_prefix(stem)
                 .is_some_and(|rest| rest.starts_with(['.', '-']))
         };
-        let place = self
+        let index = self
             .layers
             .iter()
-            .position(extends)
+            .position(overrides_this_file)
             .unwrap_or(self.layers.len());
-        self.layers.splice(place..place, layers);
+        self.layers.splice(index..index, layers);
         Ok(contents)
     }
 
     /// The services of all Compose files, and the mask of their replaced settings.
     fn compose(&self) -> (Value, Value) {
-        let (mut services, mut replaced) = (Value::Null, Value::Null);
+        let (mut services, mut override_mask) = (Value::Null, Value::Null);
         for layer in &self.layers {
             if layer.mask.is_boolean() {
                 services = Value::Null;
             }
             compose::clear(&mut services, &layer.mask);
-            compose::merge(&mut replaced, layer.mask.clone());
+            compose::merge(&mut override_mask, layer.mask.clone());
             for file in &layer.services {
                 compose::merge(&mut services, file.clone());
             }
         }
-        (services, replaced)
+        (services, override_mask)
     }
 
     /// A note on the order of the Compose files, unless they are what Compose reads by default: a base file and its override.
@@ -176,7 +177,7 @@ impl Manifests {
     pub(crate) fn system(&self) -> Result<System, String> {
         let mut system = System::default();
         kubernetes::read(&self.resources, &mut system);
-        let (services, replaced) = self.compose();
+        let (services, override_mask) = self.compose();
         system.notes.others.extend(self.merge_order());
         if self.has_include {
             let note = "The files under Compose's `include` are not read; import them too, or import the output of `docker compose config`.";
@@ -188,25 +189,25 @@ impl Manifests {
                 "expected at most {MAX_WORKLOADS} workloads, found {count}; import one namespace"
             ));
         }
-        compose::read(&services, &replaced, &mut system);
+        compose::read(&services, &override_mask, &mut system);
         system.resolve_addresses();
         system.find_ensembles();
         Ok(system)
     }
 }
 
-/// The values of a Helm chart may have `services` or `image` keys, so only the name tells them from a Compose file.
+/// Whether the file is a Helm values file. It may have `services` or `image` keys, so only its name distinguishes it from a Compose file.
 fn is_helm_values(stem: &str) -> bool {
     let file = stem.rsplit(['/', '\\']).next().unwrap_or_default();
     file.split(['.', '-', '_']).any(|word| word == "values") && !file.contains("compose")
 }
 
-/// Docker and kubectl accept a closing bracket in the column of its key, which the YAML specification does not.
+/// Parses YAML leniently. Docker and kubectl accept a closing bracket at the same indentation as its key, which the YAML specification forbids.
 fn parse(text: &str) -> Result<Vec<(Value, Value)>, String> {
     yaml::read_with_tags(text).or_else(|problem| {
         let lines = text.lines().flat_map(|line| {
-            let closes = line.trim_start().starts_with([']', '}']);
-            [if closes { "  " } else { "" }, line, "\n"]
+            let closes_bracket = line.trim_start().starts_with([']', '}']);
+            [if closes_bracket { "  " } else { "" }, line, "\n"]
         });
         yaml::read_with_tags(&lines.collect::<String>()).map_err(|_| problem)
     })

@@ -1,4 +1,4 @@
-//! The CPU requests and limits of a pod's containers, after the defaults of the API server and of a `LimitRange`.
+//! Computes the CPU requests and limits of a pod's containers, applying the defaults of the API server and of any `LimitRange`.
 
 use serde_json::Value;
 
@@ -44,8 +44,8 @@ pub(super) fn read(
     let sidecars = items(&pod["initContainers"])
         .iter()
         .filter(|container| container["restartPolicy"] == "Always");
-    let running = items(&pod["containers"]).iter().chain(sidecars);
-    let containers: Vec<_> = running
+    let running_containers = items(&pod["containers"]).iter().chain(sidecars);
+    let containers: Vec<_> = running_containers
         .map(|container| {
             let [request, limit] = cpu(container, &ranges);
             (name(container), cores(or(request, limit)))
@@ -69,17 +69,18 @@ fn or<'a>(value: &'a Value, default: &'a Value) -> &'a Value {
     if value.is_null() { default } else { value }
 }
 
-/// The request and the limit. A missing request equals the limit, so a container with its own limit takes no default.
+/// Returns a container's CPU `[request, limit]`. `LimitRange` defaults do not apply if the container sets a limit, because its request then defaults
+/// to that limit.
 fn cpu<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a Value; 2] {
     let [request, limit] = ["requests", "limits"].map(|key| &container["resources"][key]["cpu"]);
     if !limit.is_null() {
         return [request, limit];
     }
     let default = |keys: &[&str]| {
-        let declared = ranges
+        let quantity = ranges
             .iter()
             .find_map(|range| keys.iter().find_map(|key| range[*key].get("cpu")));
-        declared.unwrap_or(&Value::Null)
+        quantity.unwrap_or(&Value::Null)
     };
     [
         or(

@@ -18,7 +18,7 @@ pub(super) const ASSUMPTION: &str = "Traces do not show how much of a service's 
 /// The length of a CFS period in seconds.
 const CFS_PERIOD: f64 = 0.1;
 
-/// The fastest visits waited least, so this quantile of self time bounds the work.
+/// The quantile of self time that serves as an upper bound on CPU work, because the fastest visits waited least.
 const FAST_QUANTILE: f64 = 0.1;
 
 /// A service of the scenario that receives a share of the visits of a traced node.
@@ -29,20 +29,20 @@ pub(super) struct Pool {
 }
 
 impl Pool {
-    /// Its visits per second at the scenario's load.
+    /// The pool's visits per second at the scenario's load.
     pub(super) fn rate(&self, fit: Fit<'_>) -> f64 {
         let endpoints = fit
             .graph
             .endpoints
             .iter()
             .filter(|endpoint| endpoint.node == self.traced);
-        let visits: usize = endpoints.map(|endpoint| endpoint.visits.len()).sum();
-        self.share * fit.load.rate() * visits as f64 / fit.visits.roots().count() as f64
+        let visit_count: usize = endpoints.map(|endpoint| endpoint.visits.len()).sum();
+        self.share * fit.load.rate() * visit_count as f64 / fit.visits.roots().count() as f64
     }
 }
 
-/// Divides the time of a step into work and waiting.
-type Parts<'a> = &'a dyn Fn(&Distribution) -> Option<(Distribution, Distribution)>;
+/// A function that splits a step's duration into CPU work and waiting.
+type TimeSplitter<'a> = &'a dyn Fn(&Distribution) -> Option<(Distribution, Distribution)>;
 
 /// Splits the `work` steps of a service. Returns true if it changed any.
 pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
@@ -58,43 +58,44 @@ pub(super) fn split(draft: &mut Draft, fit: Fit<'_>, pool: &Pool) -> bool {
         .map(|visit| fit.visits[**visit].root)
         .collect();
     roots.sort_unstable();
-    let burst = roots
+    let max_visits_per_request = roots
         .chunk_by(|a, b| a == b)
         .map(<[_]>::len)
         .max()
         .unwrap_or(1);
     let rate = pool.rate(fit) * fit.capacity.peak();
     let node = &draft.scenario["nodes"][name];
-    let max = (max_work(node, rate, burst as f64) * 1e6) as u64 * 1000;
+    let max_work_nanos = (max_work(node, rate, max_visits_per_request as f64) * 1e6) as u64 * 1000;
     rewrite(draft, name, Provenance::Assumed, &|self_time| {
-        let work = self_time.quantile(FAST_QUANTILE).0.min(max) / 1000 * 1000;
-        let wait = mapped(self_time, &|time| Span(time.0.saturating_sub(work)))?;
+        let work = self_time.quantile(FAST_QUANTILE).0.min(max_work_nanos) / 1000 * 1000;
+        let wait = map_times(self_time, &|time| Span(time.0.saturating_sub(work)))?;
         Some((Distribution::Constant(Span(work)), wait))
     })
 }
 
-/// Replaces the `work` steps of a service by their parts, and marks the new work. Returns true if it changed any.
+/// Splits each `work` step of a service with `splitter`, and records the provenance of the new steps. Returns true if any step changed.
 pub(super) fn rewrite(
     draft: &mut Draft,
     name: &str,
     provenance: Provenance,
-    parts: Parts<'_>,
+    splitter: TimeSplitter<'_>,
 ) -> bool {
-    let mut changed = Vec::new();
+    let mut changed_paths = Vec::new();
     let handlers = &mut draft.scenario["nodes"][name]["handlers"];
     split_steps(
         handlers,
         &format!("nodes.{name}.handlers"),
-        parts,
-        &mut changed,
+        splitter,
+        &mut changed_paths,
     );
-    for path in &changed {
+    for path in &changed_paths {
         draft.mark(path, provenance);
     }
-    !changed.is_empty()
+    !changed_paths.is_empty()
 }
 
-/// The most seconds of work per visit, for `rate` visits per second of which one request makes up to `burst`.
+/// The maximum CPU seconds per visit that cause no throttling, core sharing or autoscaling. `rate` is visits per second, and `burst` is the highest
+/// number of visits that one request makes.
 fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
     let (cpu, autoscale) = (&node["cpu"], &node["autoscale"]);
     let replicas = autoscale["min"]
@@ -102,40 +103,45 @@ fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
         .or(node["replicas"].as_f64())
         .unwrap_or(1.0);
     let (rate, limit) = ((rate / replicas).max(1e-9), cpu["limit"].as_f64());
-    // The quota covers a busy period: three standard deviations above the mean number of visits, and one more request.
-    let mean = rate * CFS_PERIOD;
-    let busy = mean + 3.0 * (mean * burst).sqrt() + burst + 1.0;
-    let unthrottled = limit.unwrap_or(4.0) * CFS_PERIOD / busy;
-    // Visits rarely share a core if two cores would be half idle.
-    let unshared = limit.map_or(1.0, |limit| (limit / 2.0).max(1.0)) / rate;
+    // The CFS quota must cover a busy period: the mean number of visits, plus three standard deviations, plus one more request.
+    let mean_visits = rate * CFS_PERIOD;
+    let peak_visits = mean_visits + 3.0 * (mean_visits * burst).sqrt() + burst + 1.0;
+    let throttling_bound = limit.unwrap_or(4.0) * CFS_PERIOD / peak_visits;
+    // Keep the usage at one core or half the CPU limit, whichever is higher, so that visits rarely share a core.
+    let sharing_bound = limit.map_or(1.0, |limit| (limit / 2.0).max(1.0)) / rate;
     let target = autoscale["target"]
         .as_str()
         .and_then(|text| text.parse::<Share>().ok());
     let request = cpu["request"].as_f64().or(limit).unwrap_or(1.0);
-    let unscaled = target.map_or(f64::MAX, |Share(share)| 0.7 * share * request / rate);
-    unthrottled.min(unshared).min(unscaled)
+    let autoscaling_bound = target.map_or(f64::MAX, |Share(share)| 0.7 * share * request / rate);
+    throttling_bound.min(sharing_bound).min(autoscaling_bound)
 }
 
 /// Splits every `work` step below a value, and collects the paths of the new steps.
-fn split_steps(value: &mut Value, path: &str, parts: Parts<'_>, changed: &mut Vec<String>) {
+fn split_steps(
+    value: &mut Value,
+    path: &str,
+    splitter: TimeSplitter<'_>,
+    changed_paths: &mut Vec<String>,
+) {
     match value {
         Value::Object(map) => {
-            for (key, inner) in map {
-                split_steps(inner, &format!("{path}.{key}"), parts, changed);
+            for (key, child) in map {
+                split_steps(child, &format!("{path}.{key}"), splitter, changed_paths);
             }
         }
         Value::Array(steps) => {
             for mut step in std::mem::take(steps) {
                 let step_path = format!("{path}.{}", steps.len());
-                let Some((work, wait)) = work_of(&step).as_ref().and_then(parts) else {
-                    split_steps(&mut step, &step_path, parts, changed);
+                let Some((work, wait)) = work_of(&step).as_ref().and_then(splitter) else {
+                    split_steps(&mut step, &step_path, splitter, changed_paths);
                     steps.push(step);
                     continue;
                 };
-                changed.push(step_path);
-                steps.push(timed("work", &work, &step));
+                changed_paths.push(step_path);
+                steps.push(step_part("work", &work, &step));
                 if wait != Distribution::Constant(Span::ZERO) {
-                    steps.push(timed("wait", &wait, &step));
+                    steps.push(step_part("wait", &wait, &step));
                 }
             }
         }
@@ -143,10 +149,12 @@ fn split_steps(value: &mut Value, path: &str, parts: Parts<'_>, changed: &mut Ve
     }
 }
 
-/// A part of a step. It keeps the step's correlation if its time varies.
-fn timed(kind: &str, time: &Distribution, whole: &Value) -> Value {
+/// Builds the `work` or `wait` part of `original_step`. A part with a variable duration keeps the step's correlation.
+fn step_part(kind: &str, time: &Distribution, original_step: &Value) -> Value {
     let mut part = json!({ kind: time.to_string() });
-    if let (Distribution::Quantiles(_), Some(correlation)) = (time, whole.get("correlation")) {
+    if let (Distribution::Quantiles(_), Some(correlation)) =
+        (time, original_step.get("correlation"))
+    {
         part["correlation"] = correlation.clone();
     }
     part
@@ -158,14 +166,17 @@ pub(super) fn work_of(step: &Value) -> Option<Distribution> {
 }
 
 /// A fitted distribution with a monotonic function applied to its times.
-pub(super) fn mapped(
+pub(super) fn map_times(
     distribution: &Distribution,
     map: &dyn Fn(Span) -> Span,
 ) -> Option<Distribution> {
     match distribution {
         Distribution::Constant(time) => Some(Distribution::Constant(map(*time))),
         Distribution::Quantiles(points) => {
-            let points: Vec<_> = points.iter().map(|(at, time)| (*at, map(*time))).collect();
+            let points: Vec<_> = points
+                .iter()
+                .map(|(probability, time)| (*probability, map(*time)))
+                .collect();
             let (min, max) = (points.first()?.1, points.last()?.1);
             Some(if min == max {
                 Distribution::Constant(min)

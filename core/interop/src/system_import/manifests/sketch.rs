@@ -1,4 +1,4 @@
-//! A scenario from manifests alone: declared nodes, with assumed calls, service times and load.
+//! Builds a scenario from manifests alone. The nodes are declared, but the calls, service times and load are assumed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,7 +54,7 @@ impl System {
             self.add_node(&mut draft, id, &calls);
         }
         self.add_ensembles(&mut draft);
-        let to = entry.and_then(|id| {
+        let entry_node = entry.and_then(|id| {
             let split = self
                 .splits
                 .iter()
@@ -63,7 +63,7 @@ impl System {
                 .map(|split| split.node.clone())
                 .or(self.workloads[id].node.clone())
         });
-        let to = to.unwrap_or_else(|| {
+        let entry_node = entry_node.unwrap_or_else(|| {
             let name = draft.free_name("app");
             draft.set(
                 &format!("nodes.{name}"),
@@ -80,14 +80,14 @@ impl System {
             json!({ "kind": "client" }),
             Assumed,
         );
-        let load = json!({ "loop": "open", "to": to, "rate": "10/s" });
+        let load = json!({ "loop": "open", "to": entry_node, "rate": "10/s" });
         draft.set(&format!("workload.{CLIENT}"), load, Assumed);
         draft.set(
             "objectives",
             json!([{ "want": "availability >= 99%" }]),
             Assumed,
         );
-        let mut pairs = BTreeSet::from([(CLIENT.to_owned(), to)]);
+        let mut call_pairs = BTreeSet::from([(CLIENT.to_owned(), entry_node)]);
         for (from, groups) in &calls {
             let node = |id: &WorkloadId| self.workloads[*id].node.clone();
             let callees = groups
@@ -95,19 +95,19 @@ impl System {
                 .filter(|group| self.split_of(group).is_none())
                 .flatten()
                 .filter(|id| self.workloads[**id].role == Role::Service);
-            pairs.extend(callees.filter_map(|to| node(from).zip(node(to))));
+            call_pairs.extend(callees.filter_map(|to| node(from).zip(node(to))));
         }
         for split in &self.splits {
             let pools = draft.scenario["nodes"][&split.node]["to"].as_object();
             let pools = pools.into_iter().flat_map(|pools| pools.keys());
-            pairs.extend(pools.map(|pool| (split.node.clone(), pool.clone())));
+            call_pairs.extend(pools.map(|pool| (split.node.clone(), pool.clone())));
         }
-        self.apply_mesh(&mut draft, &pairs);
+        self.apply_mesh(&mut draft, &call_pairs);
         self.remove_invalid(&mut draft);
         draft
     }
 
-    /// Lists a workload that is never simulated, and returns true for it.
+    /// Returns true, and adds a note, if the workload is not simulated: telemetry, a load generator, or a workload with no replicas.
     pub(super) fn list_if_idle(&mut self, id: WorkloadId) -> bool {
         let introduction = match self.workloads[id].role {
             Role::Telemetry => "Telemetry workloads are not simulated",
@@ -123,19 +123,19 @@ impl System {
     fn list_unreached(&mut self, entry: Option<WorkloadId>, calls: &Calls) {
         let ids = 0..self.workloads.len();
         let brokers: Vec<_> = ids.clone().map(|id| self.consumed_broker(id)).collect();
-        let (mut reached, mut open) = (BTreeSet::new(), Vec::from_iter(entry));
-        while let Some(id) = open.pop() {
-            if reached.insert(id) {
+        let (mut reachable, mut pending) = (BTreeSet::new(), Vec::from_iter(entry));
+        while let Some(id) = pending.pop() {
+            if reachable.insert(id) {
                 let splits = self
                     .splits
                     .iter()
                     .filter(|split| split.workloads.contains(&id));
-                open.extend(splits.flat_map(|split| &split.workloads));
-                open.extend(calls.get(&id).into_iter().flatten().flatten());
-                open.extend(ids.clone().filter(|other| brokers[*other] == Some(id)));
+                pending.extend(splits.flat_map(|split| &split.workloads));
+                pending.extend(calls.get(&id).into_iter().flatten().flatten());
+                pending.extend(ids.clone().filter(|other| brokers[*other] == Some(id)));
             }
         }
-        for id in ids.filter(|id| !reached.contains(id)) {
+        for id in ids.filter(|id| !reachable.contains(id)) {
             if self.workloads[id].node.is_some() && self.representative(id) == id {
                 let label = self.node_label(id);
                 self.notes.list("No simulated request reaches these nodes, so faults in them cannot be tested until you connect them", &label);
@@ -146,9 +146,9 @@ impl System {
     fn name_nodes(&mut self) {
         let mut slugs = Slugs::reserving(&[CLIENT]);
         for id in 0..self.workloads.len() {
-            let first = self.representative(id);
-            if first != id {
-                let node = self.workloads[first].node.clone();
+            let representative_id = self.representative(id);
+            if representative_id != id {
+                let node = self.workloads[representative_id].node.clone();
                 self.workloads[id].node = node;
             } else if !self.list_if_idle(id) {
                 let node = slugs.unique(&self.node_label(id));
@@ -170,30 +170,32 @@ impl System {
                 .any(|(from, to)| is_simulated(from) && selects(*to));
             let is_exposed = (0..self.services.len())
                 .any(|service| self.services[service].is_exposed && selects(service));
-            let is_front = FRONTEND_WORDS
+            let is_frontend = FRONTEND_WORDS
                 .iter()
                 .any(|part| self.workloads[*id].id.name.contains(part));
-            let callees = self.edges.iter().filter(|(from, _)| from == id).count();
+            let callee_count = self.edges.iter().filter(|(from, _)| from == id).count();
             (
                 self.consumed_broker(*id).is_none(),
-                usize::from(is_front) + usize::from(is_exposed) + usize::from(!is_called),
-                is_front,
-                callees,
+                usize::from(is_frontend) + usize::from(is_exposed) + usize::from(!is_called),
+                is_frontend,
+                callee_count,
             )
         })
     }
 
-    /// One call for each address, unless it closes a cycle or multiplies the calls of a request beyond [`MAX_CALLS`].
+    /// Infers one call for each configured address. Skips a call that would form a cycle or make one request cause more than [`MAX_CALLS`] calls.
     fn calls(&mut self, entry: Option<WorkloadId>) -> Calls {
         let mut edges: Vec<_> = self.edges.iter().copied().collect();
         edges.sort_by_key(|(from, _)| Some(*from) != entry);
         let mut calls = Calls::new();
         for (from, service) in edges {
-            let selected = self.services[service].workloads.iter();
-            let group: BTreeSet<_> = selected.map(|id| self.representative(*id)).collect();
+            let selected_workloads = self.services[service].workloads.iter();
+            let group: BTreeSet<_> = selected_workloads
+                .map(|id| self.representative(*id))
+                .collect();
             let (caller, mut group) = (&self.workloads[from], Vec::from_iter(group));
-            let consumed = self.consumed_broker(from);
-            group.retain(|id| self.workloads[*id].node.is_some() && Some(*id) != consumed);
+            let source_broker = self.consumed_broker(from);
+            group.retain(|id| self.workloads[*id].node.is_some() && Some(*id) != source_broker);
             let callees = calls.entry(from).or_default();
             if caller.role != Role::Service
                 || caller.node.is_none()
@@ -206,7 +208,7 @@ impl System {
             if !entry
                 .into_iter()
                 .chain([from])
-                .all(|start| is_bounded(&calls, start))
+                .all(|start| is_within_call_limit(&calls, start))
             {
                 calls.entry(from).or_default().pop();
                 let edge = format!("{} -> {}", caller.id.name, self.services[service].id.name);
@@ -264,7 +266,7 @@ impl System {
         self.notes.list(STORE_SETTINGS, &label);
     }
 
-    /// The nodes that scale on their lag behind a broker, or else a placeholder.
+    /// The nodes that autoscale on their consumer lag at `broker`, or a placeholder consumer if there are none.
     fn consumers(&self, draft: &mut Draft, broker: WorkloadId) -> Vec<&str> {
         let consumers =
             (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
@@ -290,8 +292,8 @@ impl System {
         if let Some(split) = self.split_of(group) {
             return json!({ "call": split.node });
         }
-        if let [only] = group {
-            return call(*only);
+        if let [only_workload] = group {
+            return call(*only_workload);
         }
         let branch =
             |id: &WorkloadId| json!({ "weight": self.workloads[*id].count(), "do": [call(*id)] });
@@ -299,13 +301,13 @@ impl System {
     }
 }
 
-fn is_bounded(calls: &Calls, start: WorkloadId) -> bool {
-    let mut open = vec![start];
+fn is_within_call_limit(calls: &Calls, start: WorkloadId) -> bool {
+    let mut pending = vec![start];
     for _ in 0..=MAX_CALLS {
-        let Some(caller) = open.pop() else {
+        let Some(caller) = pending.pop() else {
             return true;
         };
-        open.extend(calls.get(&caller).into_iter().flatten().flatten());
+        pending.extend(calls.get(&caller).into_iter().flatten().flatten());
     }
-    open.is_empty()
+    pending.is_empty()
 }

@@ -1,4 +1,4 @@
-//! Istio's traffic splits over the subsets of a Service, as weighted balancers.
+//! Converts Istio's traffic splits between the subsets of a Service into weighted balancers.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ pub(super) struct Route {
     pub(super) spec: Value,
     /// The simulated workloads of the Service.
     pub(super) workloads: Vec<WorkloadId>,
-    /// The weights of the workloads that it names. Their sum is positive.
+    /// The weight of each of the route's destination workloads. The sum is positive.
     pub(super) weights: BTreeMap<WorkloadId, u64>,
 }
 
@@ -37,7 +37,7 @@ impl Route {
 }
 
 impl System {
-    /// The routes that a scenario can express. The workloads must have their nodes.
+    /// The routes that a scenario can express. Call this only after the workloads have been assigned to nodes.
     pub(super) fn routes(&self) -> Vec<Route> {
         let route = |service: &Service| {
             let mut workloads = service.workloads.clone();
@@ -66,8 +66,8 @@ impl System {
                 .workloads
                 .iter()
                 .filter_map(|workload| workload.node.as_deref());
-            let taken = names.chain(self.splits.iter().map(|split| split.node.as_str()));
-            let mut slugs = Slugs::reserving(&taken.collect::<Vec<_>>());
+            let used_names = names.chain(self.splits.iter().map(|split| split.node.as_str()));
+            let mut slugs = Slugs::reserving(&used_names.collect::<Vec<_>>());
             let node = slugs.unique(&format!("{}-split", route.service));
             let pool =
                 |(id, weight): (WorkloadId, u64)| Some((self.workloads[id].node.clone()?, weight));
@@ -80,20 +80,20 @@ impl System {
         }
     }
 
-    /// The specifications of the resources of a kind that are for a Service.
+    /// The `spec` of each Istio resource of the given kind that applies to `service`.
     fn specs<'a>(
         &'a self,
-        wanted: &'a str,
+        resource_kind: &'a str,
         service: &'a Service,
     ) -> impl Iterator<Item = &'a Value> {
-        let applies = move |resource: &&Value| {
+        let applies_to_service = move |resource: &&Value| {
             let spec = &resource["spec"];
             let mut hosts = items(&spec["hosts"]).iter().chain([&spec["host"]]);
-            kind(resource) == wanted && hosts.any(|host| is_host(host, resource, service))
+            kind(resource) == resource_kind && hosts.any(|host| is_host(host, resource, service))
         };
         self.mesh
             .iter()
-            .filter(applies)
+            .filter(applies_to_service)
             .map(|resource| &resource["spec"])
     }
 
@@ -105,15 +105,15 @@ impl System {
     ) -> Option<BTreeMap<WorkloadId, u64>> {
         let (destinations, mut weights) = (items(&route["route"]), BTreeMap::new());
         for destination in destinations {
-            let to = &destination["destination"];
+            let target = &destination["destination"];
             let service = self.services.iter().find(|service| {
-                is_host(&to["host"], &Value::Null, service)
+                is_host(&target["host"], &Value::Null, service)
                     && service.workloads.iter().any(|id| workloads.contains(id))
             })?;
             let mut subsets = self
                 .specs("DestinationRule", service)
                 .flat_map(|spec| items(&spec["subsets"]));
-            let labels = match to.get("subset") {
+            let labels = match target.get("subset") {
                 Some(name) => pairs(&subsets.find(|subset| subset["name"] == *name)?["labels"]),
                 None if destinations.len() > 1 => BTreeMap::new(),
                 None => return None,
@@ -124,10 +124,10 @@ impl System {
                 workloads.contains(id)
                     && (labels.iter()).all(|(key, value)| pod_labels.get(key) == Some(value))
             });
-            let [only] = members[..] else { return None };
+            let [workload] = members[..] else { return None };
             let weight = whole_number(&destination["weight"]).filter(|_| destinations.len() > 1);
             let default = if destinations.len() == 1 { 100 } else { 0 };
-            *weights.entry(only).or_default() += u64::from(weight.unwrap_or(default));
+            *weights.entry(workload).or_default() += u64::from(weight.unwrap_or(default));
         }
         weights
             .values()

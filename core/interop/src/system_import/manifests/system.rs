@@ -1,4 +1,4 @@
-//! The workloads and Services that manifests declare, whatever their format.
+//! A format-independent model of the workloads and Services that manifests declare.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,10 +16,10 @@ use super::subsets::Split;
 use crate::system_import::draft::Draft;
 use crate::system_import::report::{FitReport, WorkloadRead};
 
-/// Introduces the stores whose settings are left out.
+/// The note that precedes the list of stores whose settings are ignored.
 pub(super) const STORE_SETTINGS: &str = "CPU, probe and rollout settings are imported only for services, so they are ignored for these databases, caches and brokers";
 
-/// Introduces the workloads that have a memory limit.
+/// The note that precedes the list of workloads with a memory limit.
 pub(super) const MEMORY_LIMITS: &str = "Memory limits are not modelled for";
 
 /// An index into [`System::workloads`].
@@ -33,16 +33,16 @@ pub(super) struct Identity {
 }
 
 impl Identity {
-    /// Whether it may be in a namespace. A resource without a namespace goes wherever it is applied.
+    /// Whether the resource may be in `namespace`. A missing namespace on either side matches any namespace.
     pub(super) fn is_in(&self, namespace: Option<&str>) -> bool {
         (self.namespace.as_deref().zip(namespace)).is_none_or(|(declared, other)| declared == other)
     }
 
     /// The name, qualified by its namespace if it occurs more than once in `identities`.
     fn label<'a>(&self, identities: impl Iterator<Item = &'a Self>) -> String {
-        let is_shared = identities.filter(|other| other.name == self.name).count() > 1;
+        let is_ambiguous = identities.filter(|other| other.name == self.name).count() > 1;
         match &self.namespace {
-            Some(namespace) if is_shared => format!("{}.{namespace}", self.name),
+            Some(namespace) if is_ambiguous => format!("{}.{namespace}", self.name),
             _ => self.name.clone(),
         }
     }
@@ -54,14 +54,14 @@ pub(super) struct Workload {
     pub(super) id: Identity,
     pub(super) kind: String,
     pub(super) role: Role,
-    /// `None` if the manifest leaves the number open.
+    /// The declared replica count; `None` if the manifest does not set one.
     pub(super) replicas: Option<u32>,
     /// The number in the name of the first pod of a `StatefulSet`.
     pub(super) first_ordinal: u32,
     pub(super) labels: BTreeMap<String, String>,
     /// Fields of a scenario's service, such as `cpu`.
     pub(super) settings: BTreeMap<&'static str, Value>,
-    /// The service names that its environment gives to tracers.
+    /// The service names that the workload's environment variables configure for tracing.
     pub(super) traced_as: Vec<String>,
     pub(super) addresses: Vec<Address>,
     /// For a member of a consensus store: the words of its arguments and environment, in lower case. They are never reported.
@@ -69,17 +69,17 @@ pub(super) struct Workload {
     pub(super) requests: Requests,
     /// The number of replicas that an autoscaler without a usable metric enforces.
     pub(super) enforced: Option<u32>,
-    /// Its node in the scenario.
+    /// The name of the workload's node in the scenario.
     pub(super) node: Option<String>,
 }
 
 impl Workload {
     /// The number of replicas at the start, which an autoscaler keeps within its bounds.
     pub(super) fn count(&self) -> u32 {
-        let declared = self.enforced.or(self.replicas).unwrap_or(1);
+        let declared_count = self.enforced.or(self.replicas).unwrap_or(1);
         match self.bounds() {
-            Some((min, max)) if declared > 0 => declared.min(max).max(min),
-            _ => declared,
+            Some((min, max)) if declared_count > 0 => declared_count.min(max).max(min),
+            _ => declared_count,
         }
     }
 
@@ -96,7 +96,7 @@ pub(super) struct Service {
     /// Further host names.
     pub(super) aliases: Vec<String>,
     pub(super) workloads: Vec<WorkloadId>,
-    /// True if it is reachable from outside.
+    /// True if the Service is reachable from outside the cluster.
     pub(super) is_exposed: bool,
 }
 
@@ -104,7 +104,7 @@ pub(super) struct Service {
 #[derive(Default, Debug)]
 pub(super) struct Notes {
     mistakes: Vec<String>,
-    /// Names, by the sentence that introduces them.
+    /// Lists of names, keyed by the sentence that introduces each list in the report.
     lists: BTreeMap<&'static str, BTreeSet<String>>,
     pub(super) others: Vec<String>,
 }
@@ -125,14 +125,14 @@ impl Notes {
 pub(crate) struct System {
     pub(super) workloads: Vec<Workload>,
     pub(super) services: Vec<Service>,
-    /// The workloads that have the address of a Service, and its index.
+    /// Pairs of a workload and the index of a Service whose address appears in the workload's configuration.
     pub(super) edges: BTreeSet<(WorkloadId, usize)>,
-    /// The workloads that have an address in the cluster that no Service answers, and its host.
+    /// Pairs of a workload and an in-cluster host name that it refers to, but that matches no Service.
     pub(super) unanswered: BTreeSet<(WorkloadId, String)>,
     pub(super) ensembles: Vec<Ensemble>,
     /// Istio's resources.
     pub(super) mesh: Vec<Value>,
-    /// The balancers that stand for its weighted routes.
+    /// The balancers that represent Istio's weighted routes.
     pub(super) splits: Vec<Split>,
     /// The routes that are simulated, or compared with traces.
     pub(super) handled_routes: Vec<Value>,
@@ -150,8 +150,8 @@ impl System {
         self.services[service].id.label(identities)
     }
 
-    /// Gives a service node the replicas and settings of its workloads. Several are versions of one service; the largest stands for all.
-    /// A capacity that was fitted to traces stays.
+    /// Applies the replicas and settings of workloads to a service node. Several workloads are treated as versions of one service, and the one with
+    /// the most replicas supplies the settings. A capacity that was fitted to traces is kept.
     pub(super) fn declare(
         &mut self,
         draft: &mut Draft,
@@ -160,14 +160,14 @@ impl System {
         has_capacity: bool,
     ) {
         let workloads: Vec<_> = ids.iter().map(|id| &self.workloads[*id]).collect();
-        let Some(largest) = workloads
+        let Some(largest_workload) = workloads
             .iter()
             .rev()
             .max_by_key(|workload| workload.count())
         else {
             return;
         };
-        let mut settings = largest.settings.clone();
+        let mut settings = largest_workload.settings.clone();
         if workloads
             .iter()
             .any(|workload| workload.settings != settings)
@@ -184,14 +184,14 @@ impl System {
             autoscale["min"] = json!(bounds.clone().map(|(min, _)| u64::from(min)).sum::<u64>());
             autoscale["max"] = json!(bounds.map(|(_, max)| u64::from(max)).sum::<u64>());
         }
-        let count: u64 = workloads
+        let total_replicas: u64 = workloads
             .iter()
             .map(|workload| u64::from(workload.count()))
             .sum();
-        let traced = draft.scenario["nodes"][node]["replicas"].as_u64();
-        let is_open = |workload: &&Workload| workload.replicas.is_none();
-        if !workloads.iter().all(is_open) || count > traced.unwrap_or(1) {
-            settings.insert("replicas", json!(count));
+        let traced_replicas = draft.scenario["nodes"][node]["replicas"].as_u64();
+        let omits_replicas = |workload: &&Workload| workload.replicas.is_none();
+        if !workloads.iter().all(omits_replicas) || total_replicas > traced_replicas.unwrap_or(1) {
+            settings.insert("replicas", json!(total_replicas));
         }
         if has_capacity {
             settings.retain(|field, _| !matches!(*field, "replicas" | "cpu" | "autoscale"));
@@ -211,19 +211,21 @@ impl System {
         {
             let mut has_removed = false;
             for issue in &issues.0 {
-                let ends = issue.path.match_indices('.').map(|(end, _)| end);
-                let mut above = ends.chain([issue.path.len()]).map(|end| &issue.path[..end]);
+                let prefix_ends = issue.path.match_indices('.').map(|(end, _)| end);
+                let mut ancestors = prefix_ends
+                    .chain([issue.path.len()])
+                    .map(|end| &issue.path[..end]);
                 let marks = &draft.scenario["provenance"];
-                if let Some(path) = above.find(|path| marks[*path] == "declared") {
-                    let (place, problem) = (&issue.path, &issue.problem);
-                    // An imported threshold is in range, so it can only lack a subscription.
-                    match place.strip_suffix(".autoscale.lag") {
+                if let Some(path) = ancestors.find(|path| marks[*path] == "declared") {
+                    let (issue_path, problem) = (&issue.path, &issue.problem);
+                    // An imported lag threshold is always in range, so the only possible problem is a missing subscription.
+                    match issue_path.strip_suffix(".autoscale.lag") {
                         Some(node) => self
                             .notes
                             .list(NO_SUBSCRIPTION, node.trim_start_matches("nodes.")),
                         None => self
                             .notes
-                            .mistake(&format!("{place}: {problem}; {path} is left out")),
+                            .mistake(&format!("{issue_path}: {problem}; {path} is left out")),
                     }
                     draft.remove(path);
                     has_removed = true;
@@ -239,25 +241,25 @@ impl System {
     pub(crate) fn report(self, report: &mut FitReport) {
         for (id, workload) in self.workloads.iter().enumerate() {
             let cpu = |field: &str| workload.settings.get("cpu")?[field].as_f64();
-            let read = WorkloadRead {
+            let summary = WorkloadRead {
                 kind: workload.kind.clone(),
                 replicas: workload.replicas.unwrap_or(1),
                 cpu_request: cpu("request"),
                 cpu_limit: cpu("limit"),
                 node: workload.node.clone(),
             };
-            report.workloads.insert(self.label(id), read);
+            report.workloads.insert(self.label(id), summary);
         }
         for (id, service) in self.services.iter().enumerate() {
-            let selected = service.workloads.iter().map(|id| self.label(*id));
-            (report.selectors).insert(self.service_label(id), selected.collect());
+            let workload_labels = service.workloads.iter().map(|id| self.label(*id));
+            (report.selectors).insert(self.service_label(id), workload_labels.collect());
         }
         let edge = |from: WorkloadId, to: &str| format!("{} -> {to}", self.label(from));
         let edges = self.edges.iter();
         report.addresses =
             (edges.map(|(from, to)| edge(*from, &self.service_label(*to)))).collect();
-        let unanswered = self.unanswered.iter();
-        report.unknown_addresses = unanswered.map(|(from, to)| edge(*from, to)).collect();
+        let unresolved = self.unanswered.iter();
+        report.unknown_addresses = unresolved.map(|(from, to)| edge(*from, to)).collect();
         if report.traces == 0 {
             report.services = report.selectors.keys().cloned().collect();
             let edges = report.addresses.iter();
@@ -293,7 +295,7 @@ pub(super) fn text(value: &Value) -> Option<String> {
     }
 }
 
-/// A count, which may be quoted.
+/// Parses a whole number, which may be given as a string.
 pub(super) fn whole_number(value: &Value) -> Option<u32> {
     text(value)?.trim().parse().ok()
 }

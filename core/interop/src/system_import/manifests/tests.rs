@@ -1,4 +1,4 @@
-//! Small manifests, through the importer.
+//! Tests that run small manifests through the importer.
 
 use serde_json::{Value, json};
 
@@ -89,11 +89,11 @@ pub(super) fn node<'a>(model: &'a Model, name: &str) -> &'a Value {
     &model.document.value()["nodes"][name]
 }
 
-pub(super) fn assert_note(model: &Model, part: &str) {
+pub(super) fn assert_note(model: &Model, substring: &str) {
     let notes = &model.report.notes;
     assert!(
-        notes.iter().any(|note| note.contains(part)),
-        "{part}: {notes:#?}"
+        notes.iter().any(|note| note.contains(substring)),
+        "{substring}: {notes:#?}"
     );
 }
 
@@ -112,7 +112,7 @@ fn a_deployment_gives_the_settings_of_a_service() {
             "rollout",
             json!({ "strategy": "rolling", "max_surge": "30%", "max_unavailable": "30%" }),
         ),
-        // 60 % of both containers' requests, 110m.
+        // The target is 60 % of both containers' requests (110m), which is 66 % of the main container's 100m.
         (
             "autoscale",
             json!({ "min": 2, "max": 8, "target": "66%", "behavior": behavior }),
@@ -146,8 +146,8 @@ fn mistakes_are_reported_and_the_rest_is_imported() {
         SHOP.find("apiVersion: autoscaling").unwrap(),
         SHOP.rfind("---").unwrap(),
     );
-    let second = SHOP[start..end].replace("{name: web}", "{name: other}");
-    for (text, part) in [
+    let second_autoscaler = SHOP[start..end].replace("{name: web}", "{name: other}");
+    for (text, expected_note) in [
         (SHOP.to_owned(), "Service old selects no workload"),
         (
             SHOP.replace("Deployment, name: web-v1", "Deployment, name: web"),
@@ -161,13 +161,16 @@ fn mistakes_are_reported_and_the_rest_is_imported() {
             SHOP.replace("cpu: 0.2", "cpu: 0.05"),
             "nodes.web-v1.cpu is left out",
         ),
-        (format!("{SHOP}---\n{second}"), "share the target web-v1"),
+        (
+            format!("{SHOP}---\n{second_autoscaler}"),
+            "share the target web-v1",
+        ),
         (
             format!("{SHOP}---{SHOP}"),
             "VirtualService web is defined twice",
         ),
     ] {
-        assert_note(&import(&[&text]).unwrap(), part);
+        assert_note(&import(&[&text]).unwrap(), expected_note);
     }
 }
 
@@ -222,13 +225,13 @@ fn a_cpu_limit_does_not_delay_traced_time_again() {
 
 #[test]
 fn other_files_are_refused() {
-    for (text, part) in [
+    for (text, expected_error) in [
         ("name: a\nsteps: [b]", "found none of these"),
         ("{\"name\": \"a\"}", "Kubernetes or Compose"),
         ("kind: {{ .Values.kind }}\n  a: b", "helm template"),
     ] {
         let problem = import(&[text]).unwrap_err();
-        assert!(problem.contains(part), "{problem}");
+        assert!(problem.contains(expected_error), "{problem}");
     }
 }
 
@@ -262,8 +265,8 @@ spec: {template: {spec: {containers: [{name: a, image: demo, resources: {limits:
     assert_eq!(model.report.workloads.len(), 2);
     let canary = json!({ "strategy": "canary", "canary": 2, "max_surge": 1 });
     assert_eq!(node(&model, "otel-demo-search")["rollout"], canary);
-    let in_place = json!({ "strategy": "rolling", "max_surge": 0, "max_unavailable": 1, "wait_for_exit": true });
-    assert_eq!(node(&model, "geo")["rollout"], in_place);
+    let no_surge_rollout = json!({ "strategy": "rolling", "max_surge": 0, "max_unavailable": 1, "wait_for_exit": true });
+    assert_eq!(node(&model, "geo")["rollout"], no_surge_rollout);
 }
 
 #[test]
@@ -291,7 +294,7 @@ fn a_store_is_matched_by_its_host() {
     assert_eq!(workloads["pg"].node.as_deref(), Some("postgresql"));
 }
 
-fn version(name: &str) -> String {
+fn versioned_deployment(name: &str) -> String {
     let pod = json!({ "metadata": { "labels": { "app": "web", "version": name } }, "spec": { "containers": [{ "image": "web" }] } });
     json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": format!("web-{name}") }, "spec": { "template": pod } }).to_string()
 }
@@ -305,7 +308,7 @@ spec: {selector: {app: web}}
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata: {name: web}
-spec: {host: web, subsets: [{name: old, labels: {version: a}}, {name: new, labels: {version: b}}]}
+spec: {host: web, subsets: [{name: old, labels: {versioned_deployment: a}}, {name: new, labels: {versioned_deployment: b}}]}
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -317,7 +320,7 @@ spec:
 
 #[test]
 fn subset_weights_become_a_balancer() {
-    let model = import(&[&version("a"), &version("b"), MESH]).unwrap();
+    let model = import(&[&versioned_deployment("a"), &versioned_deployment("b"), MESH]).unwrap();
     let scenario = model.document.value();
     assert_eq!(
         node(&model, "web-split")["to"],
@@ -337,15 +340,16 @@ fn subset_weights_become_a_balancer() {
             .contains("split by replica count")
     );
     assert_note(
-        &import(&[&version("a"), MESH]).unwrap(),
+        &import(&[&versioned_deployment("a"), MESH]).unwrap(),
         "(old 90 %, new 10 %) are not simulated",
     );
 }
 
-/// A model of 200 calls from `front` through `web` to `stock`, with the manifests of [`MESH`]. `web` gives the service and pod of a call.
-fn traced_split(web: fn(u64) -> [&'static str; 2]) -> Model {
+/// Imports 200 traced calls from `front` through `web` to `stock`, with the manifests of [`MESH`]. `web_instance` returns the service and pod name
+/// that handle each call.
+fn traced_split(web_instance: fn(u64) -> [&'static str; 2]) -> Model {
     let trace = |trace: u64| {
-        let resources = [["front", ""], web(trace), ["stock", ""]].into_iter();
+        let resources = [["front", ""], web_instance(trace), ["stock", ""]].into_iter();
         resources.zip(1_u64..).map(move |([service, pod], depth)| {
             let tags = [("service.name", service), ("k8s.pod.name", pod)];
             let tags = tags.map(|(key, value)| json!({ "key": key, "value": value }));
@@ -358,19 +362,29 @@ fn traced_split(web: fn(u64) -> [&'static str; 2]) -> Model {
         })
     };
     let traces = json!({ "resourceSpans": (1..=200).flat_map(trace).collect::<Vec<_>>() });
-    import(&[&traces.to_string(), &version("a"), &version("b"), MESH]).unwrap()
+    import(&[
+        &traces.to_string(),
+        &versioned_deployment("a"),
+        &versioned_deployment("b"),
+        MESH,
+    ])
+    .unwrap()
 }
 
 #[test]
 fn subset_weights_apply_to_a_traced_service() {
-    let unnamed = traced_split(|_| ["web", ""]);
+    let without_pod_names = traced_split(|_| ["web", ""]);
     assert_note(
-        &unnamed,
+        &without_pod_names,
         "the actual traffic split is unknown. The scenario applies",
     );
-    let agreeing = traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
-    assert_note(&agreeing, "web-b 10 % of 200 calls. The scenario applies");
-    for model in [unnamed, agreeing] {
+    let matching_split =
+        traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
+    assert_note(
+        &matching_split,
+        "web-b 10 % of 200 calls. The scenario applies",
+    );
+    for model in [without_pod_names, matching_split] {
         assert_eq!(
             node(&model, "web")["to"],
             json!({ "web-a": 90, "web-b": 10 })
@@ -436,10 +450,10 @@ fn compose_tags_replace_and_remove_earlier_values() {
   api: {image: api, cpus: 0.5}
   job: {extends: api, cpus: !reset null}
   old: {image: old}";
-    let changes = "services:
+    let override_file = "services:
   web: {deploy: !override {replicas: 2}}
   api: {scale: 2}";
-    let model = import(&[base, changes, "services: {old: !reset null}"]).unwrap();
+    let model = import(&[base, override_file, "services: {old: !reset null}"]).unwrap();
     let workloads = &model.report.workloads;
     let limits = ["web", "api", "job"].map(|name| workloads[name].cpu_limit);
     assert_eq!(limits, [None, Some(0.5), None]);
@@ -448,7 +462,7 @@ fn compose_tags_replace_and_remove_earlier_values() {
 }
 
 /// The node of a Deployment with these containers.
-fn with_containers(containers: &Value) -> Value {
+fn import_containers(containers: &Value) -> Value {
     let deployment = json!({
         "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "web" },
         "spec": { "template": { "spec": { "containers": containers } } },
@@ -465,14 +479,14 @@ fn a_pre_stop_hook_delays_only_until_it_stops_the_application() {
         ("kill -TERM 1; while true; do sleep 1; done", Value::Null),
     ] {
         let hook = json!({ "preStop": { "exec": { "command": ["sh", "-c", script] } } });
-        let web = with_containers(&json!([{ "name": "a", "image": "demo", "lifecycle": hook }]));
+        let web = import_containers(&json!([{ "name": "a", "image": "demo", "lifecycle": hook }]));
         assert_eq!(web["shutdown"]["delay"], delay, "{script}");
     }
 }
 
 #[test]
 fn a_sidecar_is_known_by_its_image_and_a_pod_gains_no_probe() {
-    let web = with_containers(&json!([
+    let web = import_containers(&json!([
         { "name": "proxy", "image": "envoyproxy/envoy:v1.31" },
         { "name": "server", "image": "demo", "resources": { "limits": { "cpu": 2 } } },
     ]));

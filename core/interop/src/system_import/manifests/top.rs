@@ -20,15 +20,19 @@ const MAX_CORES: f64 = 1024.0;
 const SUFFIX_LENGTH: usize = 5;
 
 /// Maximum number of lines above the first table, such as a date and the command.
-const MAX_PREAMBLE: usize = 5;
+const MAX_PREAMBLE_LINES: usize = 5;
 
-/// Whether a file is the output of `kubectl top pods`, which has no usual file ending. That of `kubectl top nodes` has percentages.
+/// Detects the output of `kubectl top pods` by its content, because it has no standard file extension. The output of `kubectl top nodes` contains
+/// percentages and does not match.
 pub fn is_pod_usage(input: impl Read) -> bool {
-    let mut start = Vec::new();
-    // The import reports a decoding error after a matching start.
-    let _ = Decoder::new(input).take(4096).read_to_end(&mut start);
-    let is_of_nodes = |line: &str| line.contains(CPU_COLUMN) && line.contains('%');
-    Top::is_match(&start) && !String::from_utf8_lossy(&start).lines().any(is_of_nodes)
+    let mut prefix = Vec::new();
+    // Ignore decoding errors here. If the start of the file matches, the import reports them later.
+    let _ = Decoder::new(input).take(4096).read_to_end(&mut prefix);
+    let is_nodes_header = |line: &str| line.contains(CPU_COLUMN) && line.contains('%');
+    Top::is_match(&prefix)
+        && !String::from_utf8_lossy(&prefix)
+            .lines()
+            .any(is_nodes_header)
 }
 
 fn is_header(words: &[&str]) -> bool {
@@ -62,13 +66,13 @@ pub(super) struct Usage {
 }
 
 impl Top {
-    /// Whether a file starts like the output of `kubectl top`, with or without its header, perhaps below a date or a command.
-    pub(crate) fn is_match(start: &[u8]) -> bool {
-        let text = String::from_utf8_lossy(start);
+    /// Whether a file starts like the output of `kubectl top`. The header is optional, and a date or a command line may come first.
+    pub(crate) fn is_match(prefix: &[u8]) -> bool {
+        let text = String::from_utf8_lossy(prefix);
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let is_manifest = |line: &str| line.contains("apiVersion") || line == "services:";
         let lines = lines
-            .take(MAX_PREAMBLE + 1)
+            .take(MAX_PREAMBLE_LINES + 1)
             .take_while(|line| !is_manifest(line));
         lines.filter(|line| !line.starts_with(['#', '{', '[', '"'])).any(|line| {
             let words: Vec<_> = line.split_whitespace().collect();
@@ -83,11 +87,11 @@ impl Top {
     /// Adds a file, and describes its contents.
     pub(crate) fn add(&mut self, input: impl Read) -> Result<String, String> {
         let mut text = String::new();
-        let read = input.take(MAX_BYTES + 1).read_to_string(&mut text);
-        if read.map_err(|error| read_error(&error))? as u64 > MAX_BYTES {
+        let result = input.take(MAX_BYTES + 1).read_to_string(&mut text);
+        if result.map_err(|error| read_error(&error))? as u64 > MAX_BYTES {
             return Err("expected at most 2 MB of `kubectl top pods` output, found more; list one namespace".to_owned());
         }
-        let (mut tables, skipped) = samples(&text)?;
+        let (mut tables, skipped_lines) = samples(&text)?;
         let pods: BTreeSet<_> = tables
             .iter()
             .flatten()
@@ -98,64 +102,66 @@ impl Top {
                 "expected pods below the header of `kubectl top pods`, found none".to_owned(),
             );
         }
-        let others = (skipped > 0).then(|| format!(", {} ignored", counted(skipped, "other line")));
+        let skipped_suffix = (skipped_lines > 0)
+            .then(|| format!(", {} ignored", counted(skipped_lines, "other line")));
         let contents = format!(
             "kubectl top, {}, {}{}",
             counted(pods.len(), "pod"),
             counted(tables.len(), "sample"),
-            others.unwrap_or_default()
+            skipped_suffix.unwrap_or_default()
         );
         self.0.append(&mut tables);
         Ok(contents)
     }
 }
 
-/// The samples of a text, and the number of lines without a usage, such as dates. A header or a repeated pod starts a sample.
+/// Parses the text into samples, and counts the lines without a usage, such as dates. A header or a repeated pod starts a new sample.
 fn samples(text: &str) -> Result<(Vec<Vec<Row>>, usize), String> {
-    let (mut tables, mut header, mut listed) = (Vec::new(), Vec::new(), BTreeSet::new());
-    let (mut skipped, mut is_after_rule) = (0, false);
-    for (line, number) in text.lines().zip(1..) {
+    let (mut tables, mut header, mut seen_rows) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let (mut skipped_lines, mut is_after_separator) = (0, false);
+    for (line, line_number) in text.lines().zip(1..) {
         let words: Vec<_> = line.split_whitespace().collect();
-        let refuse = |expected: &str| {
+        let line_error = |expected: &str| {
             let found = shorten(&words.join(" "));
-            format!("line {number}: expected {expected}, found \"{found}\"")
+            format!("line {line_number}: expected {expected}, found \"{found}\"")
         };
-        // `--sum` ends a table with a rule and a total.
-        let is_rule = line.trim_start().starts_with('_');
-        let is_total = std::mem::replace(&mut is_after_rule, is_rule) && words.len() == 2;
+        // `--sum` ends a table with a line of underscores and a total.
+        let is_separator = line.trim_start().starts_with('_');
+        let is_total = std::mem::replace(&mut is_after_separator, is_separator) && words.len() == 2;
         if is_header(&words) {
             if line.contains('%') {
-                return Err(refuse(
+                return Err(line_error(
                     "the output of `kubectl top pods`, not of `kubectl top nodes`",
                 ));
             }
             header = words;
-            listed.clear();
+            seen_rows.clear();
         } else if !words.iter().any(|word| is_usage(word)) {
-            skipped += usize::from(!words.is_empty() && !is_rule);
+            skipped_lines += usize::from(!words.is_empty() && !is_separator);
         } else if header.is_empty() {
-            return Err(refuse(
+            return Err(line_error(
                 "the header of `kubectl top pods` (omit --no-headers)",
             ));
         } else if !is_total {
-            let row = Row::read(&header, &words)
-                .ok_or_else(|| refuse("a value in each column, with a CPU usage such as 250m"))?;
+            let row = Row::read(&header, &words).ok_or_else(|| {
+                line_error("a value in each column, with a CPU usage such as 250m")
+            })?;
             let key = (
                 row.namespace.clone(),
                 row.pod.clone(),
                 row.container.clone(),
             );
-            if listed.is_empty() || listed.contains(&key) {
-                listed.clear();
+            if seen_rows.is_empty() || seen_rows.contains(&key) {
+                seen_rows.clear();
                 tables.push(Vec::new());
             }
-            listed.insert(key);
+            seen_rows.insert(key);
             if let Some(table) = tables.last_mut() {
                 table.push(row);
             }
         }
     }
-    Ok((tables, skipped))
+    Ok((tables, skipped_lines))
 }
 
 impl Row {
@@ -182,14 +188,14 @@ impl Row {
         let Some(rest) = self.pod.strip_prefix(&workload.id.name) else {
             return false;
         };
-        let has_name = match rest.split('-').collect::<Vec<_>>()[..] {
+        let name_matches = match rest.split('-').collect::<Vec<_>>()[..] {
             [""] => true,
             ["", ordinal] if ordinal.parse::<u32>().is_ok() => true,
             ["", suffix] => suffix.len() == SUFFIX_LENGTH && is_generated(suffix),
             ["", hash, suffix] => suffix.len() == SUFFIX_LENGTH && is_generated(hash),
             _ => false,
         };
-        has_name && workload.id.is_in(self.namespace.as_deref())
+        name_matches && workload.id.is_in(self.namespace.as_deref())
     }
 }
 
@@ -200,10 +206,10 @@ fn is_generated(part: &str) -> bool {
 }
 
 impl System {
-    /// The usage of each node that has measured pods. The workloads must have their nodes.
+    /// The CPU usage of each node that has measured pods. Call this only after the workloads have been assigned to nodes.
     pub(super) fn usage(&mut self, top: &Top) -> BTreeMap<String, Usage> {
         let mut samples: BTreeMap<String, Vec<Usage>> = BTreeMap::new();
-        let mut ambiguous = Vec::new();
+        let mut ambiguous_nodes = Vec::new();
         for table in &top.0 {
             let mut by_node: BTreeMap<String, Vec<&Row>> = BTreeMap::new();
             for row in table {
@@ -213,13 +219,13 @@ impl System {
             }
             for (node, rows) in by_node {
                 if rows.iter().any(|row| row.namespace != rows[0].namespace) {
-                    ambiguous.push(node.clone());
+                    ambiguous_nodes.push(node.clone());
                 }
                 let (cores, pods) = (rows.iter().map(|row| row.cores).sum(), rows.len() as f64);
                 samples.entry(node).or_default().push(Usage { cores, pods });
             }
         }
-        for node in ambiguous {
+        for node in ambiguous_nodes {
             let introduction = "These services have pods in several namespaces, so their CPU usage is ignored; run `kubectl top pods` in one namespace";
             self.notes.list(introduction, &node);
             samples.remove(&node);

@@ -1,7 +1,7 @@
-//! Istio's traffic splits in a scenario that was fitted to traces.
+//! Applies Istio's traffic splits to a scenario that was fitted to traces.
 //!
-//! If the traces show which workload served each call, they are compared with the weights. Unless they contradict the weights,
-//! the traced service becomes a balancer in front of one copy for each workload.
+//! If the traces show which workload served each call, the traced split is compared with the weights. Unless the two contradict each other, the traced
+//! service is replaced by a balancer in front of one copy of the service per workload.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,16 +17,16 @@ use crate::system_import::fit::graph::NodeId;
 use crate::system_import::fit::scenario::Fit;
 use crate::system_import::traces::Names;
 
-/// A measured share contradicts a weight if it differs by this many standard errors plus [`TOLERANCE`].
-const SIGNIFICANCE: f64 = 4.0;
+/// A measured traffic ratio contradicts a weight if they differ by more than this many standard errors plus [`TOLERANCE`].
+const MAX_Z_SCORE: f64 = 4.0;
 
-/// The allowance for routes that divert a few test users.
+/// An extra margin on the traffic ratio, to allow for routes that divert a few test users.
 const TOLERANCE: f64 = 0.01;
 
 /// The number of traced calls that each workload served.
-struct Calls(BTreeMap<WorkloadId, u64>);
+struct CallCounts(BTreeMap<WorkloadId, u64>);
 
-impl Calls {
+impl CallCounts {
     fn total(&self) -> u64 {
         self.0.values().sum()
     }
@@ -37,15 +37,17 @@ impl Calls {
 
     fn contradict(&self, route: &Route) -> bool {
         route.workloads.iter().any(|id| {
-            let declared = route.share(*id);
-            let error = (declared * (1.0 - declared) / self.total() as f64).sqrt();
-            (self.share(*id) - declared).abs() > SIGNIFICANCE * error + TOLERANCE
+            let declared_ratio = route.share(*id);
+            let standard_error =
+                (declared_ratio * (1.0 - declared_ratio) / self.total() as f64).sqrt();
+            (self.share(*id) - declared_ratio).abs() > MAX_Z_SCORE * standard_error + TOLERANCE
         })
     }
 }
 
 impl System {
-    /// Applies or checks each route, and returns the new services. The workloads must have their nodes.
+    /// Applies or checks each weighted route, and returns the services that were added. Call this only after the workloads have been assigned to
+    /// nodes.
     pub(super) fn add_traced_splits(
         &mut self,
         draft: &mut Draft,
@@ -54,17 +56,17 @@ impl System {
     ) -> Vec<Pool> {
         let mut pools = Vec::new();
         for route in self.routes() {
-            let traced = |id: &WorkloadId| {
+            let traced_node_of = |id: &WorkloadId| {
                 let node = self.workloads[*id].node.as_ref();
                 fit.graph
                     .nodes
                     .iter()
-                    .position(|traced| Some(&traced.id) == node)
+                    .position(|candidate| Some(&candidate.id) == node)
             };
             let Some(nodes) = route
                 .workloads
                 .iter()
-                .map(traced)
+                .map(traced_node_of)
                 .collect::<Option<BTreeSet<_>>>()
             else {
                 continue;
@@ -74,11 +76,11 @@ impl System {
                 continue;
             }
             let calls = self.traced_calls(&route, &nodes, fit, names);
-            let only = nodes.first().filter(|_| nodes.len() == 1);
+            let only_node = nodes.first().filter(|_| nodes.len() == 1);
             let outcome = if calls.as_ref().is_some_and(|calls| calls.contradict(&route)) {
                 "These differ, so the traces were probably recorded under other rules, and the weights are not simulated."
             } else if let Some(node) =
-                only.filter(|node| self.may_split(draft, fit, **node, &route))
+                only_node.filter(|node| self.may_split(draft, fit, **node, &route))
             {
                 pools.extend(self.split(draft, fit, *node, &route));
                 "The scenario applies the traffic weights, and assumes that all destination workloads behave identically."
@@ -94,14 +96,14 @@ impl System {
         pools
     }
 
-    /// `None` unless the service name or the pod name of every call tells its workload.
+    /// Counts the traced calls per workload. Returns `None` unless each call's service name or pod name identifies its workload.
     fn traced_calls(
         &self,
         route: &Route,
         nodes: &BTreeSet<NodeId>,
         fit: Fit<'_>,
         names: &Names,
-    ) -> Option<Calls> {
+    ) -> Option<CallCounts> {
         let mut by_instance: BTreeMap<_, u64> = BTreeMap::new();
         let endpoints = fit.graph.endpoints.iter();
         for endpoint in endpoints.filter(|endpoint| nodes.contains(&endpoint.node)) {
@@ -115,7 +117,7 @@ impl System {
             let name = |id: &WorkloadId| self.workloads[*id].id.name.as_str();
             let mut owners = self.workloads_of(&fit.graph.nodes[node].id);
             if owners.len() > 1 {
-                // The name of a pod is that of its workload, a hyphen and a suffix.
+                // A pod is named `<workload>-<suffix>`.
                 let suffix = |id: &WorkloadId| names[instance].strip_prefix(name(id));
                 owners.retain(|id| suffix(id).is_some_and(|rest| rest.starts_with('-')));
             }
@@ -124,7 +126,7 @@ impl System {
                 *calls.entry(owner).or_default() += count;
             }
         }
-        (!calls.is_empty()).then_some(Calls(calls))
+        (!calls.is_empty()).then_some(CallCounts(calls))
     }
 
     fn workloads_of(&self, node: &str) -> Vec<WorkloadId> {
@@ -132,15 +134,15 @@ impl System {
         (ids.filter(|id| self.workloads[*id].node.as_deref() == Some(node))).collect()
     }
 
-    /// The declared split and the traced one, in two sentences.
-    fn comparison(&self, route: &Route, calls: Option<&Calls>) -> String {
+    /// Describes the declared split and the traced split in two sentences.
+    fn comparison(&self, route: &Route, calls: Option<&CallCounts>) -> String {
         let shares = |share: &dyn Fn(WorkloadId) -> f64| {
             let describe =
                 |id: &WorkloadId| format!("{} {:.0} %", self.label(*id), 100.0 * share(*id));
             let parts: Vec<_> = route.workloads.iter().map(describe).collect();
             listed(parts.iter().map(String::as_str))
         };
-        let traced = calls.map_or_else(
+        let traced_split = calls.map_or_else(
             || {
                 "The traces contain no pod names, so the actual traffic split is unknown."
                     .to_owned()
@@ -153,11 +155,12 @@ impl System {
                 format!("The traces show {shares} of {total}.")
             },
         );
-        let (service, declared) = (&route.service, shares(&|id| route.share(id)));
-        format!("Istio splits the traffic to Service {service} as {declared}. {traced}")
+        let (service, declared_split) = (&route.service, shares(&|id| route.share(id)));
+        format!("Istio splits the traffic to Service {service} as {declared_split}. {traced_split}")
     }
 
-    /// A fitted capacity belongs to the service as a whole, and a balancer cannot consume a topic.
+    /// Whether a service can be replaced by a balancer. It cannot if it has a fitted capacity, which applies to the whole service, or if it consumes a
+    /// topic.
     fn may_split(&self, draft: &Draft, fit: Fit<'_>, node: NodeId, route: &Route) -> bool {
         let node = &fit.graph.nodes[node];
         let kind = |node: &str| &draft.scenario["nodes"][node]["kind"];
@@ -169,7 +172,7 @@ impl System {
             && !draft.links().iter().any(is_subscription)
     }
 
-    /// Replaces a service by a balancer of the same name, so that its callers stay as they are.
+    /// Replaces a service with a balancer of the same name, so that its callers need no changes.
     fn split(
         &mut self,
         draft: &mut Draft,
@@ -182,10 +185,10 @@ impl System {
         callees.retain(|(from, _)| *from == node.id);
         // The parts of the scenario that belong to a service.
         let paths = |name: &str| -> Vec<_> {
-            let of_call = |(_, to): &(String, String)| {
+            let call_paths = |(_, to): &(String, String)| {
                 ["network.links", "calls"].map(|section| format!("{section}.{name}->{to}"))
             };
-            let calls = callees.iter().flat_map(of_call);
+            let calls = callees.iter().flat_map(call_paths);
             calls.chain([format!("nodes.{name}")]).collect()
         };
         let (mut pools, mut weights) = (Vec::new(), BTreeMap::new());
@@ -197,7 +200,7 @@ impl System {
             }
             draft.scenario["nodes"][&name]["label"] = json!(shorten(&label));
             draft.set(&format!("nodes.{name}.replicas"), json!(1), Assumed);
-            // The link to the balancer has the measured latency.
+            // Add no latency behind the balancer, because the link to the balancer already has the measured latency.
             let link = format!("network.links.{}->{name}.latency", node.id);
             draft.set(&link, json!("0s"), Assumed);
             self.workloads[*id].node = Some(name.clone());

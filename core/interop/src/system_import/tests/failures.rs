@@ -1,15 +1,15 @@
-//! Timeouts, retries, optional dependencies and caches, judged by the behaviour of the model.
+//! Tests the inferred timeouts, retries, optional dependencies and caches by simulating the imported model.
 
 use netsplit_model::runner;
 use serde_json::{Value, json};
 
-use super::{Model, Row, import_files, model, tagged};
+use super::{Model, Row, import_files, model, tagged_recording};
 
-/// A metric of about 1,000 requests, while a node is down if one is given.
-fn metric(model: &Model, name: &str, crashed: Option<&str>) -> f64 {
+/// Simulates about 1,000 requests and returns a metric. `crashed_node`, if given, is down for the whole run.
+fn metric(model: &Model, name: &str, crashed_node: Option<&str>) -> f64 {
     let mut document = model.document.clone();
     document.set("duration", json!("1000s")).unwrap();
-    if let Some(target) = crashed {
+    if let Some(target) = crashed_node {
         document.intervene(json!({ "fault": "crash", "at": "0s", "target": target }));
     }
     let run = runner::run(&document, 1).unwrap();
@@ -17,38 +17,42 @@ fn metric(model: &Model, name: &str, crashed: Option<&str>) -> f64 {
 }
 
 #[track_caller]
-fn assert_availability(model: &Model, crashed: Option<&str>, expected: f64) {
-    let actual = metric(model, "availability", crashed);
+fn assert_availability(model: &Model, crashed_node: Option<&str>, expected: f64) {
+    let actual = metric(model, "availability", crashed_node);
     assert!((actual - expected).abs() < 0.025, "{actual}");
 }
 
-/// `a` calls `b` once per letter, 10 ms apart: `o` succeeds, `e` fails, `r` is refused, `n` gets a 404, and `t` times out after 200 ms,
-/// as does `l`, whose server span is lost. `a` fails after a `!`.
+/// Builds a trace in which `a` calls `b` once per letter, 10 ms apart. `o` succeeds, `e` fails, `r` is refused, `n` gets a 404, and `t` times out
+/// after 200 ms. `l` is a timeout whose server span is lost. A trailing `!` makes `a` fail too.
 fn calls(outcomes: &str) -> Vec<(Row, Value)> {
     let (mut spans, mut now) = (Vec::new(), 0);
     for (letter, id) in outcomes.trim_end_matches('!').chars().zip(2..) {
-        let waited = if "tl".contains(letter) { 200 } else { 20 };
+        let client_millis = if "tl".contains(letter) { 200 } else { 20 };
         let mut tags = json!({ "url.full": "http://b:81/", "error": letter != 'o' });
         if letter == 'n' {
             tags["http.status_code"] = json!(404);
         }
-        spans.push(((id, 1, "a", "CLIENT", now, waited), tags));
+        spans.push(((id, 1, "a", "CLIENT", now, client_millis), tags));
         if !"rl".contains(letter) {
-            let served = if letter == 't' { 900 } else { 20 };
+            let server_millis = if letter == 't' { 900 } else { 20 };
             let tags = json!({ "error": letter == 'e', "http.route": "/list" });
-            spans.push(((id + 20, id, "b", "SERVER", now, served), tags));
+            spans.push(((id + 20, id, "b", "SERVER", now, server_millis), tags));
         }
-        now += waited + 10;
+        now += client_millis + 10;
     }
     let tags = json!({ "error": outcomes.ends_with('!') });
     spans.push(((1, 0, "a", "SERVER", 0, now), tags));
     spans
 }
 
-/// One request in ten makes the `rare` calls.
-fn with_rare_outcome(usual: &str, rare: &str) -> Vec<Value> {
-    tagged(50, |trace| {
-        calls(if trace % 10 == 0 { rare } else { usual })
+/// Builds a recording in which one request in ten has `rare_outcomes` and the rest have `usual_outcomes`.
+fn with_rare_outcome(usual_outcomes: &str, rare_outcomes: &str) -> Vec<Value> {
+    tagged_recording(50, |trace| {
+        calls(if trace % 10 == 0 {
+            rare_outcomes
+        } else {
+            usual_outcomes
+        })
     })
 }
 
@@ -58,18 +62,18 @@ fn policy(model: &Model) -> &Value {
 
 #[test]
 fn a_retried_dependency_is_required() {
-    for rare in ["eo", "ro", "to", "lo"] {
-        let model = model(&with_rare_outcome("o", rare));
+    for outcomes in ["eo", "ro", "to", "lo"] {
+        let model = model(&with_rare_outcome("o", outcomes));
         let retry = &policy(&model)["retry"];
         assert_eq!(
             (&retry["attempts"], &retry["base"]),
             (&json!(2), &json!("10ms")),
-            "{rare}"
+            "{outcomes}"
         );
         assert!(model.document.is_assumed("calls.a->b.retry"));
         assert!(
             model.report.entries[0].quantiles[1].error().unwrap().abs() < 0.02,
-            "{rare}"
+            "{outcomes}"
         );
         assert_availability(&model, None, 1.0);
         assert_availability(&model, Some("b"), 0.0);
@@ -78,8 +82,8 @@ fn a_retried_dependency_is_required() {
 
 #[test]
 fn retries_that_never_helped_keep_the_error_rate() {
-    for rare in ["eee!", "ttt!"] {
-        let model = model(&with_rare_outcome("o", rare));
+    for outcomes in ["eee!", "ttt!"] {
+        let model = model(&with_rare_outcome("o", outcomes));
         assert_eq!(policy(&model)["retry"]["attempts"], 3);
         assert!(!model.document.is_assumed("calls.a->b.retry"));
         assert_availability(&model, None, 0.9);
@@ -88,9 +92,9 @@ fn retries_that_never_helped_keep_the_error_rate() {
 
 #[test]
 fn a_handled_error_is_neither_a_retry_nor_a_fallback() {
-    for (usual, rare) in [("ooo", "oeo"), ("o", "n")] {
-        let model = model(&with_rare_outcome(usual, rare));
-        assert!(policy(&model).is_null(), "{rare}");
+    for (usual_outcomes, rare_outcomes) in [("ooo", "oeo"), ("o", "n")] {
+        let model = model(&with_rare_outcome(usual_outcomes, rare_outcomes));
+        assert!(policy(&model).is_null(), "{rare_outcomes}");
         assert_availability(&model, None, 1.0);
         assert_availability(&model, Some("b"), 0.0);
     }
@@ -98,19 +102,21 @@ fn a_handled_error_is_neither_a_retry_nor_a_fallback() {
 
 #[test]
 fn a_timeout_ends_as_many_calls_as_in_the_traces() {
-    for (rare, healthy, crashed) in [("t!", 0.9, 0.0), ("l!", 0.9, 0.0), ("t", 1.0, 1.0)] {
-        let model = model(&with_rare_outcome("o", rare));
+    for (outcomes, healthy_availability, outage_availability) in
+        [("t!", 0.9, 0.0), ("l!", 0.9, 0.0), ("t", 1.0, 1.0)]
+    {
+        let model = model(&with_rare_outcome("o", outcomes));
         assert_eq!(policy(&model), &json!({ "timeout": "200ms" }));
         assert_eq!(model.report.entries[0].quantiles[2].simulated, Some(0.21));
-        assert_availability(&model, None, healthy);
-        assert_availability(&model, Some("b"), crashed);
+        assert_availability(&model, None, healthy_availability);
+        assert_availability(&model, Some("b"), outage_availability);
     }
 }
 
 #[test]
 fn a_span_that_ends_late_does_not_move_the_timeout() {
     let mut spans = with_rare_outcome("o", "t!");
-    // The client spans of a timeout and of a success.
+    // Lengthen the client spans of one timeout and one success.
     for client in [0, 3] {
         spans[client]["duration"] = json!(400_000);
         spans[client + 2]["duration"] = json!(410_000);
@@ -133,7 +139,7 @@ fn a_mesh_policy_keeps_the_traced_timeout() {
 
 #[test]
 fn a_rejected_statement_does_not_make_a_database_optional() {
-    let model = model(&tagged(20, |trace| {
+    let model = model(&tagged_recording(20, |trace| {
         let tags = json!({ "db.system": "mysql", "error": trace % 4 == 0 });
         vec![
             ((1, 0, "a", "SERVER", 0, 30), json!({})),
@@ -148,7 +154,7 @@ fn a_rejected_statement_does_not_make_a_database_optional() {
 fn without_its_cache_a_request_takes_the_miss_path_or_fails() {
     for method in ["GET", "POST"] {
         let with_misses = |misses: u64| {
-            model(&tagged(20, |trace| {
+            model(&tagged_recording(20, |trace| {
                 let (count, duration) = if trace < misses { (4, 90) } else { (2, 5) };
                 let store = |system: &str| json!({ "db.system": system });
                 let route = json!({ "http.method": method, "http.route": "/" });
@@ -161,25 +167,28 @@ fn without_its_cache_a_request_takes_the_miss_path_or_fails() {
                 spans[..count].to_vec()
             }))
         };
-        let aside = with_misses(2);
-        assert!((metric(&aside, "p50", None) - 0.005).abs() < 0.001);
-        assert!((metric(&aside, "p50", Some("redis")) - 0.088).abs() < 0.003);
-        assert_availability(&aside, Some("redis"), 1.0);
+        let cache_aside = with_misses(2);
+        assert!((metric(&cache_aside, "p50", None) - 0.005).abs() < 0.001);
+        assert!((metric(&cache_aside, "p50", Some("redis")) - 0.088).abs() < 0.003);
+        assert_availability(&cache_aside, Some("redis"), 1.0);
         assert_availability(&with_misses(0), Some("redis"), 0.0);
     }
 }
 
 #[test]
 fn errors_do_not_lower_the_assumed_slo() {
-    for (route, want) in [
+    for (route, expected_slo) in [
         ("/cart", "availability of items >= 99%"),
         ("/items", "availability >= 99%"),
     ] {
-        let model = model(&tagged(20, |trace| {
+        let model = model(&tagged_recording(20, |trace| {
             let tags = json!({ "http.route": if trace < 8 { route } else { "/items" }, "error": trace < 8 });
             vec![((1, 0, "a", "SERVER", 0, 30), tags)]
         }));
-        assert_eq!(model.document.value()["objectives"][0]["want"], want);
+        assert_eq!(
+            model.document.value()["objectives"][0]["want"],
+            expected_slo
+        );
         assert!(model.document.is_assumed("objectives"));
     }
 }
@@ -191,7 +200,7 @@ fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
         ("rpc.grpc.status_code", 9),
         ("rpc.grpc.status_code", 14),
     ] {
-        let model = model(&tagged(50, |trace| {
+        let model = model(&tagged_recording(50, |trace| {
             if trace % 10 > 0 {
                 return calls("o");
             }
@@ -205,7 +214,7 @@ fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
 
 #[test]
 fn every_call_of_an_untraced_proxy_is_an_entry_point() {
-    let model = model(&tagged(50, |trace| {
+    let model = model(&tagged_recording(50, |trace| {
         let rows = match trace {
             0 => vec![(1, 0, "web", "SERVER", 0, 1)],
             _ => vec![

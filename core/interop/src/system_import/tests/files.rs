@@ -1,4 +1,4 @@
-//! The files of a project folder.
+//! Tests that import the various files of a project folder together.
 
 use serde_json::json;
 
@@ -8,12 +8,12 @@ const BASE: (&str, &str) = ("app/compose.yml", "services: {web: {image: web, sca
 
 #[test]
 fn a_compose_file_is_applied_before_its_overrides() {
-    let local = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
+    let override_file = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
     let prod = ("prod.yaml", "services: {web: {scale: 9}}");
     for (files, replicas) in [
-        (&[local, BASE][..], 5),
-        (&[BASE, local], 5),
-        (&[BASE, local, prod], 9),
+        (&[override_file, BASE][..], 5),
+        (&[BASE, override_file], 5),
+        (&[BASE, override_file, prod], 9),
     ] {
         assert_eq!(
             import_files(files).unwrap().report.workloads["web"].replicas,
@@ -24,18 +24,18 @@ fn a_compose_file_is_applied_before_its_overrides() {
 
 #[test]
 fn the_order_of_compose_variants_is_reported() {
-    let local = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
-    let test = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
+    let override_file = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
+    let test_file = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
     let notes = |files| import_files(files).unwrap().report.notes.concat();
-    let (usual, with_variant) = ([local, BASE], [local, test, BASE]);
-    assert!(!notes(&usual[..]).contains("were merged"));
+    let (default_files, with_variant) = ([override_file, BASE], [override_file, test_file, BASE]);
+    assert!(!notes(&default_files[..]).contains("were merged"));
     assert!(
         notes(&with_variant[..]).contains("app/compose, app/compose.override, app/compose.test.")
     );
 }
 
 #[test]
-fn extends_is_transitive_and_ends() {
+fn extends_is_transitive_and_detects_cycles() {
     let text = "services: {a: {image: a, cpus: 2}, b: {extends: a}, c: {extends: b}, d: {extends: d}, e: {extends: x}}";
     let report = import_files(&[("compose.yaml", text)]).unwrap().report;
     assert_eq!(report.workloads["c"].cpu_limit, Some(2.0));
@@ -45,22 +45,26 @@ fn extends_is_transitive_and_ends() {
 
 #[test]
 fn an_unrelated_file_is_skipped_but_a_damaged_one_is_not() {
-    for stray in [
+    for unrelated_file in [
         ("values.yaml", "replicaCount: 2"),
         ("values.yaml", "# none"),
         ("values.yaml", "tag: {{ .Values.x }}-a\n{{- end }}"),
         ("values-prod.yaml", "services: {api: {port: 80}}"),
         ("package.json", r#"{"name": "web"}"#),
     ] {
-        let report = import_files(&[stray, BASE]).unwrap().report;
+        let report = import_files(&[unrelated_file, BASE]).unwrap().report;
         assert_eq!(report.workloads.len(), 1);
         assert!(
             report
                 .notes
                 .concat()
-                .contains(&format!("Skipped {}", stray.0))
+                .contains(&format!("Skipped {}", unrelated_file.0))
         );
-        assert!(import_files(&[stray]).unwrap_err().contains(stray.0));
+        assert!(
+            import_files(&[unrelated_file])
+                .unwrap_err()
+                .contains(unrelated_file.0)
+        );
     }
     assert!(import_files(&[BASE, ("traces.json", "[{")]).is_err());
 }

@@ -1,12 +1,12 @@
-//! The peers, topics, methods and replicas that spans name.
+//! Tests how peers, topics, methods and replicas are identified from spans.
 
 use serde_json::{Value, json};
 
-use super::{Model, import_files, median, model, recording, tagged};
+use super::{Model, import_files, median, model, recording, tagged_recording};
 
-/// Each request has one span of a kind, with a child that opens its connection.
-fn calling(kind: &'static str, tags: impl Fn(usize) -> Value) -> Model {
-    model(&tagged(30, |trace| {
+/// Imports a recording in which each request has one outgoing span of `kind`. A client span also has a child span that opens its connection.
+fn model_with_call(kind: &'static str, tags: impl Fn(usize) -> Value) -> Model {
+    model(&tagged_recording(30, |trace| {
         let mut spans = vec![
             ((1, 0, "a", "SERVER", 0, 30), json!({})),
             ((2, 1, "a", kind, 0, 20), tags(trace as usize)),
@@ -39,7 +39,7 @@ fn a_url_names_a_peer_by_its_host_alone() {
         ("url.full", "http://collector:4318/v1/traces", None),
         ("http.url", "/login?next=https://secret/", None),
     ] {
-        let model = calling("CLIENT", |_| json!({ tag: url }));
+        let model = model_with_call("CLIENT", |_| json!({ tag: url }));
         let nodes: Vec<_> = [Some("a"), peer, Some("users")]
             .into_iter()
             .flatten()
@@ -48,17 +48,17 @@ fn a_url_names_a_peer_by_its_host_alone() {
         assert_eq!(median(&model), 0.03);
         assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
     }
-    let hooks = calling(
+    let webhook_model = model_with_call(
         "CLIENT",
         |trace| json!({ "url.full": format!("http://h{trace}/") }),
     );
-    assert_eq!(hooks.report.leaf_calls["a -> other hosts"], 6);
+    assert_eq!(webhook_model.report.leaf_calls["a -> other hosts"], 6);
 }
 
 #[test]
 fn a_topic_may_start_with_the_user() {
     for (suffix, expected) in [("", "id"), (".orders", "id-orders")] {
-        let model = calling("PRODUCER", |trace| {
+        let model = model_with_call("PRODUCER", |trace| {
             let name = ["annika", "bodo", "cem", "dora"][trace % 4].to_owned() + suffix;
             json!({ "messaging.system": "nats", "messaging.destination.name": name })
         });
@@ -88,7 +88,7 @@ fn per_user_topics_are_one_topic() {
             ],
         ),
     ] {
-        let model = calling("PRODUCER", |trace| {
+        let model = model_with_call("PRODUCER", |trace| {
             let name = format!("order.{}", words[trace % words.len()]);
             json!({ "messaging.system": "nats", "messaging.destination.name": name, "messaging.destination.template": template })
         });
@@ -126,9 +126,9 @@ fn pods_that_replace_each_other_are_not_replicas() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_load_level_is_checked_with_its_own_replicas() {
-    // Two pods at 45 requests/s each, in the same hour. One pod serves at most 60.
+    // The `day` recording has two pods at 45 requests/s each. One pod alone could serve at most 60 requests/s.
     let pod = |rate: f64, hour: u64, pod: u32| {
-        let text = super::queueing(rate, hour, true);
+        let text = super::queueing_recording(rate, hour, true);
         let text = text.replace("\"traceId\":\"", &format!("\"traceId\":\"{pod}"));
         text.replace(
             "\"serviceName\"",
@@ -158,26 +158,26 @@ fn a_rare_missing_parent_is_no_entry_point() {
 
 #[test]
 fn a_failed_fit_is_recorded() {
-    // If the two calls always add up to 100 ms, independent draws have too long a tail.
-    for (spread, is_failed) in [(0, false), (2, true)] {
+    // The two calls always add up to 100 ms. The model samples them independently, so its tail latency is too high.
+    for (spread, should_fail) in [(0, false), (2, true)] {
         let model = model(&recording(40, |trace| {
-            let first = 10 + spread * trace;
+            let first_duration = 10 + spread * trace;
             vec![
                 (1, 0, "a", "SERVER", 0, 100),
-                (2, 1, "b", "SERVER", 0, first),
-                (3, 1, "c", "SERVER", first, 100 - first),
+                (2, 1, "b", "SERVER", 0, first_duration),
+                (3, 1, "c", "SERVER", first_duration, 100 - first_duration),
             ]
         }));
         assert_eq!(
             model.document.value()["recorded"]["fit"] == "failed",
-            is_failed
+            should_fail
         );
     }
 }
 
 #[test]
 fn a_post_is_a_write_even_if_the_span_name_omits_the_method() {
-    let model = model(&tagged(30, |trace| {
+    let model = model(&tagged_recording(30, |trace| {
         let method = if trace % 2 == 0 { "GET" } else { "POST" };
         vec![(
             (1, 0, "a", "SERVER", 0, 30),

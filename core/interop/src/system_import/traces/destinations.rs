@@ -1,4 +1,4 @@
-//! Merges destinations that are named by data, not by design: a topic for each user, or a host for each webhook.
+//! Merges destinations whose names are generated from data, such as one topic per user or one host per webhook.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,14 +11,14 @@ const MIN_SIBLINGS: usize = 4;
 
 const SEPARATORS: [char; 5] = ['.', '/', ':', '-', '_'];
 
-/// Later segments of a topic are not searched for ids.
+/// Only this many leading segments of a topic are searched for ids.
 const MAX_SEGMENTS: usize = 8;
 
 /// Maximum number of untraced hosts that are taken from URLs; rarer ones are merged.
 const MAX_HOSTS: usize = 24;
 
 impl Forest {
-    /// Merges topics that have the same consumers and differ only in unknown words. The names that remain are trusted.
+    /// Merges topics that have the same consumers and differ only in unknown words. The resulting names are exempt from redaction.
     pub(super) fn merge_topics(&mut self) {
         let is_publish = |span: &Span| span.peer.role == Role::Broker;
         let mut consumers: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
@@ -42,18 +42,20 @@ impl Forest {
         // The template that covers the most topics wins, because `chat.ann.{id}` still names a user.
         let mut siblings = Vec::from_iter(siblings);
         siblings.sort_by_key(|(_, topics)| topics.len());
-        let mut merged = BTreeMap::new();
+        let mut template_by_topic = BTreeMap::new();
         for ((template, _), topics) in siblings {
             let template = self.names.intern(&template);
-            merged.extend(topics.into_iter().map(|topic| (topic, template)));
+            template_by_topic.extend(topics.into_iter().map(|topic| (topic, template)));
         }
         for span in self.spans.iter_mut().filter(|span| is_publish(span)) {
-            span.operation = *merged.get(&span.operation).unwrap_or(&span.operation);
+            span.operation = *template_by_topic
+                .get(&span.operation)
+                .unwrap_or(&span.operation);
             self.names.trust(span.operation);
         }
     }
 
-    /// Merges the rarest untraced hosts that only URLs name.
+    /// Merges the least frequent untraced hosts that are known only from URLs.
     pub(super) fn merge_hosts(&mut self) {
         let mut calls: BTreeMap<Name, Vec<usize>> = BTreeMap::new();
         for (index, span) in self.spans.iter().enumerate() {
@@ -71,28 +73,29 @@ impl Forest {
     }
 }
 
-/// The topic with `{id}` in place of each unknown word in turn, and of all at once but the first, which may name the family.
+/// Returns the candidate templates of a topic. Each replaces one unknown word with `{id}`. One more replaces all unknown words except the first word,
+/// which may name the topic family.
 fn templates(topic: &str, vocabulary: &Vocabulary) -> BTreeSet<String> {
     let mut templates = BTreeSet::new();
-    let mut masked = topic[..topic.find(SEPARATORS).unwrap_or(topic.len())].to_owned();
-    if vocabulary.redact(&masked) != masked {
-        templates.insert(format!("{{id}}{}", &topic[masked.len()..]));
+    let mut masked_topic = topic[..topic.find(SEPARATORS).unwrap_or(topic.len())].to_owned();
+    if vocabulary.redact(&masked_topic) != masked_topic {
+        templates.insert(format!("{{id}}{}", &topic[masked_topic.len()..]));
     }
     for (index, separator) in topic.match_indices(SEPARATORS).take(MAX_SEGMENTS) {
-        let (before, rest) = topic.split_at(index + 1);
-        let (word, after) = rest.split_at(rest.find(SEPARATORS).unwrap_or(rest.len()));
+        let (prefix, rest) = topic.split_at(index + 1);
+        let (word, suffix) = rest.split_at(rest.find(SEPARATORS).unwrap_or(rest.len()));
         // Events are named in the past tense, as in `order.created`.
         let stems = [Some(word), word.strip_suffix('d'), word.strip_suffix("ed")];
         let is_known = |stem: &str| vocabulary.redact(stem) == stem;
         if stems.into_iter().flatten().any(is_known) {
-            masked.extend([separator, word]);
+            masked_topic.extend([separator, word]);
             continue;
         }
-        templates.insert(format!("{before}{{id}}{after}"));
-        if !masked.ends_with("{id}") {
-            masked.extend([separator, "{id}"]);
+        templates.insert(format!("{prefix}{{id}}{suffix}"));
+        if !masked_topic.ends_with("{id}") {
+            masked_topic.extend([separator, "{id}"]);
         }
     }
-    templates.insert(masked);
+    templates.insert(masked_topic);
     templates
 }

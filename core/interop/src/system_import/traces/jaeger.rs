@@ -1,4 +1,4 @@
-//! Jaeger JSON. A span names a process of its trace, which may be listed after it.
+//! Reads Jaeger JSON. Each span refers to a process by id, and the trace may list that process after the span.
 
 use std::collections::BTreeMap;
 
@@ -61,15 +61,15 @@ impl JaegerSpan {
     /// Adds the span, with the id of its process in place of the service until [`resolve`] replaces it.
     pub(super) fn add(self, spans: &mut Spans) -> Result<(), String> {
         let references = self.references.iter().flatten();
-        let local =
+        let same_trace =
             references.filter(|reference| reference.trace.is_none_or(|id| id.0 == self.trace.0));
-        let follows = |reference: &&Reference| reference.kind.0 == "FOLLOWS_FROM";
-        let parent = local.min_by_key(follows);
+        let is_follows_from = |reference: &&Reference| reference.kind.0 == "FOLLOWS_FROM";
+        let parent = same_trace.min_by_key(is_follows_from);
         let span = Span {
             trace: self.trace.0,
             id: self.id.span(),
             parent: parent.map_or(self.parent, |parent| parent.span).span(),
-            follows: parent.as_ref().is_some_and(follows),
+            follows: parent.as_ref().is_some_and(is_follows_from),
             start: self.start_time.micros(),
             duration: self.duration.map(Time::micros),
             service: spans.names.intern(&self.process_id.0),
@@ -89,9 +89,13 @@ impl JaegerSpan {
     }
 }
 
-/// Gives the spans from `first` on the services of their processes.
-pub(super) fn resolve(spans: &mut Spans, first: usize, processes: &BTreeMap<String, Process>) {
-    for index in first..spans.all.len() {
+/// Replaces the process id of each span, starting at `first_index`, with that process's service and instance.
+pub(super) fn resolve(
+    spans: &mut Spans,
+    first_index: usize,
+    processes: &BTreeMap<String, Process>,
+) {
+    for index in first_index..spans.all.len() {
         if let Some(process) = processes.get(&spans.names[spans.all[index].service]) {
             process.assign(index, spans);
         }

@@ -8,10 +8,10 @@ use serde::de::{self, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 /// Nanoseconds per microsecond.
 const NANOS_PER_MICRO: u64 = 1000;
 
-/// Passes a string, number or boolean to a function as text, without copying a string. Any other value is empty.
+/// A visitor that passes a string, number or boolean to `convert` as text, without copying strings. Any other JSON value becomes an empty string.
 struct Scalar<F> {
     convert: F,
-    /// True if an object stands for its entry that has a value, like OTLP's `{"stringValue": "a"}`.
+    /// Whether an object is replaced by its non-empty value, as needed for OTLP's `{"stringValue": "a"}`.
     unwraps: bool,
 }
 
@@ -59,17 +59,17 @@ impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for Scalar<F> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<T, A::Error> {
-        let mut last = String::new();
+        let mut last_value = String::new();
         while let Some((IgnoredAny, Text(text))) = map.next_entry()? {
             if !text.is_empty() {
-                last = text;
+                last_value = text;
             }
         }
-        Ok((self.convert)(if self.unwraps { &last } else { "" }))
+        Ok((self.convert)(if self.unwraps { &last_value } else { "" }))
     }
 }
 
-/// A string, number or boolean as text. Any other value is empty.
+/// A string, number or boolean as text. Any other JSON value becomes an empty string.
 #[derive(Default, Debug)]
 pub(super) struct Text(pub(super) String);
 
@@ -98,7 +98,7 @@ impl Id {
         self.0 as u64 ^ (self.0 >> 64) as u64
     }
 
-    /// Ids are only compared, so one that is not hexadecimal, such as Tempo's base64, is hashed (FNV-1a).
+    /// Parses a hexadecimal id. Other ids, such as Tempo's base64, are hashed with FNV-1a, which suffices because ids are only compared.
     fn parse(text: &str) -> Self {
         const PRIME: u128 = 1 << 88 | 0x13b;
         let hash = |hash: u128, byte: u8| (hash ^ u128::from(byte)).wrapping_mul(PRIME);
@@ -116,22 +116,22 @@ impl<'de> Deserialize<'de> for Id {
     }
 }
 
-/// A timestamp or duration, written as a number or a string. Integers never pass through a double.
+/// A timestamp or duration, written as a number or a string. Integers are parsed exactly, not through `f64`.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct Time(pub(super) u64);
 
 impl Time {
-    /// The nanoseconds of a time that is given in microseconds.
+    /// Interprets the time as microseconds and converts it to nanoseconds.
     pub(super) fn micros(self) -> u64 {
         self.0.saturating_mul(NANOS_PER_MICRO)
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let whole = text.parse().ok();
-        let time = whole.or_else(|| text.parse::<f64>().ok().map(|time| time as u64));
-        let found = || netsplit_base::params::shorten(text);
+        let integer = text.parse().ok();
+        let time = integer.or_else(|| text.parse::<f64>().ok().map(|time| time as u64));
+        let excerpt = || netsplit_base::params::shorten(text);
         time.map(Self)
-            .ok_or_else(|| format!("expected a time as a number, found \"{}\"", found()))
+            .ok_or_else(|| format!("expected a time as a number, found \"{}\"", excerpt()))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Trace files to a table of spans, and that table to trees of visits.
+//! Reads trace files into a table of spans, and converts that table into trees of visits.
 //!
 //! Files are streamed. A span keeps its ids, its times and the identity tags that [`tags`] allows, and nothing else.
 

@@ -1,6 +1,6 @@
 //! Removes ids, queries and credentials from the names of spans and peers, so that equal operations get equal names.
 
-/// The name of a peer without the user, password, path and query that a URL or connection string has.
+/// Strips the user, password, path and query from a peer's URL or connection string.
 pub(super) fn without_credentials(peer: &str) -> &str {
     let start = peer.find("://").map_or(0, |scheme| scheme + 3);
     let is_end = |letter| matches!(letter, '?' | ';') || (start > 0 && matches!(letter, '/' | '#'));
@@ -12,10 +12,16 @@ pub(super) fn without_credentials(peer: &str) -> &str {
     let end = end_from(start);
     let authority = &peer[start..end];
     // An unescaped password may contain any character.
-    let is_cut_password = !authority.contains('@')
+    let ends_inside_password = !authority.contains('@')
         && (authority.rsplit_once(':')).is_some_and(|(_, port)| port.parse::<u16>().is_err());
-    let host = match if is_cut_password { peer } else { &peer[..end] }.rfind('@') {
-        Some(at) => &peer[at + 1..end_from(at)],
+    let host = match if ends_inside_password {
+        peer
+    } else {
+        &peer[..end]
+    }
+    .rfind('@')
+    {
+        Some(at_sign) => &peer[at_sign + 1..end_from(at_sign)],
         None => &peer[..end],
     };
     // Any setting of a `key=value` connection string may be the password.
@@ -34,8 +40,8 @@ pub(super) fn without_path(host: &str) -> &str {
 pub(super) fn url_host(url: &str) -> Option<&str> {
     let (scheme, _) = url.split_once("://")?;
     let host = without_credentials(url).rsplit("://").next()?;
-    let mut defaults = [":80", ":443"].into_iter();
-    let host = defaults
+    let mut default_ports = [":80", ":443"].into_iter();
+    let host = default_ports
         .find_map(|port| host.strip_suffix(port))
         .unwrap_or(host);
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b".-_:[]".contains(&byte);
@@ -44,11 +50,11 @@ pub(super) fn url_host(url: &str) -> Option<&str> {
 
 /// True if a name has the form `package.Service/Method`.
 pub(super) fn is_rpc_method(name: &str) -> bool {
-    let is_name =
+    let is_identifier =
         |name: &str| (name.bytes()).all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
     let parts = name.trim_start_matches('/').split_once('/');
     parts.is_some_and(|(service, method)| {
-        service.contains('.') && service.split('.').chain([method]).all(is_name)
+        service.contains('.') && service.split('.').chain([method]).all(is_identifier)
     })
 }
 
@@ -68,18 +74,21 @@ pub(super) fn template(name: &str) -> String {
 
 /// A raw path without the segments that name a person or a credential: `/users/ann/orders` becomes `/users/{id}/orders`.
 pub(super) fn without_owners(path: &str) -> String {
-    const OWNERS: &str = "u user account customer member profile session token key invite reset";
-    const ACTIONS: &str = "me login logout register signup search list new";
+    const OWNER_SEGMENTS: &str =
+        "u user account customer member profile session token key invite reset";
+    const ACTION_SEGMENTS: &str = "me login logout register signup search list new";
     let is_among = |word: &str, list: &str| {
         list.split(' ')
-            .any(|listed| word.eq_ignore_ascii_case(listed))
+            .any(|candidate| word.eq_ignore_ascii_case(candidate))
     };
     let mut segments: Vec<_> = path.split('/').collect();
     for index in 2..segments.len() {
-        let (before, segment) = (segments[index - 1], segments[index]);
-        if is_among(before.strip_suffix('s').unwrap_or(before), OWNERS)
-            && segment.starts_with(char::is_alphanumeric)
-            && !is_among(segment, ACTIONS)
+        let (previous, segment) = (segments[index - 1], segments[index]);
+        if is_among(
+            previous.strip_suffix('s').unwrap_or(previous),
+            OWNER_SEGMENTS,
+        ) && segment.starts_with(char::is_alphanumeric)
+            && !is_among(segment, ACTION_SEGMENTS)
         {
             segments[index] = "{id}";
         }
@@ -89,9 +98,9 @@ pub(super) fn without_owners(path: &str) -> String {
 
 fn is_id(word: &str) -> bool {
     let has_port = |(_, port): (&str, &str)| port.len() <= 5 && port.parse::<u16>().is_ok();
-    let digits = word.bytes().filter(u8::is_ascii_digit).count();
+    let digit_count = word.bytes().filter(u8::is_ascii_digit).count();
     let is_long = word.len() > 40 && word.split('.').any(|label| label.len() > 40);
-    let is_number = digits >= 3 || (digits > 0 && digits == word.len());
+    let is_number = digit_count >= 3 || (digit_count > 0 && digit_count == word.len());
     word.contains(['@', '%'])
         || is_long
         || (is_number && !word.rsplit_once(':').is_some_and(has_port))

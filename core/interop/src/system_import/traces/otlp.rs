@@ -55,11 +55,11 @@ pub(super) struct Resource {
 }
 
 impl Resource {
-    /// Gives the spans from `first` on this resource's service.
-    pub(super) fn assign(&self, spans: &mut Spans, first: usize) {
+    /// Assigns this resource's service and instance to all spans starting at `first_index`.
+    pub(super) fn assign(&self, spans: &mut Spans, first_index: usize) {
         let service = spans.names.intern(self.attributes.service());
         let instance = spans.names.intern(self.attributes.instance());
-        for span in &mut spans.all[first..] {
+        for span in &mut spans.all[first_index..] {
             span.assign(service, instance);
         }
     }
@@ -68,7 +68,7 @@ impl Resource {
 impl OtlpSpan {
     pub(super) fn add(self, spans: &mut Spans) -> Result<(), String> {
         let (start, end) = (self.start_time_unix_nano.0, self.end_time_unix_nano);
-        let failed = |status: Status| matches!(&*status.code.0, "2" | "STATUS_CODE_ERROR");
+        let is_error_status = |status: Status| matches!(&*status.code.0, "2" | "STATUS_CODE_ERROR");
         let span = Span {
             trace: self.trace_id.0,
             id: self.span_id.span(),
@@ -76,7 +76,7 @@ impl OtlpSpan {
             start,
             duration: end.and_then(|end| end.0.checked_sub(start)),
             kind: Kind::parse(&self.kind.0),
-            is_error: self.status.is_some_and(failed),
+            is_error: self.status.is_some_and(is_error_status),
             sampling: probability(&self.trace_state.0),
             ..Span::default()
         };
@@ -99,8 +99,8 @@ fn probability(trace_state: &str) -> Option<f32> {
         .find_map(|field| field.strip_prefix("th:"))?;
     let digits = Some(threshold.len()).filter(|digits| *digits <= 14)?;
     let denominator = 1_u64 << (4 * digits);
-    let rejected = u64::from_str_radix(threshold, 16).ok()?;
-    Some((denominator - rejected) as f32 / denominator as f32)
+    let rejection_threshold = u64::from_str_radix(threshold, 16).ok()?;
+    Some((denominator - rejection_threshold) as f32 / denominator as f32)
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Streams a trace file. The keys of each object tell its format, so formats and envelopes may be mixed.
+//! Streams a trace file. Each object's format is detected from its keys, so a file may mix formats and wrapper objects.
 
 use std::io::Read;
 
@@ -52,7 +52,7 @@ fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> 
         let expected = "a list or object of OTLP, Jaeger or Zipkin v2 traces";
         return json.list(expected, |json| envelope(json, spans, is_otlp));
     }
-    let (first, mut zipkin) = (spans.all.len(), ZipkinSpan::default());
+    let (first_index, mut zipkin) = (spans.all.len(), ZipkinSpan::default());
     let (mut resource, mut processes) = (None::<Resource>, None);
     json.object(|json, key| {
         let mismatch = &mut zipkin.mismatch;
@@ -61,12 +61,12 @@ fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> 
             Key::ResourceSpans => envelope(json, spans, true)?,
             Key::Resource => resource = json.value()?,
             Key::Spans => json.list("a list of spans", |json| {
-                let added = if is_otlp {
+                let result = if is_otlp {
                     json.value::<OtlpSpan>()?.add(spans)
                 } else {
                     json.value::<JaegerSpan>()?.add(spans)
                 };
-                json.after_span(added)
+                json.after_span(result)
             })?,
             Key::Processes => processes = json.value()?,
             Key::TraceId => zipkin.trace = json.value()?,
@@ -84,13 +84,13 @@ fn envelope<R: Read>(json: &mut Stream<R>, spans: &mut Spans, is_otlp: bool) -> 
         Ok(())
     })?;
     if let Some(resource) = resource {
-        resource.assign(spans, first);
+        resource.assign(spans, first_index);
     }
     if let Some(processes) = processes {
-        jaeger::resolve(spans, first, &processes);
+        jaeger::resolve(spans, first_index, &processes);
     }
     match zipkin.mismatch {
         Some(problem) if zipkin.trace.and(zipkin.id).is_some() => Err(problem),
-        _ => (zipkin.add(spans)).map_or(Ok(()), |added| json.after_span(added)),
+        _ => (zipkin.add(spans)).map_or(Ok(()), |result| json.after_span(result)),
     }
 }

@@ -1,4 +1,4 @@
-//! The table of spans, in one form for all formats.
+//! The table of spans, in a representation that all trace formats share.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Index;
@@ -7,20 +7,20 @@ use std::rc::Rc;
 /// Maximum number of spans: they take about 100 bytes each.
 const MAX_SPANS: usize = 3_000_000;
 
-/// After this many spans, the last [`WINDOW`] are checked for copies.
+/// Each time this many spans have been added, the last [`DUPLICATE_WINDOW`] spans are checked for duplicates.
 const CHECK_INTERVAL: usize = 32_768;
 
-/// More spans than fit in the 32 KB over which gzip finds repetitions.
-const WINDOW: usize = 2048;
+/// The number of spans in a duplicate check. It is more than fit in gzip's 32 KB compression window.
+const DUPLICATE_WINDOW: usize = 2048;
 
-/// Retried exports repeat a span a few times. More copies on average are refused.
+/// The maximum average number of copies per span. A few are normal, because exporters retry.
 const MAX_COPIES: usize = 8;
 
 /// Maximum number of distinct names.
 const MAX_NAMES: usize = 200_000;
 
 /// Maximum length of a name, in characters.
-const MAX_NAME: usize = 120;
+const MAX_NAME_CHARS: usize = 120;
 
 /// An interned string. The default is the empty string.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default, Debug)]
@@ -43,7 +43,7 @@ pub(crate) struct Names {
 
 impl Names {
     pub(crate) fn intern(&mut self, text: &str) -> Name {
-        let end = (text.len() > MAX_NAME).then(|| text.char_indices().nth(MAX_NAME));
+        let end = (text.len() > MAX_NAME_CHARS).then(|| text.char_indices().nth(MAX_NAME_CHARS));
         let text = end.flatten().map_or(text, |(end, _)| &text[..end]).trim();
         if text.is_empty() {
             return Name::default();
@@ -58,7 +58,7 @@ impl Names {
         name
     }
 
-    /// Records a text that the instrumentation declares as an identity, which is not user data.
+    /// Marks a route template, RPC method or topic template as safe to show, because it is not user data.
     pub(super) fn add_identity(&mut self, text: &str) {
         let name = self.intern(text);
         self.trust(name);
@@ -94,7 +94,7 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// Reads the number or word of any format.
+    /// Parses a span kind from its OTLP number or from its name in any format.
     pub(super) fn parse(text: &str) -> Self {
         let word = text.strip_prefix("SPAN_KIND_").unwrap_or(text);
         let kinds = [
@@ -124,7 +124,7 @@ pub(crate) enum Role {
 impl Role {
     /// The role that the name of a product suggests.
     pub(crate) fn of(name: &str) -> Self {
-        let role = |word: &str| match word {
+        let ranked_role = |word: &str| match word {
             "redis" | "valkey" | "memcache" | "memcached" => Some((0, Self::Cache)),
             "kafka" | "rabbitmq" | "nats" | "pulsar" | "activemq" | "sqs" => {
                 Some((1, Self::Broker))
@@ -137,8 +137,8 @@ impl Role {
         };
         let name = name.to_ascii_lowercase();
         let words = name.split(|letter: char| !letter.is_ascii_alphanumeric());
-        let first = words.filter_map(role).min();
-        first.map_or(Self::Service, |(_priority, role)| role)
+        let best_match = words.filter_map(ranked_role).min();
+        best_match.map_or(Self::Service, |(_priority, role)| role)
     }
 
     /// The role that the name or address of a peer suggests. Its namespace, domain and Helm release do not count.
@@ -153,11 +153,15 @@ impl Role {
         if role != Self::Telemetry {
             return role;
         }
-        // `otel-collector` is a backend, and `otel-demo-cart` is not.
+        // The word after the product name decides: `otel-collector` is a telemetry backend, but `otel-demo-cart` is not.
         let words = label.rsplit(|letter: char| !letter.is_ascii_alphabetic());
-        let after = words.take_while(|word| Self::of(word) != role);
-        match after.filter(|word| !word.is_empty()).last() {
-            Some(next) if !COMPONENTS.split(' ').any(|component| component == next) => {
+        let trailing_words = words.take_while(|word| Self::of(word) != role);
+        match trailing_words.filter(|word| !word.is_empty()).last() {
+            Some(next_word)
+                if !COMPONENTS
+                    .split(' ')
+                    .any(|component| component == next_word) =>
+            {
                 Self::Service
             }
             _ => role,
@@ -169,10 +173,10 @@ impl Role {
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(crate) struct Peer {
     pub(crate) name: Name,
-    /// Host, port and database, which tell two stores of one product apart.
+    /// The host, port and database name, which distinguish two stores of the same product.
     pub(crate) address: Name,
     pub(crate) role: Role,
-    /// True if only the URL of the request names it.
+    /// True if the peer's name is known only from the request URL.
     pub(crate) is_from_url: bool,
 }
 
@@ -181,14 +185,14 @@ pub(crate) struct Peer {
 pub(crate) struct Span {
     pub(crate) trace: u128,
     pub(crate) id: u64,
-    /// 0 if the span names no parent.
+    /// The parent span's id; 0 if there is none.
     pub(crate) parent: u64,
     pub(crate) start: u64,
     pub(crate) duration: Option<u64>,
     pub(crate) service: Name,
     /// The instance of the service: its pod, if the span names it. Its name never reaches the scenario.
     pub(crate) instance: Name,
-    /// The route template or operation; of a producer, the topic.
+    /// The route template or operation name. For a producer span, this is the topic.
     pub(crate) operation: Name,
     pub(crate) peer: Peer,
     /// The sampling probability, if the span states it.
@@ -198,14 +202,14 @@ pub(crate) struct Span {
     pub(crate) is_error: bool,
     /// The HTTP status of the response; 0 if the span states none. A server span with a gRPC error has at least 400.
     pub(crate) status: u16,
-    /// True if the parent does not wait for it (`FOLLOWS_FROM`).
+    /// True if the parent does not wait for this span (`FOLLOWS_FROM`).
     pub(crate) follows: bool,
     /// True if a client and a server may share the id, as in Zipkin.
     pub(crate) may_share_id: bool,
 }
 
 impl Span {
-    /// Sets the service, and the instance unless a tag of the span has named it.
+    /// Sets the span's service. Also sets its instance, unless one of the span's tags already did.
     pub(super) fn assign(&mut self, service: Name, instance: Name) {
         self.service = service;
         if self.instance.is_empty() {
@@ -269,14 +273,14 @@ impl Spans {
 
     /// Fails if the latest spans are mostly copies of each other.
     fn check_copies(&self) -> Result<(), String> {
-        let latest = self.all.iter().rev().take(WINDOW);
-        let distinct: BTreeSet<_> = latest
+        let latest_spans = self.all.iter().rev().take(DUPLICATE_WINDOW);
+        let distinct_spans: BTreeSet<_> = latest_spans
             .map(|span| (span.trace, span.id, span.start))
             .collect();
-        if distinct.len() * MAX_COPIES < WINDOW {
+        if distinct_spans.len() * MAX_COPIES < DUPLICATE_WINDOW {
             return Err(format!(
-                "expected distinct span ids, found only {} in {WINDOW} successive spans; remove the duplicate spans from the file",
-                distinct.len()
+                "expected distinct span ids, found only {} in {DUPLICATE_WINDOW} successive spans; remove the duplicate spans from the file",
+                distinct_spans.len()
             ));
         }
         Ok(())

@@ -9,10 +9,10 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::error::Category;
 
 /// Minimum number of bytes by which the window advances.
-const CHUNK: usize = 256 * 1024;
+const CHUNK_BYTES: usize = 256 * 1024;
 
 /// Maximum number of bytes between two spans. It stops a gzip bomb early.
-const MAX_IDLE: u64 = 16_000_000;
+const MAX_BYTES_WITHOUT_SPAN: u64 = 16_000_000;
 
 /// Maximum nesting of the lists and objects that the caller walks.
 const MAX_DEPTH: u32 = 128;
@@ -24,10 +24,10 @@ struct Position(u64, u64);
 impl Position {
     fn after(self, text: &str) -> Self {
         let mut lines = text.split('\n');
-        let last = lines.next_back().unwrap_or_default().len() as u64;
+        let last_line_length = lines.next_back().unwrap_or_default().len() as u64;
         match lines.count() as u64 {
-            0 => Self(self.0, self.1 + last),
-            breaks => Self(self.0 + breaks, last),
+            0 => Self(self.0, self.1 + last_line_length),
+            line_breaks => Self(self.0 + line_breaks, last_line_length),
         }
     }
 
@@ -68,24 +68,24 @@ impl<R: Read> Stream<R> {
 
     /// Drops the consumed text and reads more. The window at least doubles, so that a long value is parsed only a few times.
     fn advance(&mut self) -> Result<(), String> {
-        if self.idle > MAX_IDLE {
+        if self.idle > MAX_BYTES_WITHOUT_SPAN {
             return Err(format!(
                 "expected a trace span, found {} MB of JSON without one; check that the file contains traces",
-                MAX_IDLE / 1_000_000
+                MAX_BYTES_WITHOUT_SPAN / 1_000_000
             ));
         }
         self.start = self.position();
         self.window.drain(..std::mem::take(&mut self.offset));
-        let wanted = CHUNK.max(self.window.len() + self.pending.len());
-        let mut chunk = self.input.by_ref().take(wanted as u64);
+        let chunk_size = CHUNK_BYTES.max(self.window.len() + self.pending.len());
+        let mut chunk = self.input.by_ref().take(chunk_size as u64);
         let length = chunk.read_to_end(&mut self.pending);
         let length = length.map_err(|error| read_error(&error))?;
         self.idle += length as u64;
-        self.is_exhausted = length < wanted;
-        let is_end = |byte: &u8| {
+        self.is_exhausted = length < chunk_size;
+        let is_safe_boundary = |byte: &u8| {
             self.is_exhausted || (byte.is_ascii() && !b"0123456789.eE+-".contains(byte))
         };
-        let end = (self.pending.iter().rposition(is_end)).map_or(0, |last| last + 1);
+        let end = (self.pending.iter().rposition(is_safe_boundary)).map_or(0, |last| last + 1);
         let text = str::from_utf8(&self.pending[..end]);
         self.window += text.map_err(|error| read_error(&io::Error::other(error)))?;
         self.pending.drain(..end);
@@ -96,10 +96,10 @@ impl<R: Read> Stream<R> {
         self.start.after(&self.window[..self.offset])
     }
 
-    /// Takes the result of adding a span: an error gets the current position, and success restarts the count of idle bytes.
-    pub(super) fn after_span(&mut self, added: Result<(), String>) -> Result<(), String> {
+    /// Call this after adding a span. Resets the count of bytes read since the last span, and adds the current position to any error.
+    pub(super) fn after_span(&mut self, result: Result<(), String>) -> Result<(), String> {
         self.idle = (self.window.len() - self.offset) as u64;
-        added.map_err(|problem| self.position().locate(&problem))
+        result.map_err(|problem| self.position().locate(&problem))
     }
 
     /// The next byte that is not white space; `None` at the end of the file.
@@ -120,18 +120,18 @@ impl<R: Read> Stream<R> {
         Ok(is_next)
     }
 
-    /// The error for a next character that is not what is `expected`.
+    /// Builds the error for an unexpected next character.
     pub(super) fn unexpected(&self, expected: &str) -> String {
         let Position(line, column) = self.position();
         match self.window[self.offset..].chars().next() {
             Some(found) => {
                 Position(line, column + 1).locate(&format!("expected {expected}, found {found:?}"))
             }
-            None => self.truncated(),
+            None => self.truncation_error(),
         }
     }
 
-    fn truncated(&self) -> String {
+    fn truncation_error(&self) -> String {
         let end = self.start.after(&self.window);
         end.locate("expected more JSON, found the end of the file; the file is truncated, so export it again")
     }
@@ -152,7 +152,7 @@ impl<R: Read> Stream<R> {
         })
     }
 
-    /// The inner error is for JSON of another type than `T`, which is not consumed.
+    /// Parses the next value. The inner error means that the JSON has a type other than `T`; the value is then not consumed.
     fn parse<T: DeserializeOwned>(&mut self) -> Result<Result<T, String>, String> {
         loop {
             let rest = &self.window[self.offset..];
@@ -162,20 +162,20 @@ impl<R: Read> Stream<R> {
                     self.offset += values.byte_offset();
                     return Ok(Ok(value));
                 }
-                Some(Err(error)) if error.is_data() => return Ok(Err(self.invalid(&error))),
+                Some(Err(error)) if error.is_data() => return Ok(Err(self.describe_error(&error))),
                 Some(Err(error)) if !error.is_eof() => {
                     let Some(repaired) = without_lone_surrogates(rest) else {
-                        return Err(self.invalid(&error));
+                        return Err(self.describe_error(&error));
                     };
                     self.window.replace_range(self.offset.., &repaired);
                 }
-                _ if self.is_exhausted => return Err(self.truncated()),
+                _ if self.is_exhausted => return Err(self.truncation_error()),
                 _ => self.advance()?,
             }
         }
     }
 
-    fn invalid(&self, error: &serde_json::Error) -> String {
+    fn describe_error(&self, error: &serde_json::Error) -> String {
         let (line, column, text) = (error.line(), error.column(), error.to_string());
         let cause = text.strip_suffix(&format!(" at line {line} column {column}"));
         let mut cause: String = cause.unwrap_or(&text).chars().take(200).collect();
@@ -190,7 +190,7 @@ impl<R: Read> Stream<R> {
         position.locate(&cause)
     }
 
-    /// Calls `element` at each element of a list, or of `null`. It must consume the element.
+    /// Calls `element` for each element of a list; the callback must consume the element. `null` counts as an empty list.
     pub(super) fn list(
         &mut self,
         expected: &str,
@@ -203,7 +203,7 @@ impl<R: Read> Stream<R> {
         }
     }
 
-    /// Calls `entry` with each key of the object that starts at the next byte. It must consume the value.
+    /// Calls `entry` with each key of the object that starts at the next byte. The callback must consume the key's value.
     pub(super) fn object<K: DeserializeOwned>(
         &mut self,
         mut entry: impl FnMut(&mut Self, K) -> Result<(), String>,
@@ -244,30 +244,32 @@ impl<R: Read> Stream<R> {
     }
 }
 
-/// JSON text with U+FFFD for each unpaired surrogate escape; `None` if it has none. A tracer that truncates UTF-16 text writes
-/// these, and `serde_json` refuses them. A pair that may continue after the end of the text stays.
+/// Replaces each unpaired surrogate escape in JSON text with U+FFFD. Returns `None` if there are none. Tracers produce such escapes when they truncate
+/// UTF-16 text, and `serde_json` rejects them. A high surrogate at the end of the text is kept, because its pair may follow.
 fn without_lone_surrogates(text: &str) -> Option<String> {
-    const LENGTH: usize = r"\u0000".len();
-    let unit = |at: usize| {
-        let digits = text.get(at..at + LENGTH)?.strip_prefix(r"\u")?;
+    const ESCAPE_LENGTH: usize = r"\u0000".len();
+    let code_unit_at = |offset: usize| {
+        let digits = text
+            .get(offset..offset + ESCAPE_LENGTH)?
+            .strip_prefix(r"\u")?;
         u16::from_str_radix(digits, 16).ok()
     };
-    let (mut repaired, mut next) = (None::<String>, 0);
-    for (at, _) in text.match_indices('\\') {
-        if at < next {
+    let (mut repaired, mut resume_at) = (None::<String>, 0);
+    for (index, _) in text.match_indices('\\') {
+        if index < resume_at {
             continue;
         }
-        next = at + 2;
+        resume_at = index + 2;
         let may_continue = || {
-            let after = &text[at + LENGTH..];
-            after.len() < LENGTH && (after.starts_with(r"\u") || r"\u".starts_with(after))
+            let rest = &text[index + ESCAPE_LENGTH..];
+            rest.len() < ESCAPE_LENGTH && (rest.starts_with(r"\u") || r"\u".starts_with(rest))
         };
-        match (unit(at), unit(at + LENGTH)) {
-            (Some(0xd800..=0xdbff), Some(0xdc00..=0xdfff)) => next = at + 2 * LENGTH,
+        match (code_unit_at(index), code_unit_at(index + ESCAPE_LENGTH)) {
+            (Some(0xd800..=0xdbff), Some(0xdc00..=0xdfff)) => resume_at = index + 2 * ESCAPE_LENGTH,
             (Some(0xd800..=0xdbff), _) if may_continue() => {}
             (Some(0xd800..=0xdfff), _) => {
                 let repaired = repaired.get_or_insert_with(|| text.to_owned());
-                repaired.replace_range(at..at + LENGTH, r"\ufffd");
+                repaired.replace_range(index..index + ESCAPE_LENGTH, r"\ufffd");
             }
             _ => {}
         }
@@ -300,10 +302,10 @@ mod tests {
     #[test]
     fn the_window_may_end_inside_any_token() {
         let tokens = r#"-12.5e+3, true, null, "é🙂\u00e9\"", {"a": [1.5, false]}, 7]"#;
-        for inside in 0..tokens.len() {
-            let text = format!("[{}{tokens}", " ".repeat(CHUNK - 1 - inside));
+        for split_offset in 0..tokens.len() {
+            let text = format!("[{}{tokens}", " ".repeat(CHUNK_BYTES - 1 - split_offset));
             let expected: Vec<Value> = serde_json::from_str(&text).unwrap();
-            assert_eq!(elements(&text), Ok(expected), "{inside}");
+            assert_eq!(elements(&text), Ok(expected), "{split_offset}");
         }
     }
 
@@ -311,9 +313,9 @@ mod tests {
     fn an_unpaired_surrogate_becomes_a_replacement_character() {
         let tokens = r#""a\ud83d", "\ude42\ud83d\n", "\\ud83d", "\ud83d\ud83d\ude42"]"#;
         let expected = ["a\u{fffd}", "\u{fffd}\u{fffd}\n", r"\ud83d", "\u{fffd}🙂"];
-        for inside in 0..tokens.len() {
-            let text = format!("[{}{tokens}", " ".repeat(CHUNK - 1 - inside));
-            assert_eq!(elements(&text).unwrap(), expected, "{inside}");
+        for split_offset in 0..tokens.len() {
+            let text = format!("[{}{tokens}", " ".repeat(CHUNK_BYTES - 1 - split_offset));
+            assert_eq!(elements(&text).unwrap(), expected, "{split_offset}");
         }
     }
 
@@ -322,11 +324,15 @@ mod tests {
     fn an_error_has_the_position_that_serde_json_gives() {
         for filler in ["1,\n", "1, "] {
             for end in ["1 2]", "{\"a\": ?}]", "{\n \"a\" 1}]", "1,]", "{\"a\""] {
-                let text = format!("[{}{end}", filler.repeat(CHUNK / 2));
+                let text = format!("[{}{end}", filler.repeat(CHUNK_BYTES / 2));
                 let error = serde_json::from_str::<Value>(&text).unwrap_err();
-                let index = format!("line {}, column {}: expected", error.line(), error.column());
+                let expected_prefix =
+                    format!("line {}, column {}: expected", error.line(), error.column());
                 let problem = elements(&text).unwrap_err();
-                assert!(problem.starts_with(&index), "{problem}, not {index}");
+                assert!(
+                    problem.starts_with(&expected_prefix),
+                    "{problem}, not {expected_prefix}"
+                );
             }
         }
     }

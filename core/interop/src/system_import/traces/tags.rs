@@ -1,4 +1,4 @@
-//! The allow-list of tags. Any other tag is dropped while it is parsed, so no token, query or user data gets further.
+//! The allow-list of tags. Any other tag is dropped during parsing, so that tokens, queries and user data are never stored.
 
 use std::fmt;
 
@@ -53,7 +53,7 @@ enum Key {
     RpcMethod,
     #[serde(rename = "rpc.grpc.status_code")]
     GrpcStatus,
-    /// Only its host and port are kept.
+    /// The request URL. Only its host and port are kept.
     #[serde(rename = "url.full", alias = "http.url")]
     Url,
     #[serde(rename = "component")]
@@ -73,7 +73,7 @@ enum Key {
     Database,
     #[serde(rename = "db.operation", alias = "db.operation.name")]
     Operation,
-    /// Only its presence is kept.
+    /// A database statement. Only its presence is recorded, not its text.
     #[serde(rename = "db.statement", alias = "db.query.text", alias = "sql.query")]
     Query,
     #[serde(rename = "messaging.system")]
@@ -111,7 +111,7 @@ impl Tags {
         if key == Key::Url {
             value = url_host(&value).map(str::to_owned).unwrap_or_default();
         }
-        // An empty name must not hide the tag that would be used without it.
+        // Ignore empty values, so that they do not override a fallback tag.
         let is_set = !value.is_empty() || matches!(key, Key::Error | Key::Query);
         if is_set && key != Key::Other && self.get(key).is_none() {
             let is_kept = key.keeps_value();
@@ -121,8 +121,8 @@ impl Tags {
     }
 
     fn get(&self, key: Key) -> Option<&str> {
-        let found = self.0.iter().find(|tag| tag.0 == key);
-        found.map(|tag| tag.1.as_str())
+        let matching_tag = self.0.iter().find(|tag| tag.0 == key);
+        matching_tag.map(|tag| tag.1.as_str())
     }
 
     fn database_system(&self) -> Option<&str> {
@@ -162,7 +162,8 @@ impl Tags {
         if grpc_error.is_some() && span.kind == Kind::Server {
             span.status = span.status.max(400);
         }
-        // Tracers mark a client span as failed for a response such as 404 or `NOT_FOUND`, which a healthy callee gives.
+        // Tracers mark a client span as failed for responses such as 404 or `NOT_FOUND`. A healthy callee also returns these, so they do not count as
+        // errors.
         let is_client_error = matches!(span.status, 400..=407 | 409..=428)
             || matches!(
                 self.get(Key::GrpcStatus),
@@ -196,7 +197,7 @@ impl Tags {
         span
     }
 
-    /// The full method of an RPC. The span name stands for it only if it has nothing else.
+    /// The full method name of an RPC. The span name is used only if it has exactly the form `package.Service/Method`.
     fn rpc_method(&self, name: &str) -> Option<String> {
         let is_rpc = self.get(Key::Rpc).is_some()
             || (self.get(Key::Component))
@@ -213,10 +214,10 @@ impl Tags {
 
     fn topic(&self) -> Option<&str> {
         let is_temporary = self.get(Key::TemporaryTopic) == Some("true");
-        let shared = self
+        let generic_name = self
             .get(Key::TopicTemplate)
             .or(is_temporary.then_some("temporary"));
-        shared.or_else(|| self.get(Key::Topic))
+        generic_name.or_else(|| self.get(Key::Topic))
     }
 
     fn peer(&self, kind: Kind, names: &mut Names) -> Peer {
@@ -277,22 +278,24 @@ impl Tags {
             }
             (_, Some(_)) => template(&self.with_write_method(name)),
             _ => without_owners(&match self.get(Key::Topic).zip(self.topic()) {
-                Some((raw, shared)) => template(&name.replacen(raw, shared, 1)),
+                Some((raw_topic, generic_topic)) => {
+                    template(&name.replacen(raw_topic, generic_topic, 1))
+                }
                 None => template(&self.with_write_method(name)),
             }),
         }
     }
 
-    /// Prefixes a span name that omits its HTTP method, if that method changes data. Reads and writes of one route then stay apart.
+    /// Prefixes the span name with its HTTP method if that method changes data and the name omits it. This keeps a route's reads and writes separate.
     fn with_write_method(&self, name: &str) -> String {
-        let is_named = |method| {
+        let name_contains = |method| {
             name.split(' ')
                 .any(|word| word.eq_ignore_ascii_case(method))
         };
         match self.get(Key::Method) {
             // gRPC sends every call as a POST.
             Some(method @ ("POST" | "PUT" | "PATCH" | "DELETE"))
-                if !is_named(method)
+                if !name_contains(method)
                     && !is_rpc_method(name)
                     && self.get(Key::RpcMethod).is_none() =>
             {

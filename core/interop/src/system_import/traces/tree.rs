@@ -14,7 +14,8 @@ const MAX_CANDIDATES: usize = 16;
 /// Maximum nesting of the spans that describe the transport of a call.
 const TRANSPORT_DEPTH: u32 = 3;
 
-/// An operation with this many traced callers for each missing one has lost spans, and is not an entry point.
+/// If an operation has at least this many traced callers per missing caller, the missing callers are lost spans and the operation is not an entry
+/// point.
 const TRACED_PER_LOST: usize = 4;
 
 /// The spans as trees. A span is identified by its index.
@@ -23,20 +24,20 @@ pub(crate) struct Forest {
     pub(crate) spans: Vec<Span>,
     pub(crate) names: Names,
     pub(crate) traces: u64,
-    /// Spans that were recorded twice.
+    /// The number of duplicate spans that were merged.
     pub(crate) duplicates: u64,
-    /// Spans whose parent is missing.
+    /// The number of spans whose parent is missing.
     pub(crate) orphans: u64,
-    /// Server spans that are roots although they name a parent, because their caller exports no spans.
+    /// The number of server spans that are treated as roots because their caller exports no spans.
     pub(crate) assumed_roots: u64,
-    /// Spans that name no service.
+    /// The number of spans without a service name.
     pub(crate) unnamed: u64,
     pub(super) roots: Vec<u32>,
-    /// Parent and child, sorted. A consumer is also the child of a producer in another trace that it links to.
+    /// Sorted `(parent, child)` pairs. A consumer span that links to a producer in another trace is that producer's child.
     links: Vec<(u32, u32)>,
     /// The index of each span's first link.
     first_link: Vec<u32>,
-    /// The service that serves the calls of a service to a peer; `None` if several do.
+    /// Maps `(calling service, peer name)` to the service that handles those calls; `None` if several services do.
     servers: BTreeMap<(Name, Name), Option<Name>>,
 }
 
@@ -73,54 +74,55 @@ impl Forest {
         Ok(forest)
     }
 
-    /// Makes entry points of server spans behind an untraced caller, such as a proxy.
-    fn assume_roots(&mut self, tops: &[u32]) {
+    /// Promotes server spans whose caller is untraced, such as a proxy, to entry points.
+    fn assume_roots(&mut self, top_spans: &[u32]) {
         let operation = |index: u32| {
             let span = &self.spans[index as usize];
             (span.service, span.operation, span.kind)
         };
-        if tops.is_empty() {
+        if top_spans.is_empty() {
             return;
         }
-        // A trace with several top spans has lost spans, if one of them has a traced caller elsewhere.
-        let called: BTreeSet<_> = self.links.iter().map(|link| operation(link.1)).collect();
-        let trace = |index: &u32| self.spans[*index as usize].trace;
-        let is_whole = |trace_tops: &&[u32]| {
+        // A trace with several top-level spans is incomplete if any of their operations has a traced caller elsewhere.
+        let called_operations: BTreeSet<_> =
+            self.links.iter().map(|link| operation(link.1)).collect();
+        let trace_id = |index: &u32| self.spans[*index as usize].trace;
+        let is_complete = |trace_tops: &&[u32]| {
             trace_tops.len() == 1
                 || trace_tops
                     .iter()
-                    .all(|top| !called.contains(&operation(*top)))
+                    .all(|top| !called_operations.contains(&operation(*top)))
         };
-        let traces = tops.chunk_by(|left, right| trace(left) == trace(right));
-        let mut top_servers: Vec<_> = traces.filter(is_whole).flatten().copied().collect();
-        let mut balance: BTreeMap<_, usize> = BTreeMap::new();
+        let traces = top_spans.chunk_by(|left, right| trace_id(left) == trace_id(right));
+        let mut top_servers: Vec<_> = traces.filter(is_complete).flatten().copied().collect();
+        let mut entry_scores: BTreeMap<_, usize> = BTreeMap::new();
         for top in &top_servers {
-            *balance.entry(operation(*top)).or_default() += TRACED_PER_LOST;
+            *entry_scores.entry(operation(*top)).or_default() += TRACED_PER_LOST;
         }
         for (_, child) in &self.links {
-            if let Some(balance) = balance.get_mut(&operation(*child)) {
-                *balance = balance.saturating_sub(1);
+            if let Some(score) = entry_scores.get_mut(&operation(*child)) {
+                *score = score.saturating_sub(1);
             }
         }
-        if !self.roots.is_empty() || balance.values().any(|left| *left > 0) {
-            top_servers.retain(|top| balance[&operation(*top)] > 0);
+        if !self.roots.is_empty() || entry_scores.values().any(|score| *score > 0) {
+            top_servers.retain(|top| entry_scores[&operation(*top)] > 0);
         }
         self.assumed_roots = top_servers.len() as u64;
         self.orphans -= self.assumed_roots;
         self.roots.append(&mut top_servers);
     }
 
-    /// The spans below a call to an untraced peer are part of that call, and no calls of their own.
+    /// Clears the peers of spans nested in a call to an untraced peer, because they are part of that call rather than separate calls.
     fn drop_transport_peers(&mut self) {
         let calls = self.links.iter().map(|link| link.1);
         let is_client = |index: &u32| self.spans[*index as usize].kind == Kind::Client;
         let calls = calls
             .filter(is_client)
             .filter(|call| self.is_leaf_call(*call));
-        let mut inner: Vec<_> = calls.flat_map(|call| self.children(call)).collect();
-        while let Some(index) = inner.pop() {
+        let mut descendants: Vec<_> = calls.flat_map(|call| self.children(call)).collect();
+        while let Some(index) = descendants.pop() {
             self.spans[index as usize].peer = Peer::default();
-            inner.extend(self.children(index));
+            descendants.extend(self.children(index));
         }
     }
 
@@ -140,26 +142,31 @@ impl Forest {
                 .all(|child| self.is_transport(child, client, depth + 1))
     }
 
-    /// Returns the orphans of the traces whose top spans are all server spans without their parent.
+    /// Links each span to its parent. Returns the candidate entry points: the top-level spans of traces in which all such spans are server spans with
+    /// a missing parent.
     fn link(
         &mut self,
         span_links: &BTreeMap<SpanContext, SpanContext>,
     ) -> Result<Vec<u32>, String> {
-        let (mut first, mut top_servers) = (0, Vec::new());
+        let (mut trace_offset, mut top_servers) = (0, Vec::new());
         for trace in self.spans.chunk_by(|left, right| left.trace == right.trace) {
             let parents: Vec<_> = (0..trace.len()).map(|span| parent(trace, span)).collect();
             check_depth(trace, &parents)?;
             // A proxy may call several services for one request, such as an authoriser and a backend.
-            let mut tops = trace
+            let mut top_spans = trace
                 .iter()
                 .zip(&parents)
                 .filter(|(_, parent)| parent.is_none());
             let is_behind_proxy =
-                tops.all(|(span, _)| span.kind == Kind::Server && span.parent != 0);
+                top_spans.all(|(span, _)| span.kind == Kind::Server && span.parent != 0);
             for (index, (span, parent)) in trace.iter().zip(parents).enumerate() {
-                let child = first + index as u32;
-                let linked = || producer(&self.spans, *span_links.get(&(span.trace, span.id))?);
-                match parent.map(|parent| first + parent as u32).or_else(linked) {
+                let child = trace_offset + index as u32;
+                let linked_producer =
+                    || producer(&self.spans, *span_links.get(&(span.trace, span.id))?);
+                match parent
+                    .map(|parent| trace_offset + parent as u32)
+                    .or_else(linked_producer)
+                {
                     Some(parent) => self.links.push((parent, child)),
                     None if span.parent == 0 && span.duration.is_some() => self.roots.push(child),
                     None => {
@@ -170,24 +177,26 @@ impl Forest {
                     }
                 }
             }
-            first += trace.len() as u32;
+            trace_offset += trace.len() as u32;
             self.traces += 1;
         }
         self.links.sort_unstable();
         self.drop_nested_queries();
-        let mut next = 0;
+        let mut next_link = 0;
         let first_link = |span| {
-            let earlier = self.links[next..].iter().take_while(|link| link.0 < span);
-            next += earlier.count();
-            next as u32
+            let earlier_links = self.links[next_link..]
+                .iter()
+                .take_while(|link| link.0 < span);
+            next_link += earlier_links.count();
+            next_link as u32
         };
-        self.first_link = (0..=first).map(first_link).collect();
+        self.first_link = (0..=trace_offset).map(first_link).collect();
         Ok(top_servers)
     }
 
     /// An internal database span under a client span for that database describes the same call, so only the client span counts.
     fn drop_nested_queries(&mut self) {
-        let nested = self.links.iter().filter_map(|&(parent, child)| {
+        let nested_queries = self.links.iter().filter_map(|&(parent, child)| {
             let [client, query] = [parent, child].map(|span| &self.spans[span as usize]);
             let is_same_call = (client.kind, query.kind) == (Kind::Client, Kind::Internal)
                 && (client.service, client.peer.role) == (query.service, query.peer.role)
@@ -200,14 +209,15 @@ impl Forest {
             };
             (is_same_call && is_leaf()).then_some(child)
         });
-        let nested: BTreeSet<_> = nested.collect();
-        self.links.retain(|link| !nested.contains(&link.1));
-        for query in nested {
+        let nested_queries: BTreeSet<_> = nested_queries.collect();
+        self.links.retain(|link| !nested_queries.contains(&link.1));
+        for query in nested_queries {
             self.spans[query as usize].peer = Peer::default();
         }
     }
 
-    /// A consumer whose producer was not recorded is an orphan, if other spans show its subscription. As a root, it would add load.
+    /// Treats a consumer span whose producer was not recorded as an orphan, if other spans show the same subscription. Keeping it as a root would add
+    /// false load.
     fn drop_unlinked_consumers(&mut self, span_links: &BTreeMap<SpanContext, SpanContext>) {
         let handler = |index: u32| {
             let span = &self.spans[index as usize];
@@ -215,11 +225,11 @@ impl Forest {
             has_link.then_some((span.service, span.operation))
         };
         let children = self.links.iter().map(|link| link.1);
-        let subscribed: BTreeSet<_> = children.filter_map(handler).collect();
-        let before = self.roots.len();
+        let subscribers: BTreeSet<_> = children.filter_map(handler).collect();
+        let previous_count = self.roots.len();
         (self.roots)
-            .retain(|root| handler(*root).is_none_or(|consumer| !subscribed.contains(&consumer)));
-        self.orphans += (before - self.roots.len()) as u64;
+            .retain(|root| handler(*root).is_none_or(|consumer| !subscribers.contains(&consumer)));
+        self.orphans += (previous_count - self.roots.len()) as u64;
     }
 
     fn find_servers(&mut self) {
@@ -227,9 +237,9 @@ impl Forest {
             let [client, server] = [parent, child].map(|span| &self.spans[*span as usize]);
             let names_service = client.peer.role == Role::Service && !client.peer.name.is_empty();
             if names_service && server.service != client.service {
-                let known = self.servers.entry((client.service, client.peer.name));
-                let known = known.or_insert(Some(server.service));
-                *known = known.filter(|service| *service == server.service);
+                let entry = self.servers.entry((client.service, client.peer.name));
+                let known_server = entry.or_insert(Some(server.service));
+                *known_server = known_server.filter(|service| *service == server.service);
             }
         }
     }
@@ -268,7 +278,7 @@ impl Forest {
         services
     }
 
-    /// Counts parents and children of one trace in different services.
+    /// Counts the calls between services: parent-child span pairs in the same trace but in different services.
     pub(crate) fn edges(&self) -> BTreeMap<String, u64> {
         self.count(self.links.iter().filter_map(|(parent, child)| {
             let [parent, child] = [parent, child].map(|span| &self.spans[*span as usize]);
@@ -293,9 +303,9 @@ impl Forest {
     }
 }
 
-/// Sorts by trace and id, merges copies and Zipkin's late fragments, and returns their number.
+/// Sorts spans by trace and id, and merges duplicates and Zipkin's late span fragments. Returns the number of spans removed.
 fn deduplicate(spans: &mut Vec<Span>) -> u64 {
-    let before = spans.len();
+    let previous_count = spans.len();
     spans.sort_unstable_by_key(|span| {
         let timing = (
             span.duration.is_none(),
@@ -313,7 +323,7 @@ fn deduplicate(spans: &mut Vec<Span>) -> u64 {
         kept.is_error |= is_same && next.is_error;
         is_same
     });
-    (before - spans.len()) as u64
+    (previous_count - spans.len()) as u64
 }
 
 /// The index of the producer span that a link names.
@@ -325,26 +335,33 @@ fn producer(spans: &[Span], link: SpanContext) -> Option<u32> {
     index.map(|index| index as u32)
 }
 
-fn with_id(trace: &[Span], id: u64) -> Range<usize> {
-    let first = trace.partition_point(|span| span.id < id);
-    let same = trace[first..].iter().take(MAX_CANDIDATES);
-    first..first + same.take_while(|span| span.id == id).count()
+fn spans_with_id(trace: &[Span], id: u64) -> Range<usize> {
+    let start = trace.partition_point(|span| span.id < id);
+    let candidates = trace[start..].iter().take(MAX_CANDIDATES);
+    start..start + candidates.take_while(|span| span.id == id).count()
 }
 
 fn parent(trace: &[Span], index: usize) -> Option<usize> {
     let child = &trace[index];
-    let is_open = |span: usize| (trace[span].start..=trace[span].end()).contains(&child.start);
+    let covers_child_start =
+        |span: usize| (trace[span].start..=trace[span].end()).contains(&child.start);
     if child.may_share_id && child.kind == Kind::Server {
-        let clients = with_id(trace, child.id).filter(|span| trace[*span].kind == Kind::Client);
-        if let Some(client) = clients.min_by_key(|span| !is_open(*span)) {
+        let clients =
+            spans_with_id(trace, child.id).filter(|span| trace[*span].kind == Kind::Client);
+        if let Some(client) = clients.min_by_key(|span| !covers_child_start(*span)) {
             return Some(client);
         }
     }
-    let candidates = with_id(trace, child.parent).filter(|_| child.parent != 0);
+    let candidates = spans_with_id(trace, child.parent).filter(|_| child.parent != 0);
     candidates.min_by_key(|span| {
         let is_local = child.may_share_id && trace[*span].service == child.service;
         let is_server = child.may_share_id && trace[*span].kind == Kind::Server;
-        (*span == index, !is_local, !is_server, !is_open(*span))
+        (
+            *span == index,
+            !is_local,
+            !is_server,
+            !covers_child_start(*span),
+        )
     })
 }
 

@@ -8,10 +8,11 @@ use std::ops::{Index, Range};
 use super::span::{Kind, Name, Role, Span};
 use super::tree::Forest;
 
-/// Timestamps may be rounded to a millisecond, so a call must outlast its caller by more than this to be asynchronous.
+/// A call counts as asynchronous only if it outlasts its caller by more than this many nanoseconds, because timestamps may be rounded to a
+/// millisecond.
 const TOLERANCE: u64 = 2_000_000;
 
-/// The index of a visit. A caller's is lower than its callees'.
+/// The index of a visit. A caller always has a lower index than its callees.
 pub(crate) type VisitId = usize;
 
 /// A request at a service or store. Times are nanoseconds.
@@ -24,9 +25,9 @@ pub(crate) struct Visit {
     pub(crate) instance: Name,
     pub(crate) operation: Name,
     pub(crate) duration: u64,
-    /// True if its span or its caller's client span failed.
+    /// True if the visit's own span or the caller's client span failed.
     pub(crate) is_error: bool,
-    /// True if its HTTP status is 400 or above. Tracers do not mark a server span as failed for a 4xx status.
+    /// True if the visit's HTTP status is 400 or above. Tracers do not mark a server span as failed for a 4xx status.
     pub(crate) has_error_status: bool,
     /// True if the client span failed, and nothing shows that it got a response.
     pub(crate) is_unanswered: bool,
@@ -36,7 +37,7 @@ pub(crate) struct Visit {
     pub(crate) start: u64,
     /// The duration that the caller saw, including the network.
     pub(crate) observed: u64,
-    /// True if the caller did not wait for it.
+    /// True if the caller did not wait for this visit.
     pub(crate) is_async: bool,
     pub(crate) caller: Option<VisitId>,
     /// The visit of the entry point.
@@ -46,7 +47,7 @@ pub(crate) struct Visit {
     pub(crate) file: u32,
     /// The sampling probability of the trace, if it is stated.
     pub(crate) sampling: Option<f32>,
-    /// False if the caller has no span for the call, so that `start` is by the callee's clock.
+    /// False if the caller has no span for the call, in which case `start` comes from the callee's clock.
     is_timed_by_caller: bool,
     /// The operation as the client span names it.
     request: Name,
@@ -75,7 +76,7 @@ impl Visit {
         self.is_error || self.timed_out
     }
 
-    /// True if the callee's span ran on after its caller had given up.
+    /// True if the callee's span continued after its caller had given up.
     pub(crate) fn was_abandoned(&self) -> bool {
         self.is_unanswered && self.duration > self.observed.saturating_add(TOLERANCE)
     }
@@ -136,7 +137,7 @@ impl Visit {
 }
 
 impl Forest {
-    /// The number of traces that some visits belong to.
+    /// The number of distinct traces that `visits` belong to.
     pub(crate) fn traces_of<'a>(&self, visits: impl Iterator<Item = &'a Visit>) -> u64 {
         let mut traces: Vec<_> = visits
             .map(|visit| self.spans[visit.span as usize].trace)
@@ -157,38 +158,38 @@ impl Visits {
                 role: Role::Service,
                 ..Visit::of(forest, *root)
             });
-            let mut next = root_id;
-            while next < visits.len() {
-                let (first, depth) = (visits.len(), visits[next].depth + 1);
-                let callees = callees(forest, &mut visits[next]).into_iter();
+            let mut caller_id = root_id;
+            while caller_id < visits.len() {
+                let (first_callee, depth) = (visits.len(), visits[caller_id].depth + 1);
+                let callees = callees(forest, &mut visits[caller_id]).into_iter();
                 visits.extend(callees.map(|callee| Visit {
-                    caller: Some(next),
+                    caller: Some(caller_id),
                     root: root_id,
                     depth,
                     ..callee
                 }));
-                visits[next].callees = first..visits.len();
-                next += 1;
+                visits[caller_id].callees = first_callee..visits.len();
+                caller_id += 1;
             }
         }
         name_lost_calls(forest, &mut visits);
         Self(visits)
     }
 
-    /// The traces whose root is in one of some files.
+    /// The visits of the traces whose root span is in one of `files`.
     pub(crate) fn of_files(&self, files: &BTreeSet<u32>) -> Self {
         let traces = self.0.chunk_by(|left, right| left.root == right.root);
-        let mut kept = Vec::new();
+        let mut kept_visits = Vec::new();
         for trace in traces.filter(|trace| files.contains(&trace[0].file)) {
-            let shift = trace[0].root - kept.len();
-            kept.extend(trace.iter().map(|visit| Visit {
+            let shift = trace[0].root - kept_visits.len();
+            kept_visits.extend(trace.iter().map(|visit| Visit {
                 caller: visit.caller.map(|caller| caller - shift),
                 root: visit.root - shift,
                 callees: visit.callees.start - shift..visit.callees.end - shift,
                 ..*visit
             }));
         }
-        Self(kept)
+        Self(kept_visits)
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (VisitId, &Visit)> {
@@ -218,16 +219,16 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
         let consumers = forest.children(visit.span);
         return consumers.map(|span| Visit::of(forest, span)).collect();
     }
-    let (mut callees, mut internal, mut end) = (Vec::new(), vec![visit.span], entry.end());
+    let (mut callees, mut internal_spans, mut end) = (Vec::new(), vec![visit.span], entry.end());
     let is_remote = |index: &u32| {
         let span = &forest.spans[*index as usize];
         span.service != entry.service || matches!(span.kind, Kind::Server | Kind::Consumer)
     };
-    while let Some(index) = internal.pop() {
+    while let Some(index) = internal_spans.pop() {
         let parent = &forest.spans[index as usize];
         end = end.max(parent.end());
         // A span with one remote child is the client's side of that call, whether or not it has a kind.
-        let wraps = match (parent.kind, forest.children(index).len()) {
+        let wraps_call = match (parent.kind, forest.children(index).len()) {
             (Kind::Client, 1) => true,
             _ if index == visit.span => false,
             (Kind::Client, _) => forest.children(index).filter(is_remote).count() == 1,
@@ -237,11 +238,11 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
             let span = &forest.spans[child as usize];
             let is_publish = span.peer.role == Role::Broker && !span.peer.name.is_empty();
             if is_remote(&child) {
-                callees.push(remote_call(Visit::of(forest, child), parent, wraps));
+                callees.push(remote_call(Visit::of(forest, child), parent, wraps_call));
             } else if is_publish || forest.is_leaf_call(child) {
                 callees.push(Visit::of_peer(forest, child));
             } else {
-                internal.push(child);
+                internal_spans.push(child);
             }
         }
     }
@@ -266,19 +267,19 @@ fn callees(forest: &Forest, visit: &mut Visit) -> Vec<Visit> {
     callees
 }
 
-/// A failed call without a server span gets the operation of the next call, if their client spans are alike.
+/// Gives a failed call without a server span the operation of the next call, if both have the same callee and client span name.
 fn name_refused_calls(forest: &Forest, calls: &mut [Visit]) {
     for index in (1..calls.len()).rev() {
         let (call, next) = (&calls[index - 1], &calls[index]);
-        let is_alike = (call.node, call.request) == (next.node, next.request);
-        if call.is_error && is_alike && forest.is_leaf_call(call.span) {
+        let is_same_request = (call.node, call.request) == (next.node, next.request);
+        if call.is_error && is_same_request && forest.is_leaf_call(call.span) {
             calls[index - 1].operation = next.operation;
         }
     }
 }
 
-/// Any other failed call without a server span gets the operation that such a call reached in another request.
-/// As an endpoint of its own, it would be in no successful request, and the model would lose the failure.
+/// Gives each remaining failed call without a server span the operation that the same call reached in another request. Otherwise the call would become
+/// a separate endpoint that no successful request uses, and the model would lose the failure.
 fn name_lost_calls(forest: &Forest, visits: &mut [Visit]) {
     let key = |visit: &Visit, visits: &[Visit]| {
         let caller = visit
@@ -286,29 +287,29 @@ fn name_lost_calls(forest: &Forest, visits: &mut [Visit]) {
             .map(|id| (visits[id].node, visits[id].operation));
         (caller, visit.node, visit.request)
     };
-    let mut lost: BTreeMap<_, Vec<VisitId>> = BTreeMap::new();
+    let mut lost_calls: BTreeMap<_, Vec<VisitId>> = BTreeMap::new();
     for (id, visit) in visits.iter().enumerate() {
         if visit.is_error && visit.operation == visit.request && forest.is_leaf_call(visit.span) {
-            lost.entry(key(visit, visits)).or_default().push(id);
+            lost_calls.entry(key(visit, visits)).or_default().push(id);
         }
     }
-    let mut renamed = Vec::new();
-    for served in visits
+    let mut renames = Vec::new();
+    for served_visit in visits
         .iter()
         .filter(|visit| visit.operation != visit.request)
     {
-        if let Some(calls) = lost.remove(&key(served, visits)) {
-            renamed.extend(calls.into_iter().map(|id| (id, served.operation)));
+        if let Some(calls) = lost_calls.remove(&key(served_visit, visits)) {
+            renames.extend(calls.into_iter().map(|id| (id, served_visit.operation)));
         }
     }
-    for (id, operation) in renamed {
+    for (id, operation) in renames {
         visits[id].operation = operation;
     }
 }
 
-fn remote_call(mut callee: Visit, parent: &Span, wraps: bool) -> Visit {
+fn remote_call(mut callee: Visit, parent: &Span, wraps_call: bool) -> Visit {
     callee.is_async |= parent.kind == Kind::Producer;
-    if wraps {
+    if wraps_call {
         let limit = parent
             .length()
             .saturating_add(TOLERANCE.max(parent.length() / 4));
@@ -316,8 +317,8 @@ fn remote_call(mut callee: Visit, parent: &Span, wraps: bool) -> Visit {
         (callee.start, callee.observed) = (parent.start, parent.length());
         (callee.is_timed_by_caller, callee.request) = (true, parent.operation);
         if parent.is_error && parent.kind == Kind::Client {
-            let ran_on = callee.duration > callee.observed.saturating_add(TOLERANCE);
-            callee.is_unanswered = ran_on || !callee.is_error && parent.status == 0;
+            let outlasted_caller = callee.duration > callee.observed.saturating_add(TOLERANCE);
+            callee.is_unanswered = outlasted_caller || !callee.is_error && parent.status == 0;
             callee.is_error = true;
         }
     }

@@ -1,15 +1,15 @@
 //! The allow-list of words in the handler names of a scenario, and in the entry points of a fit report.
 //!
-//! No rule can tell a user name from a route in `GET /shelf/ann`, however often it occurs. So a word is kept only if an identity
-//! tag has it too, or if it is a common word of APIs.
+//! No rule can tell whether `ann` in `GET /shelf/ann` is a user name or part of the route, however often it occurs. A word is therefore kept only if
+//! it is a common API word or also appears in a trusted name, such as a route template or service name.
 
 use std::collections::BTreeSet;
 
 /// Common words of routes, methods and database commands, in lowercase and singular.
-const COMMON: &str = include_str!("api_words.txt");
+const COMMON_WORDS: &str = include_str!("api_words.txt");
 
-/// The shortest part of a compound such as `orderservice`. Shorter parts would spell too many personal names.
-const MIN_PART: usize = 4;
+/// The minimum length of each part of a compound such as `orderservice`. Shorter parts would let too many personal names through.
+const MIN_PART_LENGTH: usize = 4;
 
 /// The words that are known not to be user data.
 pub(crate) struct Vocabulary(BTreeSet<String>);
@@ -17,9 +17,9 @@ pub(crate) struct Vocabulary(BTreeSet<String>);
 impl Vocabulary {
     pub(crate) const HIDDEN: &str = "hidden";
 
-    /// The common words, and the words of some identities.
+    /// Builds a vocabulary from the common API words and the words in `identities`.
     pub(crate) fn new<'a>(identities: impl Iterator<Item = &'a str>) -> Self {
-        Self(identities.chain([COMMON]).flat_map(words).collect())
+        Self(identities.chain([COMMON_WORDS]).flat_map(words).collect())
     }
 
     /// Replaces each word or path segment that has an unknown part with [`Self::HIDDEN`]. Only a leading host keeps its port.
@@ -28,12 +28,12 @@ impl Vocabulary {
         let mut redacted = String::with_capacity(name.len());
         for part in name.split_inclusive(['/', ' ']) {
             let segment = part.trim_end_matches(['/', ' ']);
-            let kept = match without_port(segment) {
+            let replacement = match without_port(segment) {
                 host if !is_known(host) => Self::HIDDEN,
                 host if redacted.contains('/') => host,
                 _ => segment,
             };
-            redacted.extend([kept, &part[segment.len()..]]);
+            redacted.extend([replacement, &part[segment.len()..]]);
         }
         redacted
     }
@@ -46,14 +46,16 @@ impl Vocabulary {
     }
 
     fn knows(&self, word: &str) -> bool {
-        let has = |word: &str| {
+        let is_listed = |word: &str| {
             let singular = word.strip_suffix('s').filter(|stem| stem.len() > 1);
             self.0.contains(word) || singular.is_some_and(|stem| self.0.contains(stem))
         };
         let is_version = word.len() <= 2 && word.bytes().all(|byte| byte.is_ascii_digit());
-        let splits = MIN_PART..=word.len().saturating_sub(MIN_PART);
-        let mut parts = splits.filter_map(|index| word.split_at_checked(index));
-        is_version || has(word) || parts.any(|(first, second)| has(first) && has(second))
+        let split_points = MIN_PART_LENGTH..=word.len().saturating_sub(MIN_PART_LENGTH);
+        let mut parts = split_points.filter_map(|index| word.split_at_checked(index));
+        is_version
+            || is_listed(word)
+            || parts.any(|(first, second)| is_listed(first) && is_listed(second))
     }
 }
 

@@ -18,7 +18,8 @@ pub(super) struct ZipkinSpan {
     pub(super) local: Option<Endpoint>,
     pub(super) remote: Option<Endpoint>,
     pub(super) tags: Tags,
-    /// The error for a field of the wrong type. It applies only to a span: an envelope may have its own `timestamp` or `tags`.
+    /// The error for a field of the wrong type. It is reported only if the object is a span, because a wrapper object may have its own `timestamp` or
+    /// `tags`.
     pub(super) mismatch: Option<String>,
 }
 
@@ -30,10 +31,10 @@ pub(super) struct Endpoint {
 }
 
 impl ZipkinSpan {
-    /// Adds the span. Returns `None` if the object was no span.
+    /// Adds the span. Returns `None` if the object is not a span.
     pub(super) fn add(mut self, spans: &mut Spans) -> Option<Result<(), String>> {
         let (trace, id) = (self.trace?, self.id?);
-        let local = self.local.unwrap_or_default();
+        let local_endpoint = self.local.unwrap_or_default();
         (self.tags).name_peer(self.remote.unwrap_or_default().service_name.0);
         let span = Span {
             trace: trace.0,
@@ -41,8 +42,8 @@ impl ZipkinSpan {
             parent: self.parent.span(),
             start: self.timestamp.unwrap_or_default().micros(),
             duration: self.duration.map(Time::micros),
-            service: spans.names.intern(&local.service_name.0),
-            instance: spans.names.intern(&local.ipv4.0),
+            service: spans.names.intern(&local_endpoint.service_name.0),
+            instance: spans.names.intern(&local_endpoint.ipv4.0),
             kind: Kind::parse(&self.kind.0),
             may_share_id: true,
             ..Span::default()
