@@ -13,7 +13,7 @@ use crate::scenario::{
     Arm, Cached, Locked, OnCacheError, OnWrite, Step, Steps, Transaction, TryElse,
 };
 
-/// Compiles a handler for requests that write, or for those that do not. The planner has checked that every callee has a route.
+/// Compiles a handler. `writes` is true if it handles write requests. The planner has already checked that every callee has a route.
 pub(crate) fn compile(resolver: &Resolver<'_>, steps: &[Step], writes: bool) -> Program {
     let mut builder = Builder::default();
     builder.add_all(&Compiler { resolver, writes }, steps, None);
@@ -27,9 +27,10 @@ struct Builder {
     handlers: Vec<Option<u16>>,
     tried: Vec<Range<u16>>,
     usage: Vec<Usage>,
-    /// The usage of the instructions that are being added.
+    /// How often the instructions that are being added run per request.
     current: Usage,
-    /// By instruction: true in a finished fork. A failure there ends the subtask, and enclosing steps see it at the fork.
+    /// For each instruction, true if it belongs to an already compiled fork. A failure there ends the subtask, and enclosing steps see the failure at
+    /// the fork instruction.
     is_forked: Vec<bool>,
 }
 
@@ -42,25 +43,25 @@ impl Builder {
         self.ops.len() - 1
     }
 
-    /// Sends the unhandled failures of these instructions to `alternative`.
-    fn guard(&mut self, places: Range<usize>, alternative: u16) {
-        for index in places.filter(|index| !self.is_forked[*index]) {
-            self.handlers[index].get_or_insert(alternative);
+    /// Makes unhandled failures of the instructions in `indices` jump to `fallback`.
+    fn set_fallback(&mut self, indices: Range<usize>, fallback: u16) {
+        for index in indices.filter(|index| !self.is_forked[*index]) {
+            self.handlers[index].get_or_insert(fallback);
         }
     }
 
     fn add_branch(&mut self, compiler: &Compiler<'_>, arms: &[Arm], on_failure: Option<u16>) {
-        let (branch, outer) = (self.add(Op::Branch(Vec::new()), None), self.current);
-        let total: f64 = arms.iter().map(|arm| arm.weight).sum();
-        let (mut starts, mut ends, mut sum) = (Vec::new(), Vec::new(), 0.0);
+        let (branch, outer_usage) = (self.add(Op::Branch(Vec::new()), None), self.current);
+        let total_weight: f64 = arms.iter().map(|arm| arm.weight).sum();
+        let (mut starts, mut ends, mut cumulative_weight) = (Vec::new(), Vec::new(), 0.0);
         for arm in arms {
-            sum += arm.weight;
-            starts.push((sum / total, self.ops.len() as u16));
-            self.current.mean = outer.mean * arm.weight / total;
+            cumulative_weight += arm.weight;
+            starts.push((cumulative_weight / total_weight, self.ops.len() as u16));
+            self.current.mean = outer_usage.mean * arm.weight / total_weight;
             self.add_all(compiler, &arm.r#do.0, on_failure);
             ends.push(self.add(Op::EndArm(0), None));
         }
-        self.current = outer;
+        self.current = outer_usage;
         self.ops[branch] = Op::Branch(starts);
         for end in ends {
             self.ops[end] = Op::EndArm(self.ops.len() as u16);
@@ -73,11 +74,11 @@ impl Builder {
         lists: &ForkedSteps<'_>,
         on_failure: Option<u16>,
     ) {
-        let (fork, outer) = (self.add(Op::EndSubtask, on_failure), self.current);
+        let (fork, outer_usage) = (self.add(Op::EndSubtask, on_failure), self.current);
         self.current = Usage {
-            mean: outer.mean * f64::from(lists.times),
-            max: outer.max.saturating_mul(lists.times),
-            is_async: outer.is_async || !lists.waits,
+            mean: outer_usage.mean * f64::from(lists.times),
+            max: outer_usage.max.saturating_mul(lists.times),
+            is_async: outer_usage.is_async || !lists.waits,
         };
         let mut bodies = Vec::new();
         for steps in lists.steps {
@@ -85,7 +86,7 @@ impl Builder {
             self.add_all(compiler, &steps.0, None);
             self.add(Op::EndSubtask, None);
         }
-        self.current = outer;
+        self.current = outer_usage;
         self.is_forked[fork + 1..].fill(true);
         self.ops[fork] = Op::Fork(Fork {
             count: lists.times * bodies.len() as u32,
@@ -99,7 +100,7 @@ impl Builder {
     fn add_all(&mut self, compiler: &Compiler<'_>, steps: &[Step], on_failure: Option<u16>) {
         for step in steps {
             match step {
-                Step::Try(guarded) => self.add_try(compiler, guarded, on_failure),
+                Step::Try(try_step) => self.add_try(compiler, try_step, on_failure),
                 Step::Cached(cached) => self.add_cached(compiler, cached, on_failure),
                 Step::Locked(locked) => self.add_locked(compiler, locked, on_failure),
                 Step::Branch(arms) => self.add_branch(compiler, arms, on_failure),
@@ -115,22 +116,22 @@ impl Builder {
     }
 
     /// Compiles a `try` step: a failure jumps to the fallback steps, and success skips them.
-    fn add_try(&mut self, compiler: &Compiler<'_>, guarded: &TryElse, on_failure: Option<u16>) {
-        let first = self.ops.len();
-        self.add_all(compiler, &guarded.r#try.0, None);
+    fn add_try(&mut self, compiler: &Compiler<'_>, try_step: &TryElse, on_failure: Option<u16>) {
+        let body_start = self.ops.len();
+        self.add_all(compiler, &try_step.r#try.0, None);
         let jump = self.add(Op::Jump(0), None);
-        let alternative = self.ops.len() as u16;
-        if guarded.degraded {
-            self.tried.push(first as u16..jump as u16);
+        let fallback = self.ops.len() as u16;
+        if try_step.degraded {
+            self.tried.push(body_start as u16..jump as u16);
         }
-        self.guard(first..jump, alternative);
-        self.add_all(compiler, &guarded.r#else.0, on_failure);
+        self.set_fallback(body_start..jump, fallback);
+        self.add_all(compiler, &try_step.r#else.0, on_failure);
         self.ops[jump] = Op::Jump(self.ops.len() as u16);
     }
 
     /// Compiles a cache-aside step: a read looks up the cache and loads on a miss; a write then updates or invalidates it.
-    fn add_cached(&mut self, compiler: &Compiler<'_>, cached: &Cached, on_failure: Option<u16>) {
-        let Some(route) = compiler.route(&cached.cached) else {
+    fn add_cached(&mut self, compiler: &Compiler<'_>, step: &Cached, on_failure: Option<u16>) {
+        let Some(route) = compiler.route(&step.cached) else {
             return;
         };
         let lookup = (!compiler.writes).then(|| {
@@ -138,12 +139,12 @@ impl Builder {
             self.handlers[read] = Some(read as u16 + 2);
             self.add(Op::Jump(0), None)
         });
-        if lookup.is_some() && cached.on_error == OnCacheError::Fail {
+        if lookup.is_some() && step.on_error == OnCacheError::Fail {
             // A cache miss skips this instruction.
             self.add(Op::Raise, on_failure);
         }
-        self.add_all(compiler, &cached.load.0, on_failure);
-        if let Some((update, waits)) = compiler.put(cached.on_write) {
+        self.add_all(compiler, &step.load.0, on_failure);
+        if let Some((update, waits)) = compiler.put(step.on_write) {
             let put = self.add(
                 Op::Put {
                     route,
@@ -161,16 +162,16 @@ impl Builder {
     }
 
     /// Compiles a `locked` step. Both exits release the lock, and the failure path then raises the failure again.
-    fn add_locked(&mut self, compiler: &Compiler<'_>, locked: &Locked, on_failure: Option<u16>) {
-        let Some(route) = compiler.route(&locked.locked) else {
+    fn add_locked(&mut self, compiler: &Compiler<'_>, step: &Locked, on_failure: Option<u16>) {
+        let Some(route) = compiler.route(&step.locked) else {
             return;
         };
         self.add(Op::Lock(route), on_failure);
-        let first = self.ops.len();
-        self.add_all(compiler, &locked.r#do.0, None);
+        let body_start = self.ops.len();
+        self.add_all(compiler, &step.r#do.0, None);
         let unlock = self.add(Op::Unlock(route), None);
         let jump = self.add(Op::Jump(0), None);
-        self.guard(first..unlock, jump as u16 + 1);
+        self.set_fallback(body_start..unlock, jump as u16 + 1);
         self.add(Op::Unlock(route), None);
         self.add(Op::Raise, on_failure);
         self.ops[jump] = Op::Jump(self.ops.len() as u16);
@@ -225,8 +226,8 @@ impl Compiler<'_> {
         let database = site.kind_of(site.database_behind(&step.at))?;
         let is_store = shape.traits[shape.node(&step.at)? as usize].is_store;
         let is_read = is_store && database.is_read_only(&step.transaction);
-        let known = database.transactions();
-        let number = known.iter().position(|name| *name == step.transaction)?;
+        let names = database.transactions();
+        let number = names.iter().position(|name| *name == step.transaction)?;
         Some(Op::Transaction {
             route: self.route(&step.at)?,
             number: number as u32,
@@ -248,7 +249,7 @@ impl Compiler<'_> {
     fn op(&self, step: &Step) -> Option<Op> {
         let callees = step.own_callees().iter();
         let mut routes = callees.filter_map(|callee| self.route(callee));
-        let timed = |time: &Distribution, correlation, uses_cpu| Op::Timed {
+        let timed_op = |time: &Distribution, correlation, uses_cpu| Op::Timed {
             time: time.sampler(),
             correlation,
             uses_cpu,
@@ -265,7 +266,7 @@ impl Compiler<'_> {
                 within: fan_out.within,
             }),
             Step::Transaction(transaction) => self.transaction(transaction),
-            Step::Fail(shares) => Some(Op::Fail(failures(shares))),
+            Step::Fail(rates) => Some(Op::Fail(failures(rates))),
             Step::Publish(publish) if publish.transactional => {
                 Some(Op::Enclose(self.resolver.shape.topic(&publish.publish)))
             }
@@ -278,12 +279,12 @@ impl Compiler<'_> {
                 route: routes.next()?,
                 endpoint: self.resolver.shape.endpoint(&call.endpoint)?,
             }),
-            Step::Wait(time) => Some(timed(time, 0.0, false)),
+            Step::Wait(time) => Some(timed_op(time, 0.0, false)),
             Step::CorrelatedWork(correlated) => {
-                Some(timed(&correlated.work, correlated.correlation.0, true))
+                Some(timed_op(&correlated.work, correlated.correlation.0, true))
             }
             Step::CorrelatedWait(correlated) => {
-                Some(timed(&correlated.wait, correlated.correlation.0, false))
+                Some(timed_op(&correlated.wait, correlated.correlation.0, false))
             }
             Step::Poison(ratio) => Some(Op::Poison(ratio.0)),
             Step::Try(_)
@@ -297,10 +298,10 @@ impl Compiler<'_> {
     }
 }
 
-/// The outcome of an HTTP error status. As in RFC 9110, an unrecognised status counts as the first of its class.
+/// The outcome of an HTTP error status. As in RFC 9110, an unrecognised 4xx or 5xx status is treated as 400 or 500.
 pub(super) fn status_outcome(status: &str) -> Option<Outcome> {
-    let known = STATUSES.iter().find(|(known, _)| *known == status);
-    known
+    let entry = STATUSES.iter().find(|(code, _)| *code == status);
+    entry
         .map(|(_, outcome)| *outcome)
         .or(match status.as_bytes() {
             // A request timeout is transient, unlike the rest of its class.
@@ -311,9 +312,9 @@ pub(super) fn status_outcome(status: &str) -> Option<Outcome> {
         })
 }
 
-fn failures(shares: &BTreeMap<String, Share>) -> Failures {
+fn failures(rates: &BTreeMap<String, Share>) -> Failures {
     let mut failures = Failures::default();
-    for (status, share) in shares {
+    for (status, rate) in rates {
         let Some(outcome) = status_outcome(status) else {
             continue;
         };
@@ -322,8 +323,8 @@ fn failures(shares: &BTreeMap<String, Share>) -> Failures {
         } else {
             &mut failures.passing
         };
-        let before = outcomes.last().map_or(0.0, |(_, up_to)| *up_to);
-        outcomes.push((outcome, before + share.0));
+        let previous_total = outcomes.last().map_or(0.0, |(_, total)| *total);
+        outcomes.push((outcome, previous_total + rate.0));
     }
     failures
 }

@@ -1,4 +1,4 @@
-//! The interface between the planner and node kinds, so that the planner names no kind.
+//! The interface between the planner and the node kinds. It keeps the planner independent of any specific kind.
 
 use std::collections::BTreeMap;
 use std::slice;
@@ -27,13 +27,13 @@ pub struct Site<'a> {
     of: fn(&Node) -> &dyn NodeKind,
 }
 
-/// True if a value has a step that publishes events of a topic.
+/// True if a JSON value contains a step that publishes to `topic`.
 fn publishes(value: &Value, topic: &str) -> bool {
     match value {
         Value::Array(elements) => elements.iter().any(|element| publishes(element, topic)),
         Value::Object(fields) => {
-            let published = fields.get("publish").and_then(Value::as_str);
-            published == Some(topic) || fields.values().any(|field| publishes(field, topic))
+            let step_topic = fields.get("publish").and_then(Value::as_str);
+            step_topic == Some(topic) || fields.values().any(|field| publishes(field, topic))
         }
         _ => false,
     }
@@ -56,7 +56,7 @@ impl<'a> Site<'a> {
             let callees = (self.of)(node).callees(Self { name, ..self });
             callees
                 .iter()
-                .any(|called| called == callee)
+                .any(|candidate| candidate == callee)
                 .then_some(&**name)
         })
     }
@@ -77,7 +77,7 @@ impl<'a> Site<'a> {
     pub fn is_published(&self, topic: &str) -> bool {
         let nodes = self.scenario.nodes.values();
         let mut topics = nodes.flat_map(|node| (self.of)(node).publishes());
-        topics.any(|published| published == topic) || self.may_be_published(topic)
+        topics.any(|candidate| candidate == topic) || self.may_be_published(topic)
     }
 
     fn may_be_published(&self, topic: &str) -> bool {
@@ -137,19 +137,19 @@ impl<'a> Site<'a> {
         path: &Path,
         issues: &mut Issues,
     ) {
-        let Some(known) = self.transactions_of(database) else {
+        let Some(declared_names) = self.transactions_of(database) else {
             return self.check_calls(&[database], &path.child("at"), issues);
         };
-        if known.contains(&name) {
+        if declared_names.contains(&name) {
             return;
         }
-        let at = shorten(database);
-        let problem = if known.is_empty() {
+        let database_name = shorten(database);
+        let problem = if declared_names.is_empty() {
             format!(
-                "expected a database with transactions, found {at}, which declares no transactions"
+                "expected a database with transactions, found {database_name}, which declares no transactions"
             )
         } else {
-            unknown("transaction", name, known)
+            unknown("transaction", name, declared_names)
         };
         issues.add(&path.child(field), problem);
     }
@@ -169,8 +169,8 @@ impl<'a> Site<'a> {
         fn transactions(step: &Step, name: &str) -> usize {
             let is_at_node =
                 matches!(step, Step::Transaction(transaction) if transaction.at == name);
-            let within = step.within().map(|step| transactions(step, name));
-            usize::from(is_at_node) + within.sum::<usize>()
+            let nested_counts = step.within().map(|step| transactions(step, name));
+            usize::from(is_at_node) + nested_counts.sum::<usize>()
         }
         let nodes = self.scenario.nodes.values();
         let handlers = nodes.filter_map(|node| (self.of)(node).handlers());
@@ -202,7 +202,7 @@ impl<'a> Site<'a> {
     /// Use this for edges that carry protocol messages, which ignore call policies. `why` is appended to the error message.
     pub fn check_no_policies(&self, callee: &str, why: &str, issues: &mut Issues) {
         let route = format!("{}->{callee}", self.name);
-        let says = |found: &str| {
+        let message = |found: &str| {
             format!(
                 "expected no call policy other than request_size and response_size, found {found}; {why}"
             )
@@ -215,7 +215,7 @@ impl<'a> Site<'a> {
                 ..Call::default()
             };
             if *call != sizes_only {
-                issues.add(&path, says("call policies"));
+                issues.add(&path, message("call policies"));
             }
         }
         let prefix = format!("calls.{route}.");
@@ -228,25 +228,26 @@ impl<'a> Site<'a> {
                 .strip_prefix(&prefix)
                 .filter(|field| !["request_size", "response_size"].contains(field));
             if let Some(policy) = policy {
-                issues.add(&fault.path(index), says(&shorten(policy)));
+                issues.add(&fault.path(index), message(&shorten(policy)));
             }
         }
     }
 
     fn problem(&self, callee: &str) -> Option<String> {
         let nodes = &self.scenario.nodes;
-        let found = shorten(callee);
+        let callee_name = shorten(callee);
         let Some(node) = nodes.get(callee) else {
             return Some(unknown("node", callee, nodes.keys().map(String::as_str)));
         };
-        if let Some(why) = (self.of)(node).traits().refuses_calls {
+        if let Some(reason) = (self.of)(node).traits().refuses_calls {
             let kind = node.kind.word();
             return Some(format!(
-                "expected a node that accepts calls, found the {kind} {found}; {why}"
+                "expected a node that accepts calls, found the {kind} {callee_name}; {reason}"
             ));
         }
-        (self.name == callee)
-            .then(|| format!("expected a call to another node, found that {found} calls itself"))
+        (self.name == callee).then(|| {
+            format!("expected a call to another node, found that {callee_name} calls itself")
+        })
     }
 }
 
@@ -267,7 +268,7 @@ pub struct Resolver<'a> {
 }
 
 impl Resolver<'_> {
-    /// The number of processes that a node has at the start of the run. The shape also has those that it may get later.
+    /// The number of processes that a node has at the start of the run. The count in the shape also includes processes that may be added later.
     pub(crate) fn initial_replicas(&self, node: u16) -> u32 {
         let kind = self
             .site
@@ -278,7 +279,7 @@ impl Resolver<'_> {
     /// Looks up a request type by name. Returns `RequestKind(0)`, which means "no type", for an unknown name.
     pub fn kind_of(&self, name: &str) -> RequestKind {
         let mut names = self.scenario.requests.keys();
-        let index = names.position(|known| known == name);
+        let index = names.position(|candidate| candidate == name);
         RequestKind(index.map_or(0, |index| index as u8 + 1))
     }
 
@@ -320,11 +321,11 @@ pub struct Weakness {
 impl Weakness {
     /// Creates a weakness from the missing guarantee, the reason and the fix.
     pub fn new(promise: Promise, why: impl Into<String>, fix: &[(&str, Value)]) -> Self {
-        let owned = |(path, value): &(&str, Value)| ((*path).to_owned(), value.clone());
+        let to_owned_pair = |(path, value): &(&str, Value)| ((*path).to_owned(), value.clone());
         Self {
             promise,
             why: why.into(),
-            fix: fix.iter().map(owned).collect(),
+            fix: fix.iter().map(to_owned_pair).collect(),
         }
     }
 }
@@ -535,13 +536,13 @@ pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings
 /// A cache of key distributions. Their tables are large, so workloads with the same keys share one.
 #[derive(Default)]
 pub struct Tables {
-    /// By number of keys and skew.
+    /// The distributions, keyed by key count and skew.
     popularity: BTreeMap<(u32, u64), Zipf>,
-    /// By node: the keys that a cache holds at the start of the run, which no later settings can change.
+    /// The keys that each cache node holds at the start of the run. Later changes to the settings do not affect them.
     pub(crate) warm_keys: BTreeMap<u16, Arc<[Vec<u32>]>>,
 }
 
-/// The maximum number of keys that the tables of a plan have together, at 12 bytes each.
+/// The maximum total number of keys in a plan's tables. Each key takes 12 bytes.
 const MAX_KEYS: u32 = 4_000_000;
 
 impl Tables {
@@ -550,9 +551,9 @@ impl Tables {
     /// # Errors
     /// If there are too many keys.
     pub(crate) fn of(&mut self, keys: u32, skew: f64) -> Result<Zipf, String> {
-        let name = (keys, skew.to_bits());
-        if let Some(known) = self.popularity.get(&name) {
-            return Ok(known.clone());
+        let cache_key = (keys, skew.to_bits());
+        if let Some(distribution) = self.popularity.get(&cache_key) {
+            return Ok(distribution.clone());
         }
         let total_keys = keys + self.popularity.keys().map(|(keys, _)| keys).sum::<u32>();
         if total_keys > MAX_KEYS {
@@ -560,8 +561,8 @@ impl Tables {
                 "expected at most {MAX_KEYS} keys in total, found {total_keys}"
             ));
         }
-        let keys = Zipf::new(keys, skew)?;
-        self.popularity.insert(name, keys.clone());
-        Ok(keys)
+        let distribution = Zipf::new(keys, skew)?;
+        self.popularity.insert(cache_key, distribution.clone());
+        Ok(distribution)
     }
 }

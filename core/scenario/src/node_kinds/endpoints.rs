@@ -1,4 +1,4 @@
-//! Named endpoints: their numbering, the check of calls to them, and the search for call cycles.
+//! Numbers named endpoints, validates calls to them, and detects call cycles.
 
 use std::collections::BTreeMap;
 
@@ -22,18 +22,18 @@ pub(crate) fn called(scenario: &Scenario) -> impl Iterator<Item = &String> {
     let kinds = scenario.nodes.values().map(node_kinds::of);
     let handlers = kinds.clone().filter_map(NodeKind::handlers);
     let steps = handlers.flat_map(BTreeMap::values).flatten();
-    let of_steps = steps.flat_map(Step::flat).filter_map(|step| match step {
+    let step_endpoints = steps.flat_map(Step::flat).filter_map(|step| match step {
         Step::Endpoint(call) => Some(&call.endpoint),
         _ => None,
     });
-    let others = kinds.flat_map(NodeKind::endpoint_calls);
-    of_steps.chain(others.map(|(_, endpoint)| endpoint))
+    let other_calls = kinds.flat_map(NodeKind::endpoint_calls);
+    step_endpoints.chain(other_calls.map(|(_, endpoint)| endpoint))
 }
 
 /// The endpoint names that calls, health checks and probes use, sorted.
 pub(crate) fn names(scenario: &Scenario) -> Vec<String> {
-    let checked = super::health::endpoints(scenario);
-    let names: SortedSet<_> = called(scenario).chain(checked).collect();
+    let health_endpoints = super::health::endpoints(scenario);
+    let names: SortedSet<_> = called(scenario).chain(health_endpoints).collect();
     names.into_iter().cloned().collect()
 }
 
@@ -59,8 +59,8 @@ pub(crate) fn check_endpoint(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let (mut next, mut visited) = (vec![callee.to_owned()], SortedSet::new());
-    while let Some(name) = next.pop() {
+    let (mut to_visit, mut visited) = (vec![callee.to_owned()], SortedSet::new());
+    while let Some(name) = to_visit.pop() {
         let (Some(kind), true) = (caller.kind_of(&name), visited.insert(name.clone())) else {
             continue;
         };
@@ -77,24 +77,25 @@ pub(crate) fn check_endpoint(
         }
         let (traits, callees) = (kind.traits(), kind.callees(site(caller.scenario, &name)));
         if callees.is_empty() || traits.calls_later || traits.has_protocol || traits.keeps_writes {
-            let word = caller.scenario.nodes[&name].kind.word();
+            let kind_name = caller.scenario.nodes[&name].kind.word();
             let problem = format!(
-                "expected a call to a service, found one to {name} (kind {word}), which has no endpoints; remove `endpoint`"
+                "expected a call to a service, found one to {name} (kind {kind_name}), which has no endpoints; remove `endpoint`"
             );
             return issues.add(path, problem);
         }
-        next.extend(callees);
+        to_visit.extend(callees);
     }
 }
 
 /// A node, and the endpoint that a call to it names.
 type Target = (String, Option<String>);
 
-/// Reports calls in a cycle, which would never end. Services may call each other as long as their endpoints do not.
+/// Reports call cycles, which would never end. Two services may call each other as long as their endpoints form no cycle.
 pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
-    let found = names(scenario).len();
-    if found > MAX_ENDPOINTS {
-        let problem = format!("expected at most {MAX_ENDPOINTS} endpoint names, found {found}");
+    let endpoint_count = names(scenario).len();
+    if endpoint_count > MAX_ENDPOINTS {
+        let problem =
+            format!("expected at most {MAX_ENDPOINTS} endpoint names, found {endpoint_count}");
         return issues.add(&Path::root().child("nodes"), problem);
     }
     let mut search = CycleSearch {
@@ -123,20 +124,20 @@ struct CycleSearch<'a> {
 impl CycleSearch<'_> {
     /// The length of the longest call chain that starts at a target.
     fn height(&mut self, target: Target) -> Result<usize, String> {
-        if let Some(start) = self.stack.iter().position(|passed| *passed == target) {
+        if let Some(start) = self.stack.iter().position(|ancestor| *ancestor == target) {
             let cycle = self.stack[start..].iter().chain([&target]);
             let cycle = cycle.map(label).collect::<Vec<_>>().join(" -> ");
             return Err(format!(
                 "expected an acyclic call graph, found the cycle {cycle}; remove one of these calls"
             ));
         }
-        let known = self.heights.get(&target).copied();
-        if self.stack.len() + known.unwrap_or(1) > MAX_CALL_DEPTH {
+        let cached_height = self.heights.get(&target).copied();
+        if self.stack.len() + cached_height.unwrap_or(1) > MAX_CALL_DEPTH {
             return Err(format!(
                 "expected call chains of at most {MAX_CALL_DEPTH} endpoints, found a longer one"
             ));
         }
-        if let Some(height) = known {
+        if let Some(height) = cached_height {
             return Ok(height);
         }
         self.stack.push(target.clone());
@@ -149,7 +150,7 @@ impl CycleSearch<'_> {
         Ok(height)
     }
 
-    /// The calls that a call to a target may cause. A node that calls later, such as a broker, ends the chain.
+    /// The targets that a call to this target may call in turn. A node that calls asynchronously, such as a broker, ends the chain.
     fn callees(&self, (name, endpoint): &Target) -> SortedSet<Target> {
         let site = site(self.scenario, name);
         let Some(kind) = site.kind_of(name).filter(|kind| !kind.traits().calls_later) else {
@@ -157,11 +158,12 @@ impl CycleSearch<'_> {
         };
         let Some(handlers) = kind.handlers() else {
             let callees = kind.callees(site).into_iter();
-            let named = kind.endpoint_calls().into_iter();
-            let named = named.map(|(callee, endpoint)| (callee.clone(), Some(endpoint.clone())));
+            let endpoint_calls = kind.endpoint_calls().into_iter();
+            let endpoint_targets =
+                endpoint_calls.map(|(callee, endpoint)| (callee.clone(), Some(endpoint.clone())));
             return callees
                 .map(|callee| (callee, endpoint.clone()))
-                .chain(named)
+                .chain(endpoint_targets)
                 .collect();
         };
         let may_run = |handler: &String| match endpoint {

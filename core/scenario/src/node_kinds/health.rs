@@ -73,10 +73,10 @@ pub(crate) fn check_endpoint(
     else {
         return;
     };
-    let (path, node, found) = (path.child("endpoint"), shorten(node), shorten(endpoint));
+    let (path, node, endpoint_name) = (path.child("endpoint"), shorten(node), shorten(endpoint));
     let problem = match kind.handlers() {
         _ if check == CheckType::Tcp => format!(
-            "expected no endpoint in a TCP check, found \"{found}\"; set `check` to http, or remove `endpoint`"
+            "expected no endpoint in a TCP check, found \"{endpoint_name}\"; set `check` to http, or remove `endpoint`"
         ),
         Some(handlers) if handlers.contains_key(endpoint) => return,
         Some(handlers) => unknown(
@@ -85,7 +85,7 @@ pub(crate) fn check_endpoint(
             handlers.keys().map(String::as_str),
         ),
         None => format!(
-            "expected no health check endpoint, because {node} has no handlers, found \"{found}\"; remove `endpoint`"
+            "expected no health check endpoint, because {node} has no handlers, found \"{endpoint_name}\"; remove `endpoint`"
         ),
     };
     issues.add(&path, problem);

@@ -1,4 +1,4 @@
-//! The index behind the log figure. Brokers and event stores fill it from their observations.
+//! The data from which the log figure is drawn. Brokers and event stores fill it from their observations.
 
 use std::ops::Range;
 
@@ -15,16 +15,16 @@ impl Series {
     /// The running sum of changes that are given in any order.
     pub fn sum(mut changes: Vec<(Instant, i64)>) -> Self {
         // Increments come first at an instant, so the sum is never negative.
-        sort::by_key(&mut changes, |(at, by)| (*at, -by));
+        sort::by_key(&mut changes, |(at, delta)| (*at, -delta));
         let (mut series, mut sum) = (Self::default(), 0);
-        for (at, by) in changes {
-            sum += by;
+        for (at, delta) in changes {
+            sum += delta;
             series.set(at, sum.max(0) as u32);
         }
         series
     }
 
-    /// Sets the value from `at` on. An instant before the last step counts as that step's.
+    /// Sets the value from time `at` onwards. If `at` is not after the last step, overwrites that step.
     pub fn set(&mut self, at: Instant, value: u32) {
         match self.0.last_mut() {
             Some(last) if last.0 >= at => last.1 = value,
@@ -42,14 +42,14 @@ impl Series {
 #[derive(Debug)]
 pub struct LogHistory {
     first: u32,
-    /// The replica that serves, counted from the node's first process.
+    /// The number of the leader replica, relative to the node's first process.
     pub leader: Series,
     pub subscriptions: Vec<SubscriptionHistory>,
-    /// Subscriptions that are not indexed.
+    /// The number of subscriptions that are not indexed.
     pub omitted: u32,
     /// The largest lag of any partition in the whole run.
     peak_lag: u32,
-    /// For 16, 64, 256 and so on: the first time that the lag of a partition exceeded that number.
+    /// The first time that any partition's lag exceeded each scale level: 16, 64, 256 and so on.
     outgrown: Vec<Instant>,
 }
 
@@ -74,7 +74,7 @@ impl LogHistory {
             self.peak_lag = self.peak_lag.max(lag);
             for level in (0..).take_while(|level| u64::from(lag) > scale(*level)) {
                 match self.outgrown.get_mut(level) {
-                    Some(first) => *first = at.min(*first),
+                    Some(exceeded_at) => *exceeded_at = at.min(*exceeded_at),
                     None => self.outgrown.push(at),
                 }
             }
@@ -82,9 +82,11 @@ impl LogHistory {
         self.subscriptions.push(subscription);
     }
 
-    /// A bound on the lag of every partition up to `at`. It changes rarely, so that a growing lag is seen to grow.
+    /// An upper bound on every partition's lag up to time `at`, used as the figure's scale. It changes rarely, so that a growing lag is visible.
     pub fn scale(&self, at: Instant) -> u32 {
-        let level = self.outgrown.partition_point(|first| *first <= at);
+        let level = self
+            .outgrown
+            .partition_point(|exceeded_at| *exceeded_at <= at);
         scale(level).min(u64::from(self.peak_lag)) as u32
     }
 
@@ -106,7 +108,7 @@ pub enum Assignment {
     Any,
     /// Each partition belongs to one member of a consumer group.
     Group,
-    /// The reader is an event store's snapshot, whose lag is the work of the next restart.
+    /// The reader is an event store's snapshot. Its lag is the number of events that the next restart must replay.
     Snapshot,
 }
 
@@ -132,7 +134,7 @@ pub struct SubscriptionHistory {
 /// A total that is shown beside a subscription.
 #[derive(Debug)]
 pub struct Counter {
-    /// The singular noun.
+    /// The name of the counted item, in the singular.
     pub noun: &'static str,
     pub tone: Tone,
     pub series: Series,
@@ -157,20 +159,21 @@ pub struct PartitionHistory {
     pub consumed: Series,
     /// The offset and time of every delivery, ascending.
     pub deliveries: Vec<(u32, Instant)>,
-    /// The owner's number from 1, or 0 while the partition is unassigned.
+    /// The owner's 1-based member number, or 0 while the partition is unassigned.
     pub owner: Series,
 }
 
 impl PartitionHistory {
-    /// A log with one reader that moves to each of these offsets in turn. It may move back.
+    /// Builds the history of a log with one reader that moves to each of `offsets` in turn. The reader may move backwards.
     pub fn read(published: &[Instant], offsets: &[(Instant, u32)]) -> Self {
         let mut lag: Vec<_> = published.iter().map(|at| (*at, 1)).collect();
-        let (mut offset, mut consumed, mut last) = (Series::default(), Vec::new(), 0);
-        for &(at, next) in offsets {
-            let moved = i64::from(next) - std::mem::replace(&mut last, i64::from(next));
-            lag.push((at, -moved));
-            consumed.push((at, moved.max(0)));
-            offset.set(at, next);
+        let (mut offset, mut consumed, mut previous_offset) = (Series::default(), Vec::new(), 0);
+        for &(at, next_offset) in offsets {
+            let advance = i64::from(next_offset)
+                - std::mem::replace(&mut previous_offset, i64::from(next_offset));
+            lag.push((at, -advance));
+            consumed.push((at, advance.max(0)));
+            offset.set(at, next_offset);
         }
         Self {
             published: published.to_vec(),
@@ -185,10 +188,10 @@ impl PartitionHistory {
         self.published.partition_point(|event| *event <= at) as u32
     }
 
-    /// Deliveries so far of the event at an offset.
+    /// The number of times that the event at `offset` has been delivered by time `at`.
     pub fn attempts(&self, offset: u32, at: Instant) -> u32 {
         let deliveries = &self.deliveries;
-        let until = deliveries.partition_point(|delivery| *delivery <= (offset, at));
-        (until - deliveries.partition_point(|&(delivered, _)| delivered < offset)) as u32
+        let end = deliveries.partition_point(|delivery| *delivery <= (offset, at));
+        (end - deliveries.partition_point(|&(event_offset, _)| event_offset < offset)) as u32
     }
 }

@@ -113,12 +113,12 @@ pub(crate) fn lifecycle(
     issues: &mut Issues,
 ) -> LifecycleSettings {
     let node_shape = &shape.topology.nodes[usize::from(node)];
-    let declared = &scenario.nodes[&node_shape.name];
-    if let Kind::Service(service) = &declared.kind {
+    let node_params = &scenario.nodes[&node_shape.name];
+    if let Kind::Service(service) = &node_params.kind {
         return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
     }
     let mut settings = LifecycleSettings::default();
-    if of(declared).has_failover_monitor() {
+    if of(node_params).has_failover_monitor() {
         settings.monitor = node_shape.processes().next_back();
     }
     settings

@@ -17,7 +17,7 @@ pub trait SharedFields {
 
 impl SharedFields for super::client::params::Client {}
 
-/// The zone of a node that names none.
+/// The zone of a node that does not specify one.
 pub(crate) const DEFAULT_ZONE: &str = "home/a";
 
 /// Declares the parameters of a node kind like `declare!`, followed by a `shared` block with any of these lines:

@@ -9,7 +9,7 @@ use crate::node_kinds::contract::NodeKind;
 use crate::scenario::extension::WholeCall;
 use crate::scenario::{Balance, Call, RetryHost, Scenario};
 
-/// Weights are counted in thousandths. This is also the largest weight, and the inverse of the smallest.
+/// The factor that converts weights to integers. Valid weights range from `1 / WEIGHT_SCALE` to `WEIGHT_SCALE`.
 const WEIGHT_SCALE: f64 = 1000.0;
 
 /// The callee of the call with this name.
@@ -23,8 +23,8 @@ fn is_sharded(scenario: &Scenario, name: &str) -> bool {
     callee(scenario, name).is_some_and(NodeKind::shards_by_key)
 }
 
-/// The policies of the call with this name. For a sharded callee, consistent hashing replaces the default algorithm. The nearest
-/// instance of an in-process cache is the caller's own.
+/// The policies of the call `name`, adjusted for its callee. A sharded callee gets consistent hashing instead of the default algorithm. An in-process
+/// cache gets `nearest`, which selects the caller's own instance.
 pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
     let mut whole_call = WholeCall::of(scenario, name);
     let call = &mut whole_call.call;
@@ -33,7 +33,7 @@ pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
     }
     if call.balance == Balance::RoundRobin && is_sharded(scenario, name) {
         call.balance = Balance::ConsistentHash;
-        // A retry must hash to the same shard: another one would miss an invalidation.
+        // A retry must go to the same shard, or an invalidation would miss the cached entry.
         if call.retry.host == RetryHost::Other {
             call.retry.host = RetryHost::Any;
         }
@@ -51,23 +51,23 @@ pub(super) fn policy(call: &Call) -> Policy {
     }
 }
 
-/// The algorithm that takes the place of [`policy`], if any, for a callee with that many instances.
+/// The algorithm that overrides [`policy`], if any. `instances` is the callee's instance count.
 pub(super) fn selection(call: &Call, instances: u32) -> Option<Selection> {
     if call.balance == Balance::Weighted {
         let weights = call.weights.iter().chain(std::iter::repeat(&1.0));
-        let scaled = weights.map(|weight| (weight * WEIGHT_SCALE).round() as u32);
+        let scaled_weights = weights.map(|weight| (weight * WEIGHT_SCALE).round() as u32);
         return Some(Selection::Weighted(
-            scaled.take(instances as usize).collect(),
+            scaled_weights.take(instances as usize).collect(),
         ));
     }
-    let bounded = |factor: f64| Selection::BoundedHash((factor * 100.0).round() as u32);
+    let bounded_hash = |factor: f64| Selection::BoundedHash((factor * 100.0).round() as u32);
     let hashing = call
         .balance_factor
-        .map_or(Selection::ConsistentHash, bounded);
+        .map_or(Selection::ConsistentHash, bounded_hash);
     (call.balance == Balance::ConsistentHash).then_some(hashing)
 }
 
-/// Reports weights that cannot be honoured.
+/// Reports weights that are out of range, or that outnumber the callee's instances.
 pub(super) fn check(
     scenario: &Scenario,
     call: &Call,
@@ -85,14 +85,14 @@ pub(super) fn check(
     let Some(node) = scenario.nodes.get(callee) else {
         return;
     };
-    let (instances, found) = (
+    let (instances, weight_count) = (
         super::deployments::hosting(scenario, callee, node).processes(),
         call.weights.len(),
     );
-    if found > instances as usize {
+    if weight_count > instances as usize {
         let callee = shorten(callee);
         let problem = format!(
-            "expected at most one weight per instance of {callee} ({instances}), found {found}"
+            "expected at most one weight per instance of {callee} ({instances}), found {weight_count}"
         );
         issues.add(&path, problem);
     }
@@ -105,8 +105,8 @@ pub(super) fn notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
 
 fn misplaced_factors(scenario: &Scenario) -> impl Iterator<Item = Notice> {
     let calls = scenario.calls.iter();
-    let bounded = calls.filter(|(_, call)| call.balance_factor.is_some());
-    bounded.filter_map(|(name, _)| {
+    let bounded_calls = calls.filter(|(_, call)| call.balance_factor.is_some());
+    bounded_calls.filter_map(|(name, _)| {
         let (problem, fix) = factor_problem(scenario, name)?;
         let path = Path::root().child("calls").child(name);
         Some(Notice::new(

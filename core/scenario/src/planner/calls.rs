@@ -30,9 +30,13 @@ pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
             .strip_prefix("nodes.")
             .and_then(|path| path.split_once('.'));
         if let Some((caller, _)) = caller {
-            let mut named = Vec::new();
-            nodes_in(value, scenario, &mut named);
-            pairs.extend(named.into_iter().map(|callee| (caller.to_owned(), callee)));
+            let mut callees = Vec::new();
+            collect_node_names(value, scenario, &mut callees);
+            pairs.extend(
+                callees
+                    .into_iter()
+                    .map(|callee| (caller.to_owned(), callee)),
+            );
         }
     }
     pairs
@@ -41,31 +45,31 @@ pub(super) fn by_controls(scenario: &Scenario) -> Vec<(String, String)> {
 /// The service discovery lookups, as `(caller, registry)`, that do not already have a route.
 pub(super) fn lookups(scenario: &Scenario) -> Vec<(String, String)> {
     let calls = scenario.calls.iter();
-    let asked = calls.filter_map(|(name, call)| {
+    let lookup_pairs = calls.filter_map(|(name, call)| {
         let (caller, _) = name.split_once("->")?;
         let registry = call.discovery.as_ref()?.registry.clone();
         Some((caller.to_owned(), registry))
     });
-    let mut pairs: Vec<_> = asked.collect();
+    let mut pairs: Vec<_> = lookup_pairs.collect();
     sort::ascending(&mut pairs);
     pairs.dedup();
     if !pairs.is_empty() {
-        let made = all(scenario);
-        pairs.retain(|pair| !made.contains(pair));
+        let existing_calls = all(scenario);
+        pairs.retain(|pair| !existing_calls.contains(pair));
     }
     pairs
 }
 
-/// The nodes that a value names.
-fn nodes_in(value: &Value, scenario: &Scenario, into: &mut Vec<String>) {
+/// Appends the names of all nodes that occur in a JSON value to `names`.
+fn collect_node_names(value: &Value, scenario: &Scenario, names: &mut Vec<String>) {
     match value {
-        Value::String(name) if scenario.nodes.contains_key(name) => into.push(name.clone()),
+        Value::String(name) if scenario.nodes.contains_key(name) => names.push(name.clone()),
         Value::Array(items) => items
             .iter()
-            .for_each(|child| nodes_in(child, scenario, into)),
+            .for_each(|child| collect_node_names(child, scenario, names)),
         Value::Object(fields) => fields
             .values()
-            .for_each(|child| nodes_in(child, scenario, into)),
+            .for_each(|child| collect_node_names(child, scenario, names)),
         _ => {}
     }
 }

@@ -29,12 +29,12 @@ pub(super) fn all(scenario: &Scenario, shape: &Shape) -> Vec<(usize, Fault)> {
         if let FaultKind::Chaos(chaos) = &fault.kind
             && fault.is_enabled()
         {
-            let until = scenario.duration;
+            let run_end = scenario.duration;
             let end = chaos
                 .lasts
-                .map_or(until, |lasts| until.min(fault.at() + lasts));
-            let drawn = draw_faults(chaos, (fault.at(), end), shape);
-            faults.extend(drawn.into_iter().map(|fault| (index, fault)));
+                .map_or(run_end, |duration| run_end.min(fault.at() + duration));
+            let generated_faults = draw_faults(chaos, (fault.at(), end), shape);
+            faults.extend(generated_faults.into_iter().map(|fault| (index, fault)));
         }
     }
     faults
@@ -46,8 +46,8 @@ fn draw_faults(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fa
         Lookup::Leader { .. } | Lookup::MissingInstance | Lookup::Unknown => Vec::new(),
     };
     // A process that several targets match gets only one sequence of faults.
-    let targeted: SortedSet<u32> = chaos.targets.iter().flat_map(processes_of).collect();
-    let servers = targeted
+    let targets: SortedSet<u32> = chaos.targets.iter().flat_map(processes_of).collect();
+    let servers = targets
         .into_iter()
         .filter(|process| !target::is_client(shape, *process));
     let faults = servers.flat_map(|process| draw_for_process(chaos, (from, to), shape, process));
@@ -64,21 +64,21 @@ fn draw_for_process(
     let rng = Luck::new(Seed(u64::from(chaos.seed)));
     let entity = shape.processes[process as usize].entity;
     let name = &shape.topology.processes[process as usize].name;
-    let mut number = 0;
+    let mut draw_count = 0;
     let mut draw = || {
-        number += 1;
-        rng.draw(entity, Purpose::Chaos, DrawKey::ordinal(number))
+        draw_count += 1;
+        rng.draw(entity, Purpose::Chaos, DrawKey::ordinal(draw_count))
             .uniform()
     };
     let mut faults = Vec::new();
     let mut now = from;
     while (faults.len() as u64) < MAX_FAULTS_PER_PROCESS && !chaos.kinds.is_empty() {
         now = now + chaos.every.scaled(-luck::ln(draw()));
-        let lasts = chaos.each.scaled(-luck::ln(draw())) + Span(1);
+        let duration = chaos.each.scaled(-luck::ln(draw())) + Span(1);
         let kind = chaos.kinds[(draw() * chaos.kinds.len() as f64) as usize % chaos.kinds.len()];
         // Every generated fault ends by the end of the chaos period.
-        let lasts = lasts.min(to - now);
-        if now >= to || lasts == Span::ZERO {
+        let duration = duration.min(to - now);
+        if now >= to || duration == Span::ZERO {
             break;
         }
         faults.push(Fault {
@@ -87,9 +87,9 @@ fn draw_for_process(
                 at: now,
                 enabled: true,
             },
-            kind: fault_kind(kind, name.clone(), lasts),
+            kind: fault_kind(kind, name.clone(), duration),
         });
-        now = now + lasts;
+        now = now + duration;
     }
     faults
 }

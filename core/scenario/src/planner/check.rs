@@ -15,18 +15,18 @@ use crate::scenario::{Control, Scenario, kind_of, may_set, unmet_condition};
 const MAX_NODES: usize = 200;
 /// The maximum number of processes.
 const MAX_PROCESSES: u32 = 2000;
-/// The maximum number of request types. Their numbers fit in a byte, beside those of topics.
+/// The maximum number of request types. Request types and topics share one byte-sized ID space.
 const MAX_REQUEST_TYPES: usize = 200;
 /// The maximum number of faults.
 const MAX_FAULTS: usize = 1000;
 
-/// Reports everything that is wrong with a scenario whose values are each in range.
+/// Reports all cross-field errors in a scenario. Individual values have already passed their range checks.
 pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     check_sizes(scenario, issues);
     check_window(scenario, issues);
     check_nodes(scenario, issues);
     check_workload(scenario, issues);
-    check_pairs(scenario, issues);
+    check_network(scenario, issues);
     super::policies::check(scenario, issues);
     check_controls(scenario, issues);
     if issues.is_empty() {
@@ -56,26 +56,26 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
         );
     }
     if scenario.requests.len() > MAX_REQUEST_TYPES {
-        let found = scenario.requests.len();
+        let count = scenario.requests.len();
         let problem = format!(
-            "expected at most {MAX_REQUEST_TYPES} request types, found {found}; merge similar request types into one, and use a weighted `branch` step in its handler"
+            "expected at most {MAX_REQUEST_TYPES} request types, found {count}; merge similar request types into one, and use a weighted `branch` step in its handler"
         );
         issues.add(&Path::root().child("requests"), problem);
     }
     if scenario.faults.len() > MAX_FAULTS {
-        let found = scenario.faults.len();
+        let count = scenario.faults.len();
         issues.add(
             &Path::root().child("faults"),
-            format!("expected at most {MAX_FAULTS} faults, found {found}"),
+            format!("expected at most {MAX_FAULTS} faults, found {count}"),
         );
     }
 }
 
 fn check_window(scenario: &Scenario, issues: &mut Issues) {
-    let unmeasured = scenario.warm_up + scenario.cool_down;
-    if unmeasured >= scenario.duration {
+    let unmeasured_time = scenario.warm_up + scenario.cool_down;
+    if unmeasured_time >= scenario.duration {
         let problem = format!(
-            "expected a duration longer than warm-up and cool-down together ({unmeasured}), found {}",
+            "expected a duration longer than warm-up and cool-down together ({unmeasured_time}), found {}",
             scenario.duration
         );
         issues.add(&Path::root().child("duration"), problem);
@@ -139,11 +139,14 @@ fn check_workload(scenario: &Scenario, issues: &mut Issues) {
 ///
 /// This check is separate because interventions add no calls, and are checked without the controls.
 pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
-    let others = names(&calls::by_controls(scenario));
-    let named = scenario.calls.keys().filter(|name| !others.contains(name));
+    let optional_calls = names(&calls::by_controls(scenario));
+    let configured_calls = scenario
+        .calls
+        .keys()
+        .filter(|name| !optional_calls.contains(name));
     let path = Path::root().child("calls");
-    let known = [calls::all(scenario), calls::lookups(scenario)].concat();
-    check_known(named, &names(&known), &path, issues);
+    let actual_calls = [calls::all(scenario), calls::lookups(scenario)].concat();
+    check_known(configured_calls, &names(&actual_calls), &path, issues);
 }
 
 fn names(pairs: &[(String, String)]) -> Vec<String> {
@@ -153,19 +156,19 @@ fn names(pairs: &[(String, String)]) -> Vec<String> {
         .collect()
 }
 
-fn check_pairs(scenario: &Scenario, issues: &mut Issues) {
+fn check_network(scenario: &Scenario, issues: &mut Issues) {
     let peers = calls::peers(scenario).map(calls::peer_route);
-    let linked: Vec<_> = names(&calls::all(scenario))
+    let route_names: Vec<_> = names(&calls::all(scenario))
         .into_iter()
         .chain(peers)
         .collect();
     check_known(
         scenario.network.links.keys(),
-        &linked,
+        &route_names,
         &Path::root().child("network").child("links"),
         issues,
     );
-    super::message_times::check(scenario, &linked, issues);
+    super::message_times::check(scenario, &route_names, issues);
     for pair in scenario.network.regions.keys() {
         if pair.split('~').filter(|part| !part.is_empty()).count() != 2 {
             let path = Path::root().child("network").child("regions").child(pair);
@@ -182,14 +185,14 @@ fn check_pairs(scenario: &Scenario, issues: &mut Issues) {
 
 fn check_known<'a>(
     keys: impl Iterator<Item = &'a String>,
-    known: &[String],
+    valid_names: &[String],
     path: &Path,
     issues: &mut Issues,
 ) {
-    for key in keys.filter(|key| !known.contains(key)) {
+    for key in keys.filter(|key| !valid_names.contains(key)) {
         issues.add(
             &path.child(key),
-            unknown("call", key, known.iter().map(String::as_str)),
+            unknown("call", key, valid_names.iter().map(String::as_str)),
         );
     }
 }
@@ -228,32 +231,32 @@ fn check_range(scenario: &Scenario, control: &Control, path: &Path, issues: &mut
         ("to", &control.to),
         ("step", &control.step),
     ] {
-        if let Some(given) = value
+        if let Some(raw_value) = value
             && magnitude(value).is_none()
         {
-            let text = given
+            let text = raw_value
                 .as_str()
-                .map_or_else(|| given.to_string(), str::to_owned);
-            let refused = kind.parse(&text).err();
-            let refused = refused.unwrap_or_else(|| {
+                .map_or_else(|| raw_value.to_string(), str::to_owned);
+            let parse_error = kind.parse(&text).err();
+            let problem = parse_error.unwrap_or_else(|| {
                 format!(
                     "expected a value of the parameter's type and within its range, found {}",
                     shorten(&text)
                 )
             });
-            issues.add(&path.child(name), refused);
+            issues.add(&path.child(name), problem);
         }
     }
     let [from, to, step] = [&control.from, &control.to, &control.step].map(magnitude);
     if let Some((from, to)) = from.zip(to)
         && from > to
     {
-        let allowed = format!(
+        let problem = format!(
             "expected a slider maximum of at least {} (the value of `from`), found {}",
             kind.print(from),
             kind.print(to)
         );
-        issues.add(&path.child("to"), allowed);
+        issues.add(&path.child("to"), problem);
     }
     if step.is_some_and(|step| step <= 0.0) {
         issues.add(
@@ -293,18 +296,18 @@ fn check_control(
         );
     }
     let paths = control.path.iter().chain(&control.also);
-    let patched = control.options.iter().flat_map(|option| option.set.keys());
-    let invalid = paths
+    let option_paths = control.options.iter().flat_map(|option| option.set.keys());
+    let invalid_paths = paths
         .filter(|target| !exists(target))
-        .chain(patched.filter(|target| !may_set(scenario, json, target)));
+        .chain(option_paths.filter(|target| !may_set(scenario, json, target)));
     // The parameters of a hidden control need not exist.
     let is_active = control.when.is_empty() || unmet_condition(control, json).is_none();
     let conditions = control.when.keys();
-    let missing = conditions.filter(|target| !may_set(scenario, json, target));
-    // A suggestion lists the whole scenario, so it is made only for issues that will be shown.
-    for target in invalid
+    let invalid_conditions = conditions.filter(|target| !may_set(scenario, json, target));
+    // Suggesting a path walks the whole scenario, so it is done only for issues that will be shown.
+    for target in invalid_paths
         .filter(|_| is_active)
-        .chain(missing)
+        .chain(invalid_conditions)
         .take(issues.room())
     {
         let problem = format!(
@@ -319,9 +322,12 @@ fn check_control(
         .controls
         .iter()
         .map(|control| control.name.as_str());
-    if let Some(bounding) = &control.at_most
-        && !names.clone().any(|name| name == bounding)
+    if let Some(upper_bound_control) = &control.at_most
+        && !names.clone().any(|name| name == upper_bound_control)
     {
-        issues.add(&path.child("at_most"), unknown("control", bounding, names));
+        issues.add(
+            &path.child("at_most"),
+            unknown("control", upper_bound_control, names),
+        );
     }
 }

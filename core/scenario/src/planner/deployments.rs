@@ -11,9 +11,9 @@ use crate::scenario::extension::{FaultKeys, NodeKeys};
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
-const REPLICAS: std::ops::RangeInclusive<u32> = 1..=1000;
+const REPLICA_RANGE: std::ops::RangeInclusive<u32> = 1..=1000;
 
-/// The maximum number of instance names that a service reserves for terminating replicas. Each costs links to all callers and callees.
+/// The maximum number of instances that a service reserves for terminating replicas. Each instance adds links to all callers and callees.
 const MAX_TERMINATING: u32 = 100;
 
 fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
@@ -23,7 +23,7 @@ fn service<'a>(scenario: &'a Scenario, name: &str) -> Option<&'a Service> {
     }
 }
 
-/// True if a strategy governs a `rollout` fault, in place of its `min_available`.
+/// True if the target service has its own rollout strategy, which overrides the fault's `min_available`.
 pub(super) fn has_strategy(scenario: &Scenario, rollout: &Rollout) -> bool {
     service(scenario, &rollout.target).is_some_and(|service| service.rollout.is_some())
 }
@@ -49,10 +49,10 @@ pub(super) fn scaled_by<'a>(scenario: &Scenario, set: &'a Set) -> Option<&'a str
 /// The replica count that a `set` fault assigns, if it is valid.
 fn count(set: &Set) -> Option<u32> {
     let count = netsplit_base::params::read(&set.value).ok();
-    count.filter(|count| REPLICAS.contains(count))
+    count.filter(|count| REPLICA_RANGE.contains(count))
 }
 
-/// The count to which a fault scales the service of that name.
+/// The replica count to which a fault scales the service `name`, if it does.
 fn scale_of(scenario: &Scenario, fault: &FaultKind, name: &str) -> Option<u32> {
     match fault {
         FaultKind::Set(set) if scaled_by(scenario, set) == Some(name) => count(set),
@@ -60,7 +60,7 @@ fn scale_of(scenario: &Scenario, fault: &FaultKind, name: &str) -> Option<u32> {
     }
 }
 
-/// The hosting of a node, with a process for every replica that can exist at once. An in-process cache has those of its service.
+/// The deployment of a node, with a process for every replica that can exist at once. An in-process cache shares its service's deployment.
 pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hosting<'a> {
     if node_kinds::of(node).traits().is_in_process {
         let mut callers = Site::new(scenario, name, node_kinds::of).callers_of(name);
@@ -112,8 +112,8 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
             FaultKind::Set(set) if scaled_by(scenario, set).is_some() && count(set).is_none() => {
                 let problem = format!(
                     "expected a number of replicas from {} to {}, found {}",
-                    REPLICAS.start(),
-                    REPLICAS.end(),
+                    REPLICA_RANGE.start(),
+                    REPLICA_RANGE.end(),
                     shorten(&set.value.to_string())
                 );
                 issues.add(&fault.path(index).child("value"), problem);
@@ -179,7 +179,7 @@ fn check_rollout(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &m
 
 /// The services that need a deployment controller.
 pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<DeploymentPlan> {
-    let of_node = |(node, name): (u16, &String)| {
+    let node_plan = |(node, name): (u16, &String)| {
         let service = service(scenario, name)?;
         let mut plan = DeploymentPlan::default();
         (plan.node, plan.replicas, plan.price) = (node, service.replicas, service.price.0);
@@ -195,8 +195,8 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
                 settings.target = 1.0;
             }
         }
-        for (fault_index, planned) in (0..).zip(faults) {
-            let fault = &scenario.faults[planned.origin as usize];
+        for (fault_index, planned_fault) in (0..).zip(faults) {
+            let fault = &scenario.faults[planned_fault.origin as usize];
             if !fault.is_enabled() {
                 continue;
             }
@@ -215,11 +215,12 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
     };
     (0..)
         .zip(scenario.nodes.keys())
-        .filter_map(of_node)
+        .filter_map(node_plan)
         .collect()
 }
 
-/// Without a strategy of its own, a service gets a rolling update without surge that keeps `min_available` replicas available.
+/// Plans the release of a `rollout` fault. A service without a strategy gets a rolling update that adds no extra replicas and keeps `min_available`
+/// replicas available.
 fn release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();

@@ -7,13 +7,13 @@ use netsplit_engine::plan::Shape;
 use super::deployments::strategy_name;
 use crate::scenario::{Fault, FaultKind, Scenario, Scope};
 
-/// The state of a process that a crash at time zero holds down.
+/// The label for a process that is crashed from time zero.
 pub const NOT_STARTED: &str = "not started";
 
-/// A one-way network partition that is this short loses a single message.
+/// The duration of a one-way network partition that represents the loss of a single message.
 pub const MESSAGE_LOSS: Span = Span(2000);
 
-/// A fault in a few words.
+/// A short label for a fault.
 pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String {
     let display_name = |target: &str| display_name(target, shape);
     let label_list = |targets: &[String]| {
@@ -81,13 +81,15 @@ fn display_name(target: &str, shape: &Shape) -> String {
         return format!("{kind} {name}");
     }
     let topology = &shape.topology;
-    let find = |wanted: &str| {
+    let find = |target_name: &str| {
         let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
         let processes = topology.processes.iter();
         let processes = processes.map(|process| (&process.name, &process.label));
-        nodes.chain(processes).find(|(name, _)| *name == wanted)
+        nodes
+            .chain(processes)
+            .find(|(name, _)| *name == target_name)
     };
     // The only process of a node has the node's name.
-    let known = find(target).or_else(|| find(target.strip_suffix("/1")?));
-    known.map_or(target, |(_, label)| label).to_owned()
+    let entry = find(target).or_else(|| find(target.strip_suffix("/1")?));
+    entry.map_or(target, |(_, label)| label).to_owned()
 }

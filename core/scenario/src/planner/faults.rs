@@ -33,7 +33,7 @@ pub(super) struct Resolved {
 }
 
 impl Resolved {
-    /// Orders the changes by time. At the same time, ends precede starts, each in scenario order.
+    /// Sorts the changes by time. At the same instant, faults end before others start; remaining ties keep their scenario order.
     fn sort_changes(&mut self) {
         sort::by_key(&mut self.changes, |(at, change)| {
             (*at, matches!(change, Change::Begin(_)))
@@ -49,7 +49,7 @@ impl Resolved {
     }
 }
 
-/// Resolves every fault and adds the settings that `set` interventions bring.
+/// Resolves every fault, and appends the settings that result from `set` interventions.
 ///
 /// # Errors
 /// If a target or path does not exist, or a value is invalid.
@@ -59,14 +59,16 @@ pub(super) fn resolve(
     settings: &mut Vec<Arc<Settings>>,
     tables: &mut Tables,
 ) -> Result<Resolved, Issues> {
-    let (mut hits, mut issues) = (0, Issues::default());
+    let (mut affected_count, mut issues) = (0, Issues::default());
     check_names(scenario, &mut issues);
     let mut resolved = Resolved::default();
     for (position, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
-        let to = fault.lasts().map_or(Instant::NEVER, |lasts| from + lasts);
-        let known_notices = resolved.notices.len();
+        let to = fault
+            .lasts()
+            .map_or(Instant::NEVER, |duration| from + duration);
+        let notice_count = resolved.notices.len();
         let mut resolver = TargetResolver {
             scenario,
             shape,
@@ -78,28 +80,28 @@ pub(super) fn resolve(
             missing: None,
             leaders: Vec::new(),
         };
-        let (hit, label) = (resolver.resolve(&fault.kind), label(fault, scenario, shape));
+        let (impact, label) = (resolver.resolve(&fault.kind), label(fault, scenario, shape));
         if let Some(notice) = resolver.missing.filter(|_| fault.is_enabled()) {
             PlanOptions::edit(Arc::make_mut(&mut settings[0]), |options| {
                 options.missing_target.get_or_insert(notice);
             });
         }
         if !fault.is_enabled() {
-            resolved.notices.truncate(known_notices);
+            resolved.notices.truncate(notice_count);
             check_disabled(scenario, fault, &path, &mut issues);
             resolved.faults.push(disabled(*index, path, label));
             continue;
         }
-        hits += hit.max_affected(shape);
-        if hits > MAX_AFFECTED {
-            issues.add(&path, too_many_hits());
+        affected_count += impact.max_affected(shape);
+        if affected_count > MAX_AFFECTED {
+            issues.add(&path, too_many_affected());
             break;
         }
         let is_late = from >= Instant::ZERO + scenario.duration;
-        let late = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
-        resolved.notices.extend(late);
+        let late_notice = is_late.then(|| Notice::late(&path, fault.at(), scenario.duration));
+        resolved.notices.extend(late_notice);
         resolved.notices.extend(idle_slowdown(scenario, *index));
-        if hit.effect.is_some() || scales(scenario, fault) {
+        if impact.effect.is_some() || scales(scenario, fault) {
             resolved.schedule(position as u32, from, to);
         }
         resolved.faults.push(PlannedFault {
@@ -109,10 +111,10 @@ pub(super) fn resolve(
             from,
             to,
             replaced: Instant::NEVER,
-            effect: hit.effect,
-            processes: hit.processes,
-            links: hit.links,
-            dynamic_target: hit.dynamic_target,
+            effect: impact.effect,
+            processes: impact.processes,
+            links: impact.links,
+            dynamic_target: impact.dynamic_target,
             turns: turns(&fault.kind, &resolved.faults),
         });
     }
@@ -145,12 +147,12 @@ fn idle_slowdown(scenario: &Scenario, index: usize) -> Option<Notice> {
     })
 }
 
-/// True for a `set` of a service's replicas. Its deployment controller applies it, and the settings stay.
+/// True if the fault sets a service's replica count. The deployment controller applies such a fault, so it needs no new settings.
 pub(super) fn scales(scenario: &Scenario, fault: &Fault) -> bool {
     matches!(&fault.kind, FaultKind::Set(set) if deployments::scaled_by(scenario, set).is_some())
 }
 
-fn too_many_hits() -> String {
+fn too_many_affected() -> String {
     format!(
         "expected faults that affect at most {MAX_AFFECTED} instances and links in total, found more; use fewer faults or replicas"
     )
@@ -235,7 +237,7 @@ struct TargetResolver<'a> {
     path: &'a Path,
     issues: &'a mut Issues,
     notices: &'a mut Vec<Notice>,
-    /// The notice of the first target that has no instance.
+    /// The notice for the first target that matches no instance.
     missing: Option<Notice>,
     /// The `leader:` targets resolved so far.
     leaders: Vec<LeaderTarget>,
@@ -269,7 +271,7 @@ impl TargetResolver<'_> {
                 self.hit_servers(crash_effect(outages.scope), &outages.target)
             }
             FaultKind::Restart(restart) => self.hit_servers(Effect::Crash, &restart.target),
-            FaultKind::Rollout(rollout) => self.replace(rollout),
+            FaultKind::Rollout(rollout) => self.resolve_rollout(rollout),
             FaultKind::Flush(flush) => self.hit_caches(&flush.target),
             FaultKind::Pause(pause) => self.hit_servers(Effect::Pause, &pause.target),
             FaultKind::Slow(slow) => self.hit_servers(Effect::Slow(slow.factor), &slow.target),
@@ -345,31 +347,34 @@ impl TargetResolver<'_> {
     }
 
     /// Resolves the target of a rolling update, which must be able to take at least one process down.
-    fn replace(&mut self, rollout: &scenario::Rollout) -> Impact {
-        let hit = self.hit_servers(Effect::Crash, &rollout.target);
-        let replicas = self.settings.without_monitors(self.shape, &hit.processes);
-        let found = replicas.len();
-        if (1..=rollout.serve as usize).contains(&found)
+    fn resolve_rollout(&mut self, rollout: &scenario::Rollout) -> Impact {
+        let impact = self.hit_servers(Effect::Crash, &rollout.target);
+        let replicas = self
+            .settings
+            .without_monitors(self.shape, &impact.processes);
+        let replica_count = replicas.len();
+        if (1..=rollout.serve as usize).contains(&replica_count)
             && !deployments::has_strategy(self.scenario, rollout)
         {
-            self.notices.push(Notice::irreplaceable(self.path, found));
+            self.notices
+                .push(Notice::irreplaceable(self.path, replica_count));
         }
-        hit
+        impact
     }
 
     /// Resolves the target of a flush, which must be a cache.
     fn hit_caches(&mut self, target: &str) -> Impact {
-        let hit = self.hit_servers(Effect::Flush, target);
+        let impact = self.hit_servers(Effect::Flush, target);
         let shape = self.shape;
-        let keeps = |process: &u32| {
+        let is_cache = |process: &u32| {
             let node = shape.processes[*process as usize].node;
             shape.traits[node as usize].is_cache
         };
-        if !hit.processes.iter().all(keeps) {
+        if !impact.processes.iter().all(is_cache) {
             let problem = format!("expected a cache, found {}", shorten(target));
             self.issues.add(&self.path.child("target"), problem);
         }
-        hit
+        impact
     }
 
     fn hit_processes(&mut self, effect: Effect, processes: Vec<u32>) -> Impact {
@@ -417,14 +422,14 @@ impl TargetResolver<'_> {
     }
 
     /// The processes of a target. `leader:` targets are recorded, and resolved during the run.
-    fn processes(&mut self, target: &str, field: &str, second: bool) -> Vec<u32> {
+    fn processes(&mut self, target: &str, field: &str, is_to_side: bool) -> Vec<u32> {
         match target::find(self.shape, target) {
             Lookup::Processes(processes) => return processes,
             Lookup::Leader { store, beside } => self.leaders.push(LeaderTarget {
                 text: target.to_owned(),
                 store,
                 beside,
-                second,
+                second: is_to_side,
             }),
             Lookup::MissingInstance => self.note_missing(Notice::vanished(self.path, target)),
             Lookup::Unknown if target::is_declared_area(self.scenario, target) => {
@@ -443,30 +448,30 @@ impl TargetResolver<'_> {
         self.notices.push(notice);
     }
 
-    /// For each process whether it is one of the targets.
+    /// Returns one flag per process, which is true if the process matches one of `targets`.
     fn group(&mut self, targets: &[String], field: &str) -> Vec<bool> {
-        let mut group = vec![false; self.shape.processes.len()];
+        let mut is_targeted = vec![false; self.shape.processes.len()];
         for target in targets {
             for process in self.processes(target, field, field == "to") {
-                group[process as usize] = true;
+                is_targeted[process as usize] = true;
             }
         }
         for monitor in target::monitors_in(self.shape, targets) {
-            group[monitor as usize] = true;
+            is_targeted[monitor as usize] = true;
         }
-        group
+        is_targeted
     }
 }
 
 /// The schedule of a rollout or of random outages; `None` for other faults.
-fn turns(fault: &FaultKind, before: &[PlannedFault]) -> Option<Turns> {
+fn turns(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option<Turns> {
     match fault {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {
-            let is_alike = |fault: &&PlannedFault| matches!(fault.turns, Some(Turns::Outages(_)));
+            let is_outages = |fault: &&PlannedFault| matches!(fault.turns, Some(Turns::Outages(_)));
             Some(Turns::Outages(Outages {
                 mttf: *mttf,
                 mttr: *mttr,
-                place: before.iter().filter(is_alike).count() as u32,
+                place: earlier_faults.iter().filter(is_outages).count() as u32,
             }))
         }
         FaultKind::Rollout(scenario::Rollout { serve, boot, .. }) => {

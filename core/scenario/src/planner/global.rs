@@ -9,12 +9,12 @@ use netsplit_engine::plan::Notice;
 
 use crate::scenario::{Global, Kind, Node, Scenario, Workload};
 
-/// The limit of a workload's rate, per second.
+/// The maximum request rate of a workload, per second.
 const MAX_RATE: f64 = 1e6;
-/// The limit of a closed loop's users.
+/// The maximum number of users in a closed-loop workload.
 const MAX_USERS: u32 = 100_000;
 
-/// The latency of a link, with the added latency.
+/// A link's latency plus the global added latency.
 pub(super) fn delayed<'a>(latency: &'a Distribution, global: &Global) -> Cow<'a, Distribution> {
     if global.latency == Span::ZERO {
         return Cow::Borrowed(latency);
@@ -25,7 +25,7 @@ pub(super) fn delayed<'a>(latency: &'a Distribution, global: &Global) -> Cow<'a,
     })
 }
 
-/// True for services and stores. The error rate spares clients and the infrastructure between them.
+/// True if the global error rate applies to the node. It applies to services and stores, but not to clients or infrastructure such as load balancers.
 pub(super) fn has_errors(node: &Node) -> bool {
     match node.kind {
         Kind::Service(_)
@@ -58,9 +58,9 @@ pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
     if load == 1.0 {
         return Ok(Cow::Borrowed(scenario));
     }
-    let mut loaded = scenario.clone();
-    for (name, workload) in &mut loaded.workload {
-        let exceeded = match workload {
+    let mut scaled_scenario = scenario.clone();
+    for (name, workload) in &mut scaled_scenario.workload {
+        let exceeded_limit = match workload {
             Workload::Open(open) => {
                 let ramp = open.ramp.as_mut().map(|ramp| &mut ramp.to);
                 let spike = open.spike.as_mut().map(|spike| &mut spike.rate);
@@ -73,11 +73,11 @@ pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
             }
             Workload::Closed(closed) => {
                 closed.users = users(closed.users, load);
-                let found = closed.users;
-                (found > MAX_USERS).then(|| format!("{MAX_USERS} users, found {found}"))
+                let user_count = closed.users;
+                (user_count > MAX_USERS).then(|| format!("{MAX_USERS} users, found {user_count}"))
             }
         };
-        if let Some(limit) = exceeded {
+        if let Some(limit) = exceeded_limit {
             return Err(Issue {
                 path: "global.load".to_owned(),
                 problem: format!(
@@ -87,10 +87,10 @@ pub(super) fn loaded(scenario: &Scenario) -> Result<Cow<'_, Scenario>, Issues> {
             .into());
         }
     }
-    Ok(Cow::Owned(loaded))
+    Ok(Cow::Owned(scaled_scenario))
 }
 
-/// The nearest whole number of users, and at least one.
+/// Multiplies a user count by the load factor, rounding to the nearest whole number but at least 1.
 fn users(count: u32, load: f64) -> u32 {
     (libm::round(f64::from(count) * load) as u32).max(1)
 }

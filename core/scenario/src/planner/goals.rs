@@ -18,12 +18,13 @@ pub(crate) fn resolve(
     let mut goals = Vec::new();
     for (index, objective) in scenario.objectives.iter().enumerate() {
         let path = Path::root().child("objectives").child(&index.to_string());
-        let want = &objective.want;
-        match of_scenario(want, scenario, catalogue) {
+        let expression = &objective.want;
+        match of_scenario(expression, scenario, catalogue) {
             Ok(goal) => {
-                let settled = Notice::settled(&path, want, &goal, catalogue, scenario.duration);
-                notices.extend(settled);
-                goals.push((want.clone(), goal));
+                let trivial_notice =
+                    Notice::settled(&path, expression, &goal, catalogue, scenario.duration);
+                notices.extend(trivial_notice);
+                goals.push((expression.clone(), goal));
             }
             Err(problem) => issues.add(&path, problem),
         }
@@ -31,8 +32,8 @@ pub(crate) fn resolve(
     for (index, claim) in scenario.claims.iter().enumerate() {
         let path = Path::root().child("claims").child(&index.to_string());
         check_form(claim, catalogue, &path, &mut issues);
-        for want in claim.holds.iter().chain(&claim.violates) {
-            if let Err(problem) = of_scenario(want, scenario, catalogue) {
+        for expression in claim.holds.iter().chain(&claim.violates) {
+            if let Err(problem) = of_scenario(expression, scenario, catalogue) {
                 issues.add(&path, problem);
             }
         }
@@ -42,9 +43,17 @@ pub(crate) fn resolve(
 
 /// Checks that a claim makes exactly one kind of statement, and that a comparison names known results.
 fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Issues) {
-    let compares = !claim.improves.is_empty();
-    let stated = [claim.holds.is_some(), claim.violates.is_some(), compares];
-    let found = match stated.into_iter().filter(|is_stated| *is_stated).count() {
+    let is_comparison = !claim.improves.is_empty();
+    let statements = [
+        claim.holds.is_some(),
+        claim.violates.is_some(),
+        is_comparison,
+    ];
+    let found = match statements
+        .into_iter()
+        .filter(|is_stated| *is_stated)
+        .count()
+    {
         0 => Some("none"),
         1 => None,
         _ => Some("several"),
@@ -55,7 +64,7 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
         );
         issues.add(path, problem);
     }
-    if !compares && (!claim.price.is_empty() || !claim.than.is_empty()) {
+    if !is_comparison && (!claim.price.is_empty() || !claim.than.is_empty()) {
         issues.add(
             path,
             "expected `improves` in a claim that sets `price` or `than`, found none; add `improves`, or remove `price` and `than`",
@@ -78,11 +87,11 @@ fn check_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Is
 
 /// Parses an objective and checks that its request type exists.
 pub(crate) fn of_scenario(
-    want: &str,
+    expression: &str,
     scenario: &Scenario,
     catalogue: &Catalogue,
 ) -> Result<Goal, String> {
-    let goal = Goal::parse(want, catalogue)?;
+    let goal = Goal::parse(expression, catalogue)?;
     if let Goal::Metric { id, .. } = &goal {
         check_type(id, scenario.requests.keys().map(String::as_str))?;
     }

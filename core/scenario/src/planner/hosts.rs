@@ -37,16 +37,21 @@ pub(super) fn eject_rules(call: &Call) -> EjectionRules {
     rules
 }
 
-/// The outcomes that count against an instance. If a callee passes on a failure of its own policies, that is an error.
+/// The outcomes that count against an instance. If errors count, so do failures of the callee's own call policies that it propagates.
 pub(super) fn eject_on(call: &Call) -> Outcomes {
-    let on = call.eject.as_ref().map_or(&[][..], |eject| &eject.on);
-    let passed_on = LOCAL_FAILURES
+    let failure_types = call.eject.as_ref().map_or(&[][..], |eject| &eject.on);
+    let propagated_failures = LOCAL_FAILURES
         .iter()
-        .filter(|_| on.contains(&Failed::Error));
-    on.iter().chain(passed_on).copied().map(outcome).collect()
+        .filter(|_| failure_types.contains(&Failed::Error));
+    failure_types
+        .iter()
+        .chain(propagated_failures)
+        .copied()
+        .map(outcome)
+        .collect()
 }
 
-/// The host rules of a call, unless load balancing alone decides.
+/// The host selection rules of a call, or `None` if load balancing alone selects the instance.
 pub(super) fn rules(call: &WholeCall) -> Option<HostRules> {
     let retry = match call.retry.host {
         scenario::RetryHost::Other => RetryHost::Other,
@@ -58,8 +63,8 @@ pub(super) fn rules(call: &WholeCall) -> Option<HostRules> {
     let mut rules = HostRules::new(retry, call.backups);
     rules.retries_resets = keys.retry.after_reset;
     rules.redispatch = keys.retry.redispatch.unwrap_or(1);
-    rules.backoff_on =
-        (keys.retry.backoff_on.as_ref()).map(|on| on.iter().copied().map(outcome).collect());
+    rules.backoff_on = (keys.retry.backoff_on.as_ref())
+        .map(|failures| failures.iter().copied().map(outcome).collect());
     rules.ejects_retried_only = keys.eject.retried_only;
     let applies =
         rules != HostRules::new(RetryHost::Other, 0) || eject.half_open || eject.panic == Some(0);
@@ -74,9 +79,9 @@ pub(super) fn check(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let mut counted = call.eject.iter().flat_map(|eject| &eject.on);
-    if let Some(failed) = counted.find(|failed| LOCAL_FAILURES.contains(failed)) {
-        let found = failed.word();
+    let mut failure_types = call.eject.iter().flat_map(|eject| &eject.on);
+    if let Some(failure) = failure_types.find(|failure| LOCAL_FAILURES.contains(failure)) {
+        let found = failure.word();
         let problem = format!(
             "expected a failure type that outlier detection can attribute to an instance, found \"{found}\", which occurs before an instance is picked; remove that type from `on`"
         );
@@ -86,9 +91,9 @@ pub(super) fn check(
     let instances =
         node.map(|node| node_kinds::initial_hosting(scenario, callee, node).processes());
     if let Some(instances) = instances.filter(|count| call.backups > 0 && call.backups >= *count) {
-        let (callee, found) = (shorten(callee), call.backups);
+        let (callee, backups) = (shorten(callee), call.backups);
         let problem = format!(
-            "expected fewer backups than the number of instances of {callee} ({instances}), found {found}"
+            "expected fewer backups than the number of instances of {callee} ({instances}), found {backups}"
         );
         issues.add(&path.child("backups"), problem);
     }

@@ -30,18 +30,18 @@ fn nodes(scenario: &Scenario) -> Shape {
     let mut topology = Topology::default();
     let (mut processes, mut multi_zone_monitors) = (Vec::new(), Vec::new());
     for (index, (name, node)) in scenario.nodes.iter().enumerate() {
-        let first = processes.len() as u32;
+        let first_process = processes.len() as u32;
         let hosting = deployments::hosting(scenario, name, node);
         for replica in 0..hosting.processes() {
             let zone = hosting.zones[replica as usize % hosting.zones.len()].clone();
             // Even a single replica is numbered, so that adding a second does not change its random stream.
-            let numbered = numbered_name(name, replica, &hosting);
-            let entity = Entity::named(&numbered);
+            let instance_name = numbered_name(name, replica, &hosting);
+            let entity = Entity::named(&instance_name);
             let label = node.common.label.as_deref();
             let label = label.map(|label| process_label(label, replica, &hosting));
             let name = match hosting.processes() {
                 1 => name.clone(),
-                _ => numbered,
+                _ => instance_name,
             };
             processes.push(ProcessPlan {
                 node: index as u16,
@@ -62,7 +62,7 @@ fn nodes(scenario: &Scenario) -> Shape {
             scenario,
             name,
             node,
-            first..processes.len() as u32,
+            first_process..processes.len() as u32,
         ));
     }
     Shape {
@@ -136,8 +136,8 @@ fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16,
         .into());
     }
     let endpoints = shape.topology.nodes[to as usize].endpoints();
-    let before = shape.routes.last();
-    let first_load_balancer = before.map_or(0, |route| {
+    let previous_route = shape.routes.last();
+    let first_load_balancer = previous_route.map_or(0, |route| {
         route.first_load_balancer + shape.replicas(route.from)
     });
     shape.routes.push(RoutePlan {
@@ -170,15 +170,15 @@ fn route_label(shape: &Shape, name: &str, from: u16, to: u16) -> String {
 }
 
 fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
-    let first = |node: u16| shape.topology.nodes[node as usize].first;
+    let first_process = |node: u16| shape.topology.nodes[node as usize].first;
     let (callers, callees) = (
-        first(from)..first(from) + shape.replicas(from),
-        first(to)..first(to) + shape.replicas(to),
+        first_process(from)..first_process(from) + shape.replicas(from),
+        first_process(to)..first_process(to) + shape.replicas(to),
     );
-    let mut known = SortedMap::new();
+    let mut profile_cache = SortedMap::new();
     for caller in callers {
         for callee in callees.clone() {
-            let profile = profile(shape, route, caller, callee, &mut known);
+            let profile = profile(shape, route, caller, callee, &mut profile_cache);
             shape.link_profiles.extend([profile, profile]);
             let link = |from, to| LinkShape {
                 from,
@@ -193,23 +193,23 @@ fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
     }
 }
 
-/// The index of the link profile for two processes. `known` caches the route's profiles by distance.
+/// The index of the link profile for two processes. `cache` holds the route's profiles by distance.
 fn profile(
     shape: &mut Shape,
     route: u16,
     sender: u32,
     receiver: u32,
-    known: &mut SortedMap<Distance, u16>,
+    cache: &mut SortedMap<Distance, u16>,
 ) -> u16 {
     let zone = |process: u32| shape.topology.processes[process as usize].zone.as_str();
     let distance = distance(zone(sender), zone(receiver));
-    *known.entry(distance).or_insert_with_key(|distance| {
+    *cache.entry(distance).or_insert_with_key(|distance| {
         shape.distances.push((route, distance.clone()));
         (shape.distances.len() - 1) as u16
     })
 }
 
-/// True if the replicas are in several zones, and the list of zones has no further entry that places the monitor.
+/// True if the replicas are in several zones, and the zone list has no extra entry for the failover monitor.
 fn monitor_spans_zones(hosting: &Hosting<'_>) -> bool {
     let zones = hosting.zones;
     zones.len() <= hosting.replicas as usize && zones.iter().any(|zone| *zone != zones[0])
@@ -235,7 +235,7 @@ fn distance(from_zone: &str, to_zone: &str) -> Distance {
     }
 }
 
-/// `app/2`, or `db/c2` for an auxiliary, which comes after the members: both count from 1.
+/// The name of a process, such as `app/2`, or `db/c2` for an auxiliary process. Replicas and auxiliary processes are each numbered from 1.
 fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     match replica.checked_sub(hosting.replicas) {
         None => format!("{name}/{}", replica + 1),
@@ -243,12 +243,12 @@ fn numbered_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     }
 }
 
-/// `Database 2`, `Database coordinator 1` for an auxiliary, or `Database` if it is alone. The replicas of `Shard 1` are `Shard 1a`
-/// and `Shard 1b`.
+/// The label of a process: `Database 2` for a replica, `Database coordinator 1` for an auxiliary process, or `Database` for a node's only process. The
+/// replicas of `Shard 1` are `Shard 1a` and `Shard 1b`.
 fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     let is_numbered = label
         .rsplit_once(' ')
-        .is_some_and(|(_, last)| last.parse::<u32>().is_ok());
+        .is_some_and(|(_, last_word)| last_word.parse::<u32>().is_ok());
     match replica.checked_sub(hosting.replicas) {
         _ if hosting.processes() == 1 => label.to_owned(),
         None if is_numbered && hosting.replicas <= 26 => {
@@ -290,6 +290,6 @@ fn processes(hosting: &Hosting<'_>, noun: &str) -> String {
         (1, 0) => String::new(),
         (count, 0) => format!("{count} {noun}, "),
         (count, 1) => format!("{count} {noun} + 1 {role}, "),
-        (count, others) => format!("{count} {noun} + {others} {role}s, "),
+        (count, auxiliaries) => format!("{count} {noun} + {auxiliaries} {role}s, "),
     }
 }

@@ -11,52 +11,55 @@ use crate::node_kinds::{self, contract::NodeKind};
 use crate::scenario::needs::is_variable;
 use crate::scenario::{Network, Scenario, Transport};
 
-/// Notices of regions that have a latency and no process.
+/// Warns about regions that have a configured latency but no processes.
 pub(super) fn empty_regions(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
     let processes = shape.topology.processes.iter();
     let zones = processes.filter_map(|process| process.zone.split_once('/'));
-    let known: SortedSet<&str> = zones.map(|(region, _)| region).collect();
+    let used_regions: SortedSet<&str> = zones.map(|(region, _)| region).collect();
     let path = Path::root().child("network").child("regions");
     let pairs = scenario.network.regions.keys();
     let sides = pairs.flat_map(|pair| pair.split('~').map(move |side| (pair, side)));
-    let empty = sides.filter(|(_, side)| !known.contains(side));
+    let unused_sides = sides.filter(|(_, side)| !used_regions.contains(side));
     let notice = |(pair, side): (&String, &str)| {
         let problem = format!(
             "no node runs in the region {}, so this latency has no effect",
             shorten(side)
         );
-        let advice = format!("use two of the regions {}", listed(known.iter().copied()));
+        let advice = format!(
+            "use two of the regions {}",
+            listed(used_regions.iter().copied())
+        );
         Notice::new(&path.child(pair), problem, advice)
     };
-    empty.map(notice).collect()
+    unused_sides.map(notice).collect()
 }
 
-/// Notices of a latency between zones or regions that no link crosses.
+/// Warns about a cross-zone or cross-region latency that applies to no link.
 pub(super) fn unused_distances(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
-    let (network, usual) = (&scenario.network, Network::default());
-    let uses = |distribution: &Distribution| {
+    let (network, defaults) = (&scenario.network, Network::default());
+    let is_used = |distribution: &Distribution| {
         shape
             .distances
             .iter()
             .any(|(_, distance)| std::ptr::eq(latency(network, distance), distribution))
     };
     let mut notices = Vec::new();
-    for (key, configured, usual, ends) in [
+    for (key, setting, default, ends) in [
         (
             "zones",
             &network.zones,
-            &usual.zones,
+            &defaults.zones,
             "two zones of one region",
         ),
         (
             "wide",
             &network.wide,
-            &usual.wide,
+            &defaults.wide,
             "two regions without an entry in `regions`",
         ),
     ] {
-        if configured != usual
-            && !uses(configured)
+        if setting != default
+            && !is_used(setting)
             && !is_variable(
                 scenario,
                 &[
@@ -81,7 +84,7 @@ pub(super) fn unused_distances(scenario: &Scenario, shape: &Shape) -> Vec<Notice
     notices
 }
 
-/// Notices of datagram settings in a scenario that has only streams.
+/// Warns about datagram settings in a scenario whose links all carry streams.
 pub(super) fn unused_datagram_settings(network: &Network, profiles: &[LinkProfile]) -> Vec<Notice> {
     if profiles.iter().any(|profile| !profile.stream) {
         return Vec::new();
@@ -90,13 +93,13 @@ pub(super) fn unused_datagram_settings(network: &Network, profiles: &[LinkProfil
         ("duplicate", network.duplicate),
         ("reorder", network.reorder),
     ];
-    let used = settings.into_iter().filter(|(_, ratio)| ratio.0 > 0.0);
+    let enabled_settings = settings.into_iter().filter(|(_, ratio)| ratio.0 > 0.0);
     let notice = |(name, _)| {
         let problem = "no link carries datagrams, so this setting has no effect".to_owned();
         let advice = "set `transport` to `datagram` on a link in `network.links`";
         Notice::new(&Path::root().child("network").child(name), problem, advice)
     };
-    used.map(notice).collect()
+    enabled_settings.map(notice).collect()
 }
 
 /// The profile of every combination of route and distance.
@@ -114,7 +117,7 @@ pub(super) fn profiles(scenario: &Scenario, shape: &Shape) -> Vec<LinkProfile> {
     shape.distances.iter().map(profile_of).collect()
 }
 
-/// A link within a process delivers everything at once.
+/// The profile of a link within one process, which delivers every message immediately.
 fn in_process(link: &LinkProfile) -> LinkProfile {
     LinkProfile {
         latency: Distribution::Constant(Span::ZERO).sampler(),
@@ -154,9 +157,10 @@ fn latency<'a>(network: &'a Network, distance: &Distance) -> &'a Distribution {
         Distance::Zone => &network.latency,
         Distance::Region => &network.zones,
         Distance::Wide(from, to) => {
-            let named = |from: &str, to: &str| network.regions.get(&format!("{from}~{to}"));
-            named(from, to)
-                .or_else(|| named(to, from))
+            let region_latency =
+                |from: &str, to: &str| network.regions.get(&format!("{from}~{to}"));
+            region_latency(from, to)
+                .or_else(|| region_latency(to, from))
                 .unwrap_or(&network.wide)
         }
     }

@@ -18,22 +18,22 @@ pub(super) fn resolve(scenario: &Scenario, route: &str) -> MessageTimes {
 }
 
 /// Reports kinds of messages that never travel on a link. Links of unknown name are reported elsewhere.
-pub(super) fn check(scenario: &Scenario, known: &[String], issues: &mut Issues) {
+pub(super) fn check(scenario: &Scenario, route_names: &[String], issues: &mut Issues) {
     let links = scenario.network.links.iter();
-    for (route, link) in links.filter(|(route, _)| known.contains(route)) {
-        let words = || {
+    for (route, link) in links.filter(|(route, _)| route_names.contains(route)) {
+        let kind_names = || {
             message_kinds(scenario, route)
                 .iter()
                 .map(|kind| kind.word())
         };
         let path = Path::root().child("network").child("links").child(route);
-        for word in link
+        for kind_name in link
             .kinds
             .keys()
-            .filter(|word| words().all(|known| known != *word))
+            .filter(|name| kind_names().all(|valid_name| valid_name != *name))
         {
-            let problem = unknown("message type", word, words());
-            issues.add(&path.child("kinds").child(word), problem);
+            let problem = unknown("message type", kind_name, kind_names());
+            issues.add(&path.child("kinds").child(kind_name), problem);
         }
     }
 }

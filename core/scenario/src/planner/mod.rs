@@ -2,7 +2,8 @@
 //!
 //! This is the last step that can reject a scenario; nothing fails after it.
 //!
-//! A failover monitor stands for a quorum across its replicas' zones, so a zone or region fault hits it only if it covers a majority of them.
+//! A failover monitor represents a quorum spread over its replicas' zones. A zone or region fault therefore affects the monitor only if the fault
+//! covers a majority of those zones.
 
 mod balancing;
 mod calls;
@@ -59,8 +60,8 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     issues.or(())?;
     let shape = layout::shape(scenario)?;
     let mut tables = Tables::default();
-    let initial = settings::resolve(scenario, &shape, &mut tables)?;
-    let mut settings = vec![Arc::new(initial)];
+    let initial_settings = settings::resolve(scenario, &shape, &mut tables)?;
+    let mut settings = vec![Arc::new(initial_settings)];
     let mut resolved = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
     zone_outages::add_monitors(scenario, &shape, &mut resolved.faults);
     let mut notices = resolved.notices;
@@ -111,7 +112,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     })
 }
 
-/// The smallest of 1, 2, 5, 10, 20... nanoseconds that divides the run into few enough bins.
+/// The width of a time bin: the smallest of 1, 2, 5, 10, 20... nanoseconds that divides the run into at most `MAX_BINS` bins.
 fn bin(duration: Span) -> Span {
     let mut decade = 1;
     loop {
@@ -124,15 +125,15 @@ fn bin(duration: Span) -> Span {
     }
 }
 
-fn tracing(duration: Span, expected: f64) -> Tracing {
-    if expected <= FULL_TRACE_EVENTS {
+fn tracing(duration: Span, expected_events: f64) -> Tracing {
+    if expected_events <= FULL_TRACE_EVENTS {
         return Tracing {
             share: 1.0,
             load_gap: Span::ZERO,
         };
     }
     Tracing {
-        share: FULL_TRACE_EVENTS / expected,
+        share: FULL_TRACE_EVENTS / expected_events,
         load_gap: Span(duration.0 / 10_000),
     }
 }

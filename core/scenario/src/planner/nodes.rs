@@ -30,15 +30,15 @@ pub(super) fn resolve(
                 node: index as u16,
                 name,
             })?;
-            if let Some(accepts) = kind.accepts() {
-                accept(accepts, &mut settings);
+            if let Some(connection_limit) = kind.accepts() {
+                apply_connection_limit(connection_limit, &mut settings);
             }
             let has_probes = settings.readiness.is_some() || settings.liveness.is_some();
             if has_probes || crate::node_kinds::health::is_checked(scenario, name) {
-                let nothing = Program::of(Vec::new());
+                let empty_program = Program::of(Vec::new());
                 settings
                     .handlers
-                    .add_type(RequestKind::HEALTH_CHECK, nothing);
+                    .add_type(RequestKind::HEALTH_CHECK, empty_program);
             }
             if global::has_errors(node) {
                 settings.error_rate = scenario.global.errors.0;
@@ -49,7 +49,7 @@ pub(super) fn resolve(
         .collect()
 }
 
-/// The notice of a `zone` that `zones` overrides.
+/// Warns if `zones` overrides the node's `zone`.
 pub(super) fn ignored_zone(node: &Node, path: &Path) -> Option<Notice> {
     node_kinds::of(node).ignores_zone().then(|| {
         let problem = "`zones` overrides `zone`, so `zone` has no effect".to_owned();
@@ -62,13 +62,13 @@ fn forged_types(scenario: &Scenario) -> Vec<RequestKind> {
         .requests
         .values()
         .zip((1..=u8::MAX).map(RequestKind));
-    let forged = types.filter(|(request, _)| request.forged);
-    forged.map(|(_, kind)| kind).collect()
+    let forged_requests = types.filter(|(request, _)| request.forged);
+    forged_requests.map(|(_, kind)| kind).collect()
 }
 
 /// Applies a node's connection limit and its cost per connection.
-fn accept(accepts: &Accepts, settings: &mut NodeSettings) {
-    settings.accepts = Some(accepts.most);
-    let work = Program::of(vec![Op::Work(accepts.work.sampler())]);
+fn apply_connection_limit(limit: &Accepts, settings: &mut NodeSettings) {
+    settings.accepts = Some(limit.most);
+    let work = Program::of(vec![Op::Work(limit.work.sampler())]);
     settings.handlers.add_type(RequestKind::CONNECTION, work);
 }

@@ -15,7 +15,7 @@ use crate::policies;
 use crate::scenario::extension::WholeCall;
 use crate::scenario::{self, Call, Failed, Fallback, Scenario, Transport};
 
-/// The policies of the call of that name.
+/// Resolves the policies of the call `name`.
 pub(super) fn resolve(
     scenario: &Scenario,
     shape: &Shape,
@@ -29,7 +29,8 @@ pub(super) fn resolve(
     let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
     let caller = name.split_once("->").map(|(caller, _)| caller);
     let caller = caller.and_then(|caller| scenario.nodes.get(caller));
-    let shares_out = caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
+    let has_consumer_groups =
+        caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
     let limits_instances = call.keys.bulkhead.has_effect();
     let has_shared_pool = !limits_instances
@@ -37,7 +38,10 @@ pub(super) fn resolve(
             .connections
             .as_ref()
             .is_some_and(|pool| !pool.per_instance);
-    policies::connections::imply(&mut call.call, has_leader || shares_out || limits_instances);
+    policies::connections::imply(
+        &mut call.call,
+        has_leader || has_consumer_groups || limits_instances,
+    );
     let connect_timeout = policies::connections::connect_timeout(&call, instances);
     let mut route = RouteSettings {
         timeout: call.timeout,
@@ -63,7 +67,7 @@ pub(super) fn resolve(
             .is_some_and(|pool| pool.per_instance),
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
         connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
-        binds: call.connections.is_some() || shares_out || limits_instances,
+        binds: call.connections.is_some() || has_consumer_groups || limits_instances,
         health_check: call
             .health_check
             .as_ref()
@@ -84,31 +88,32 @@ pub(super) fn resolve(
     route
 }
 
-/// Reports extension keys that cannot be honoured. A call that only a control enables has no route, and is not checked.
+/// Reports extension keys that conflict with the call's other settings. A call that exists only under some option of a control has no route, and is
+/// not checked.
 pub(super) fn check_keys(scenario: &Scenario, name: &str, call: &WholeCall, issues: &mut Issues) {
     let (keys, path) = (&call.keys, Path::root().child("calls").child(name));
-    let mut refuse =
+    let mut report =
         |policy, key, problem: &str| issues.add(&path.child(policy).child(key), problem);
     if keys.connections.connect_timeout.is_some() && call.reconnect.is_some() {
         let problem =
             "expected either `connect_timeout` or `reconnect`, found both; use `reconnect.timeout`";
-        refuse("connections", "connect_timeout", problem);
+        report("connections", "connect_timeout", problem);
     }
     let caller = &scenario.nodes[name.split("->").next().unwrap_or_default()].kind;
     if keys.connections.hold && !matches!(caller, scenario::Kind::Service(_)) {
-        let found = caller.word();
+        let caller_kind = caller.word();
         let problem = format!(
-            "expected a service as the caller, found a node of kind {found}; remove `hold`"
+            "expected a service as the caller, found a node of kind {caller_kind}; remove `hold`"
         );
-        refuse("connections", "hold", &problem);
+        report("connections", "hold", &problem);
     }
     if keys.bulkhead.sticky && keys.bulkhead.instance_permits.is_empty() {
         let problem = "expected at least one limit for a `sticky` bulkhead, found none";
-        refuse("bulkhead", "instance_permits", problem);
+        report("bulkhead", "instance_permits", problem);
     }
     if keys.retry.redispatch.is_some() && call.retry.host == scenario::RetryHost::Same {
         let problem = "expected `host` to be other, any or untried, found same, which never redispatches; remove `redispatch`";
-        refuse("retry", "redispatch", problem);
+        report("retry", "redispatch", problem);
     }
 }
 
@@ -204,13 +209,13 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
 /// True if a caller may write to a stateful callee: a store, or the log of an orchestrator.
 fn writes_to_store(scenario: &Scenario, caller: &str, callee: &str) -> bool {
     let kind = |name: &str| scenario.nodes.get(name).map(node_kinds::of);
-    let keeps = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
+    let is_stateful = kind(callee).is_some_and(|callee| callee.traits().keeps_writes);
     let site = node_kinds::site(scenario, caller);
-    keeps && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
+    is_stateful && kind(caller).is_some_and(|caller| caller.writes_to(site, callee))
 }
 
-pub(super) fn outcome(failed: Failed) -> Outcome {
-    match failed {
+pub(super) fn outcome(failure: Failed) -> Outcome {
+    match failure {
         Failed::Error => Outcome::Error,
         Failed::Rejected => Outcome::Rejected,
         Failed::Refused => Outcome::Refused,

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::scenario::{Document, FaultKind, Scenario, Set};
 
-/// Ends each `set` at the next one of the same parameter. A later one that restores the initial value gets an empty range.
+/// Ends each `set` fault when the next `set` changes the same parameter. A `set` that restores the initial value gets an empty time range.
 pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
     let sets = faults.iter().enumerate().filter_map(|(index, fault)| {
         match &scenario.faults[fault.origin as usize].kind {
@@ -19,12 +19,12 @@ pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
     });
     let mut sets: Vec<_> = sets.collect();
     sort::by_key(&mut sets, |(from, index, _)| (*from, *index));
-    let (mut latest, mut initial) = (SortedMap::new(), None);
+    let (mut last_set_by_path, mut initial_document) = (SortedMap::new(), None);
     for (from, index, set) in sets {
-        if let Some(earlier) = latest.insert(&set.path, index) {
-            faults[earlier].replaced = faults[earlier].replaced.min(from);
-            if restores(
-                initial.get_or_insert_with(|| Document::of(scenario.clone())),
+        if let Some(previous_index) = last_set_by_path.insert(&set.path, index) {
+            faults[previous_index].replaced = faults[previous_index].replaced.min(from);
+            if restores_initial_value(
+                initial_document.get_or_insert_with(|| Document::of(scenario.clone())),
                 scenario,
                 set,
             ) {
@@ -34,14 +34,14 @@ pub(super) fn end_replaced(scenario: &Scenario, faults: &mut [PlannedFault]) {
     }
 }
 
-/// True if a `set` gives the value that `initial` has, perhaps in another unit.
-fn restores(initial: &Document, scenario: &Scenario, set: &Set) -> bool {
-    let before = initial.get(&set.path).unwrap_or(&Value::Null);
+/// True if a `set` assigns the value that `initial` has, possibly written in another unit.
+fn restores_initial_value(initial: &Document, scenario: &Scenario, set: &Set) -> bool {
+    let initial_value = initial.get(&set.path).unwrap_or(&Value::Null);
     let param = scenario.find(&set.path.split('.').collect::<Vec<_>>());
     let magnitude = |value: &Value| {
-        let parsed = || param.as_ref()?.kind.parse(value.as_str()?).ok();
-        value.as_f64().or_else(parsed)
+        let parse = || param.as_ref()?.kind.parse(value.as_str()?).ok();
+        value.as_f64().or_else(parse)
     };
-    *before == set.value
-        || magnitude(before).is_some_and(|initial| Some(initial) == magnitude(&set.value))
+    *initial_value == set.value
+        || magnitude(initial_value).is_some_and(|initial| Some(initial) == magnitude(&set.value))
 }

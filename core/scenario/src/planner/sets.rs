@@ -11,10 +11,10 @@ use super::faults::scales;
 use crate::node_kinds::contract::Tables;
 use crate::scenario::{self, Document, Fault, FaultKind, Scenario, Set};
 
-/// The maximum bytes that all `set` faults may parse in total. Each one resolves the whole scenario again.
+/// The maximum number of bytes that all `set` faults together may parse. Each fault parses and resolves the whole scenario again.
 const MAX_REPARSED_BYTES: usize = 20_000_000;
 
-/// The bytes that each link profile counts towards that limit.
+/// The number of bytes that each link profile counts towards `MAX_REPARSED_BYTES`.
 const BYTES_PER_PROFILE: usize = 100;
 
 /// The `set` faults in time order, each with its index.
@@ -45,7 +45,7 @@ pub(super) fn add_sets(
     }
 }
 
-/// Applies `set` interventions, each on top of those before it.
+/// Applies `set` interventions cumulatively, in time order.
 fn add_settings(
     scenario: &Scenario,
     shape: &Shape,
@@ -54,15 +54,15 @@ fn add_settings(
     changes: &mut Vec<(Instant, Change)>,
     issues: &mut Issues,
 ) {
-    let mut base = LiveScenario::new(scenario);
-    if let Err(problem) = base.check_budget(sets.len(), shape) {
+    let mut live_scenario = LiveScenario::new(scenario);
+    if let Err(problem) = live_scenario.check_budget(sets.len(), shape) {
         return issues.add(&Path::root().child("faults"), problem);
     }
     for (index, fault, set) in sets {
         let path = fault.path(index);
-        match base.change(set, shape, tables) {
-            Ok(next) => {
-                settings.push(Arc::new(next));
+        match live_scenario.change(set, shape, tables) {
+            Ok(new_settings) => {
+                settings.push(Arc::new(new_settings));
                 let change = Change::Settings(index as u32, settings.len() as u32 - 1);
                 changes.push((Instant::ZERO + fault.at(), change));
             }
@@ -97,9 +97,9 @@ impl LiveScenario {
         if sets * bytes_per_set <= MAX_REPARSED_BYTES {
             return Ok(());
         }
-        let allowed = MAX_REPARSED_BYTES / bytes_per_set;
+        let max_sets = MAX_REPARSED_BYTES / bytes_per_set;
         Err(format!(
-            "expected at most {allowed} parameter changes (`set` faults) in a scenario of this size, found {sets}"
+            "expected at most {max_sets} parameter changes (`set` faults) in a scenario of this size, found {sets}"
         ))
     }
 
@@ -110,28 +110,28 @@ impl LiveScenario {
         shape: &Shape,
         tables: &mut Tables,
     ) -> Result<Settings, Issues> {
-        let now = self.0.scenario()?;
-        check_path(&now, &set.path)?;
-        let mut changed = self.0.clone();
-        changed.set(&set.path, set.value.clone())?;
-        let next = changed.scenario()?;
+        let old_scenario = self.0.scenario()?;
+        check_path(&old_scenario, &set.path)?;
+        let mut new_document = self.0.clone();
+        new_document.set(&set.path, set.value.clone())?;
+        let new_scenario = new_document.scenario()?;
         let mut issues = Issues::default();
-        super::check::check(&next, &mut issues);
+        super::check::check(&new_scenario, &mut issues);
         issues.or(())?;
         // Links are fixed during a run, so a handler cannot change its callees.
-        if super::calls::all(&next) != super::calls::all(&now) {
+        if super::calls::all(&new_scenario) != super::calls::all(&old_scenario) {
             let problem = "calls between nodes cannot be added or removed during a run";
-            return Err(refused(&set.path, problem).into());
+            return Err(issue_at(&set.path, problem).into());
         }
-        let mut workloads = now.workload.values();
-        if next.global.load != now.global.load
+        let mut workloads = old_scenario.workload.values();
+        if new_scenario.global.load != old_scenario.global.load
             && workloads.any(|workload| matches!(workload, scenario::Workload::Closed(_)))
         {
             let problem = "the user count of a closed-loop workload cannot change during a run; change its think time instead";
-            return Err(refused(&set.path, problem).into());
+            return Err(issue_at(&set.path, problem).into());
         }
-        let settings = super::settings::resolve(&next, shape, tables)?;
-        self.0 = changed;
+        let settings = super::settings::resolve(&new_scenario, shape, tables)?;
+        self.0 = new_document;
         Ok(settings)
     }
 }
@@ -139,24 +139,24 @@ impl LiveScenario {
 /// Rejects a path unless it names a parameter that may change during a run.
 pub(super) fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     let param = scenario.find(&path.split('.').collect::<Vec<_>>());
-    let part = path.split('.').next().unwrap_or_default();
+    let section = path.split('.').next().unwrap_or_default();
     match param {
-        None => Err(refused(
+        None => Err(issue_at(
             path,
             &crate::scenario::unknown_path(scenario, path),
         )),
         Some(param)
             if !param.live
-                || !["nodes", "calls", "network", "workload", "global"].contains(&part) =>
+                || !["nodes", "calls", "network", "workload", "global"].contains(&section) =>
         {
             let problem = "this parameter cannot change during a run";
-            Err(refused(path, problem))
+            Err(issue_at(path, problem))
         }
         Some(_) => Ok(()),
     }
 }
 
-fn refused(path: &str, problem: &str) -> Issue {
+fn issue_at(path: &str, problem: &str) -> Issue {
     Issue {
         path: shorten(path),
         problem: problem.to_owned(),

@@ -11,7 +11,7 @@ use crate::scenario::Scenario;
 use crate::scenario::extension::NodeKeys;
 use crate::stores;
 
-/// Resolves the values of a scenario for a shape that was made from it.
+/// Resolves a scenario's settings. `shape` must have been built from the same scenario.
 ///
 /// # Errors
 /// If a value cannot be resolved, such as too large a number of keys.

@@ -1,4 +1,4 @@
-//! Notices of connection pools that are kept per instance although `per_instance` is off.
+//! Warns about connection pools that are split by instance although `per_instance` is off.
 
 use netsplit_base::params::Path;
 use netsplit_engine::plan::{Notice, Plan, PlannedFault, RouteSettings};
@@ -8,14 +8,14 @@ use crate::node_kinds;
 use crate::policies::{follows_dns, picks_instances};
 use crate::scenario::{Document, Scenario};
 
-/// One notice for each such pool that the document declares as shared, or whose layout decides the outcome of a failover.
+/// Returns a notice for each split pool that the document explicitly declares as shared, or whose split affects the outcome of a failover.
 pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> Vec<Notice> {
-    let of_route = |index: usize| {
+    let route_notice = |index: usize| {
         let mut route_settings = plan.settings.iter().map(|settings| &settings.routes[index]);
         let settings = route_settings.find(|settings| settings.pools_per_instance)?;
         let name = &plan.shape.topology.routes[index].name;
         let pool = scenario.calls.get(name)?.connections.as_ref()?;
-        let (first, end) = plan.shape.routes[index].endpoints;
+        let (start, end) = plan.shape.routes[index].endpoints;
         let path = Path::root().child(&format!("calls.{name}.connections.per_instance"));
         let callee = node_kinds::of(scenario.nodes.get(name.split_once("->")?.1)?);
         let replicas = plan.shape.topology.nodes[plan.shape.routes[index].to as usize].processes();
@@ -29,35 +29,35 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> 
             && callee.has_failover_monitor()
             && plan.faults.iter().any(hits_callee)
             && !follows_dns(settings);
-        let is_written = document.get(path.as_str()).is_some();
-        ((hides_failover || is_written) && !pool.per_instance && end - first > 1).then(|| {
+        let is_explicit = document.get(path.as_str()).is_some();
+        ((hides_failover || is_explicit) && !pool.per_instance && end - start > 1).then(|| {
             let (cause, fix) = cause(scenario, name, settings);
-            let value = if is_written { "is false" } else { "defaults to false" };
+            let value = if is_explicit { "is false" } else { "defaults to false" };
             let problem = format!("{value}, but the caller keeps a pool for each replica because of {cause}, so `size` applies to each, and connections to a failed replica do not block the others");
             Notice::new(&path, problem, format!("set `per_instance` to true{fix}"))
         })
     };
     let routes = 0..plan.shape.routes.len();
     routes
-        .filter_map(|route| kept_layout(plan, route).or_else(|| of_route(route)))
+        .filter_map(|route| layout_change_notice(plan, route).or_else(|| route_notice(route)))
         .collect()
 }
 
-/// The notice of a `set` fault that would split a shared pool by instance, or merge such pools.
-fn kept_layout(plan: &Plan, route: usize) -> Option<Notice> {
+/// Warns about a `set` fault that would split a shared pool by instance, or merge per-instance pools.
+fn layout_change_notice(plan: &Plan, route: usize) -> Option<Notice> {
     let mut layouts = plan
         .settings
         .iter()
         .map(|settings| settings.routes[route].pools_per_instance);
-    let first = layouts.next()?;
-    layouts.any(|layout| layout != first).then(|| {
+    let initial_layout = layouts.next()?;
+    layouts.any(|layout| layout != initial_layout).then(|| {
         let name = &plan.shape.topology.routes[route].name;
         let problem = "a `set` fault changes whether this call needs a pool per instance, but a caller keeps its pools until it restarts";
         Notice::new(&Path::root().child(&format!("calls.{name}.connections")), problem.to_owned(), "set `per_instance` to true")
     })
 }
 
-/// The reason why a pool is split, and the way to a shared pool if there is one.
+/// The reason why a pool is split, and advice on how to get a shared pool, if that is possible.
 fn cause(
     scenario: &Scenario,
     name: &str,

@@ -47,17 +47,19 @@ pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
     // Replicas and auxiliaries each count from 1.
     let number = replica.trim_start_matches(|letter: char| letter.is_ascii_lowercase());
     let letters = &replica[..replica.len() - number.len()];
-    let (first, count) = match letters {
+    let (first_process, count) = match letters {
         "" => (node.first, node.members()),
         _ if letters == node.auxiliaries.letter() => {
             (node.first + node.members(), node.auxiliaries.count)
         }
-        // An auxiliary process of another replication mode, which the store may have used before.
+        // The target names an auxiliary process that exists only in another replication mode.
         _ if letters.len() == 1 => (node.first, 0),
         _ => return Lookup::Unknown,
     };
     match number.parse::<u32>() {
-        Ok(number) if (1..=count).contains(&number) => Lookup::Processes(vec![first + number - 1]),
+        Ok(number) if (1..=count).contains(&number) => {
+            Lookup::Processes(vec![first_process + number - 1])
+        }
         Ok(number) if number > 0 => Lookup::MissingInstance,
         Ok(_) | Err(_) => Lookup::Unknown,
     }
@@ -65,16 +67,19 @@ pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
 
 /// Resolves the part of a target after `leader:`, such as `db` or `db+1`.
 fn leader(shape: &Shape, store_spec: &str) -> Lookup {
-    let (name, beside) = match store_spec.split_once('+') {
-        Some((name, beside)) => (name, beside.parse().ok()),
+    let (name, followers) = match store_spec.split_once('+') {
+        Some((name, count)) => (name, count.parse().ok()),
         None => (store_spec, Some(0)),
     };
     let has_leader = |store: &u16| {
         let traits = &shape.traits[*store as usize];
         traits.is_store || traits.is_led
     };
-    match (shape.node(name).filter(has_leader), beside) {
-        (Some(store), Some(beside)) => Lookup::Leader { store, beside },
+    match (shape.node(name).filter(has_leader), followers) {
+        (Some(store), Some(followers)) => Lookup::Leader {
+            store,
+            beside: followers,
+        },
         (Some(_) | None, _) => Lookup::Unknown,
     }
 }
@@ -84,13 +89,13 @@ pub(super) fn is_area(target: &str) -> bool {
     target.starts_with("zone:") || target.starts_with("region:")
 }
 
-/// True if a target is that zone or its region.
+/// True if `target` names `zone` or the region that contains it.
 fn covers(target: &str, zone: &str) -> bool {
     let region = zone.split('/').next().unwrap_or_default();
     target.strip_prefix("zone:") == Some(zone) || target.strip_prefix("region:") == Some(region)
 }
 
-/// True if a target is a zone that a node lists, or its region.
+/// True if `target` names a zone that some node lists, or the region of such a zone.
 pub(super) fn is_declared_area(scenario: &Scenario, target: &str) -> bool {
     let nodes = scenario.nodes.values();
     let mut zones = nodes.flat_map(|node| node_kinds::of(node).hosting().zones);
@@ -99,9 +104,9 @@ pub(super) fn is_declared_area(scenario: &Scenario, target: &str) -> bool {
 
 /// The processes in a zone or a region.
 fn in_area(shape: &Shape, area: &str) -> Lookup {
-    let all = (0..).zip(&shape.topology.processes);
-    let inside = all.filter(|(_, process)| covers(area, &process.zone));
-    let mut processes: Vec<u32> = inside.map(|(index, _)| index).collect();
+    let all_processes = (0..).zip(&shape.topology.processes);
+    let area_processes = all_processes.filter(|(_, process)| covers(area, &process.zone));
+    let mut processes: Vec<u32> = area_processes.map(|(index, _)| index).collect();
     if processes.is_empty() {
         return Lookup::Unknown;
     }
@@ -135,14 +140,14 @@ pub(super) fn is_client(shape: &Shape, process: u32) -> bool {
 pub(super) fn unknown(shape: &Shape, target: &str) -> String {
     let nodes = &shape.topology.nodes;
     let names = nodes.iter().map(|node| node.name.as_str());
-    let forms = ["zone:", "region:", "leader:"]
-        .map(|form| format!("{form}{}", target.rsplit(':').next().unwrap_or_default()));
-    let meant = forms
+    let candidates = ["zone:", "region:", "leader:"]
+        .map(|prefix| format!("{prefix}{}", target.rsplit(':').next().unwrap_or_default()));
+    let suggestion = candidates
         .iter()
         .find(|candidate| !matches!(find(shape, candidate), Lookup::Unknown));
     // Do not suggest a whole node in place of an instance, zone or region.
-    let fix = match meant {
-        Some(meant) => Some(format!("; did you mean `{}`?", shorten(meant))),
+    let fix = match suggestion {
+        Some(candidate) => Some(format!("; did you mean `{}`?", shorten(candidate))),
         None => target.contains(['/', ':']).then(String::new),
     };
     let problem = fix.map_or_else(

@@ -1,4 +1,4 @@
-//! Notices of call policies that cannot have an effect on their callee.
+//! Warns about call policies that cannot have an effect on their callee.
 
 use netsplit_base::params::{Field, Path, shorten};
 use netsplit_engine::plan::Notice;
@@ -17,32 +17,36 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
         let Some(node) = scenario.nodes.get(callee) else {
             continue;
         };
-        for (key, reason) in unused(call, node) {
+        for (key, reason) in ineffective_policies(call, node) {
             let path = Path::root().child("calls").child(route).child(key);
             let problem = format!("has no effect, because {} {reason}", shorten(callee));
             notices.push(Notice::new(&path, problem, "remove it"));
         }
         let path = Path::root().child("calls").child(route).child("eject");
-        notices.extend(call.eject.as_ref().and_then(|eject| ejection(eject, &path)));
+        notices.extend(
+            call.eject
+                .as_ref()
+                .and_then(|eject| ejection_notice(eject, &path)),
+        );
         if call.limit.is_some() && CallKeys::of(scenario, route).limit.per_user {
-            notices.extend(user_limit(scenario, &format!("calls.{route}.limit")));
+            notices.extend(user_limit_notice(scenario, &format!("calls.{route}.limit")));
         }
     }
     notices
 }
 
-/// A notice if a rate limit applies to each user, and no user sends a second request.
-fn user_limit(scenario: &Scenario, owner: &str) -> Option<Notice> {
+/// Warns about a per-user rate limit if no user ever sends a second request.
+fn user_limit_notice(scenario: &Scenario, policy_path: &str) -> Option<Notice> {
     let is_anonymous =
         |workload: &Workload| matches!(workload, Workload::Open(open) if open.users.is_none());
     scenario.workload.values().all(is_anonymous).then(|| {
         let problem = "the rate limit rejects nothing, because every request of a workload without `users` comes from a new user";
-        Notice::new(&Path::root().child(owner).child("per_user"), problem.to_owned(), "set the workload's `users`")
+        Notice::new(&Path::root().child(policy_path).child("per_user"), problem.to_owned(), "set the workload's `users`")
     })
 }
 
-/// A notice if outlier detection can never eject an instance, or never for as long as `duration`.
-fn ejection(eject: &Eject, path: &Path) -> Option<Notice> {
+/// Warns if outlier detection can never eject an instance, or never for as long as `duration`.
+fn ejection_notice(eject: &Eject, path: &Path) -> Option<Notice> {
     let (key, problem, fix) = if eject.on.is_empty() {
         let problem = "`on` lists no failure type, so no instance is ever ejected";
         (
@@ -71,35 +75,42 @@ fn ejection(eject: &Eject, path: &Path) -> Option<Notice> {
 }
 
 /// The keys of the policies that have no effect, each with the property of the callee that explains it.
-fn unused(call: &Call, callee: &Node) -> impl Iterator<Item = (&'static str, &'static str)> {
+fn ineffective_policies(
+    call: &Call,
+    callee: &Node,
+) -> impl Iterator<Item = (&'static str, &'static str)> {
     let kind = node_kinds::of(callee);
     let is_replicated = kind.hosting().processes() > 1;
-    // A design keeps its balancing policies while its replica count is varied, even down to 1.
+    // Nodes that can be scaled are exempt, because a design keeps its balancing policies when its replica count is lowered to 1.
     let may_scale = matches!(callee.kind, Kind::Store(_)) || callee.find(&["replicas"]).is_some();
     let is_single = !is_replicated && !may_scale;
     let has_primary = is_replicated && elects_primary(callee);
-    let is_listed = matches!(callee.kind, Kind::Service(_));
-    let single = "has a single instance";
+    let is_service = matches!(callee.kind, Kind::Service(_));
+    let single_instance_reason = "has a single instance";
     let policies = [
         (
             "balance",
             is_single && call.balance != Balance::RoundRobin,
-            single,
+            single_instance_reason,
         ),
-        ("weights", is_single && !call.weights.is_empty(), single),
+        (
+            "weights",
+            is_single && !call.weights.is_empty(),
+            single_instance_reason,
+        ),
         (
             "balance_factor",
             is_single && call.balance_factor.is_some(),
-            single,
+            single_instance_reason,
         ),
         (
             "eject",
             is_single && call.eject.as_ref().is_some_and(|eject| eject.most.0 < 1.0),
-            single,
+            single_instance_reason,
         ),
         (
             "dns",
-            call.dns.is_some() && !has_primary && !is_listed,
+            call.dns.is_some() && !has_primary && !is_service,
             "has no failover and its instances never change",
         ),
         (

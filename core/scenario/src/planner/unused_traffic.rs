@@ -1,4 +1,4 @@
-//! Notices of request types that are never sent, of handlers that never run, and of requests and events that run no handler.
+//! Warns about request types that are never sent, handlers that never run, and requests and events that have no handler.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Path, shorten};
@@ -10,7 +10,7 @@ use crate::scenario::{Deed, Document, Mix, Scenario, Step, Workload, defaults};
 
 /// The notices of unused traffic and handlers. There are none if a control or a `set` fault changes the routing of requests.
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
-    let mut walk = Walk {
+    let mut walk = TrafficWalk {
         scenario,
         seen: SortedSet::new(),
         ran: SortedSet::new(),
@@ -38,23 +38,23 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
                 "add it to a workload's `mix.requests`",
             ));
         } else if !endpoints.contains(name) && !node_kinds::OPERATIONS.contains(&name.as_str()) {
-            walk.idle_handlers(name);
+            walk.report_idle_handlers(name);
         }
     }
-    let routes = [
+    let routing_paths = [
         "workload.*.to",
         "workload.*.mix.requests",
         "workload.*.mix.reads",
         "nodes.*.handlers",
         "nodes.*.topics.*.to",
     ];
-    // A control of a step's value, such as its service time, changes no route.
+    // A control that sets a value within a step, such as its service time, does not affect routing.
     let is_step_value = |path: &String| path.split('.').count() > 5;
     let changes_routes = || {
         let mut lab = scenario.clone();
         lab.controls
             .retain(|control| !control.path.as_ref().is_some_and(is_step_value));
-        is_variable(&lab, &routes)
+        is_variable(&lab, &routing_paths)
     };
     if !walk.notices.is_empty() && changes_routes() {
         return Vec::new();
@@ -68,32 +68,32 @@ fn traffic<'a>(scenario: &'a Scenario, workload: &'a Workload) -> Vec<(&'a str, 
     let operation = |name: &'a String| (name.as_str(), scenario.requests[name].does.word());
     let mut traffic: Vec<_> = mix.requests.iter().map(operation).collect();
     if traffic.is_empty() {
-        let reads = match workload {
+        let sends_reads = match workload {
             Workload::Closed(closed) if !closed.journey.is_empty() => {
                 closed.journey.contains(&Deed::Read)
             }
             _ => mix.reads.0 > 0.0,
         };
-        traffic.extend(reads.then_some(("", "read")));
+        traffic.extend(sends_reads.then_some(("", "read")));
         traffic.extend(workload.writes(&scenario.requests).then_some(("", "write")));
     }
     traffic
 }
 
 /// Follows requests through the call graph.
-struct Walk<'a> {
+struct TrafficWalk<'a> {
     scenario: &'a Scenario,
     /// The node, endpoint, request type and operation of each arrival so far.
     seen: SortedSet<[&'a str; 4]>,
-    /// Each node with the request types that reach it.
+    /// The (node, request type) pairs for which the request type reaches the node.
     ran: SortedSet<[&'a str; 2]>,
     notices: Vec<Notice>,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> TrafficWalk<'a> {
     fn request(&mut self, target: &'a str, kind: &'a str, operation: &'a str) {
-        let mut next = vec![[target, "", kind, operation]];
-        while let Some(arrival @ [name, endpoint, _, operation]) = next.pop() {
+        let mut to_visit = vec![[target, "", kind, operation]];
+        while let Some(arrival @ [name, endpoint, _, operation]) = to_visit.pop() {
             let Some(node) = self
                 .scenario
                 .nodes
@@ -106,33 +106,36 @@ impl<'a> Walk<'a> {
             self.ran.insert([name, kind]);
             let Some(handlers) = node.handlers() else {
                 let traits = node.traits();
-                // Other nodes, such as an orchestrator, choose the operation themselves.
+                // Nodes that do not simply forward, such as orchestrators, choose the operation themselves.
                 let operation = if traits.forwards { operation } else { "" };
                 let callees = node.callees(node_kinds::site(self.scenario, name));
-                let known = callees
+                let callee_nodes = callees
                     .iter()
                     .filter_map(|callee| self.scenario.nodes.get_key_value(callee));
-                let known = known.filter(|_| node.topics().is_empty());
-                next.extend(known.map(|(callee, _)| [callee.as_str(), endpoint, kind, operation]));
+                let callee_nodes = callee_nodes.filter(|_| node.topics().is_empty());
+                to_visit.extend(
+                    callee_nodes.map(|(callee, _)| [callee.as_str(), endpoint, kind, operation]),
+                );
                 continue;
             };
-            let chosen = [endpoint, kind, operation, "any"]
+            let chosen_handler = [endpoint, kind, operation, "any"]
                 .into_iter()
                 .find_map(|name| handlers.get(name));
-            if chosen.is_none() && !operation.is_empty() && !handlers.is_empty() {
+            if chosen_handler.is_none() && !operation.is_empty() && !handlers.is_empty() {
                 let subject = if kind.is_empty() { operation } else { kind };
-                self.unhandled(name, &format!("{} requests", shorten(subject)), subject);
+                self.report_unhandled(name, &format!("{} requests", shorten(subject)), subject);
             }
-            let lists = handlers.values().filter(|handler| {
-                operation.is_empty() || chosen.is_some_and(|chosen| std::ptr::eq(*handler, chosen))
+            let possible_handlers = handlers.values().filter(|handler| {
+                operation.is_empty()
+                    || chosen_handler.is_some_and(|chosen| std::ptr::eq(*handler, chosen))
             });
-            for step in lists.flatten().flat_map(Step::flat) {
+            for step in possible_handlers.flatten().flat_map(Step::flat) {
                 let endpoint = if let Step::Endpoint(call) = step {
                     call.endpoint.as_str()
                 } else {
                     ""
                 };
-                next.extend(
+                to_visit.extend(
                     step.own_callees()
                         .iter()
                         .map(|callee| [callee.as_str(), endpoint, kind, operation]),
@@ -151,21 +154,21 @@ impl<'a> Walk<'a> {
                         .nodes
                         .get(name)
                         .and_then(|node| node_kinds::of(node).handlers());
-                    let has_none = |handlers: &std::collections::BTreeMap<_, _>| {
+                    let lacks_handler = |handlers: &std::collections::BTreeMap<_, _>| {
                         !handlers.is_empty()
                             && ![topic, "write", "any"]
                                 .iter()
                                 .any(|handler| handlers.contains_key(*handler))
                     };
-                    if handlers.is_some_and(has_none) {
-                        self.unhandled(name, &format!("{} events", shorten(topic)), topic);
+                    if handlers.is_some_and(lacks_handler) {
+                        self.report_unhandled(name, &format!("{} events", shorten(topic)), topic);
                     }
                 }
             }
         }
     }
 
-    fn unhandled(&mut self, node: &str, subject: &str, handler: &str) {
+    fn report_unhandled(&mut self, node: &str, subject: &str, handler: &str) {
         let path = Path::root().child("nodes").child(node).child("handlers");
         let problem = format!("no handler matches {subject}, so they succeed without any work");
         let notice = Notice::new(
@@ -179,7 +182,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Reports the handlers of a request type that does not reach their service.
-    fn idle_handlers(&mut self, kind: &'a str) {
+    fn report_idle_handlers(&mut self, kind: &'a str) {
         for (name, node) in &self.scenario.nodes {
             let has_handler = node_kinds::of(node)
                 .handlers()
@@ -205,17 +208,20 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// Notices of a `keys` or `skew` that is overridden between a `mix` and its request types. See `Mix::keys_of`.
+/// Warns about a `keys` or `skew` value that has no effect, because a `mix` and its request types override each other. See `Mix::keys_of`.
 pub(crate) fn overridden_keys(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (client, workload) in &scenario.workload {
-        let (mix, usual): (_, Mix) = (workload.mix(), defaults());
-        for (key, is_set) in [("keys", mix.keys != usual.keys), ("skew", mix.skew > 0.0)] {
+        let (mix, default_mix): (_, Mix) = (workload.mix(), defaults());
+        for (key, is_set) in [
+            ("keys", mix.keys != default_mix.keys),
+            ("skew", mix.skew > 0.0),
+        ] {
             let mut is_used = false;
             for name in mix.requests.iter().filter(|_| is_set) {
                 let request_type = &scenario.requests[name];
                 let inherits = if key == "keys" {
-                    request_type.keys == usual.keys
+                    request_type.keys == default_mix.keys
                 } else {
                     request_type.skew <= 0.0
                 };

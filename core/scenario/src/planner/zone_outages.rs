@@ -1,4 +1,4 @@
-//! Zone and region crashes that overlap: together they may take a multi-zone monitor's quorum, which none of them does alone.
+//! Handles overlapping zone and region crashes. Together they can take down a multi-zone failover monitor's quorum, even if no single crash does.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
@@ -7,7 +7,8 @@ use netsplit_engine::plan::{PlannedFault, Shape};
 use super::target;
 use crate::scenario::{FaultKind, Scenario};
 
-/// Adds each multi-zone monitor to the crashes that begin while a majority of its zones is down. It returns when that crash ends.
+/// Adds a multi-zone monitor to the targets of each crash that leaves a majority of the monitor's zones down. The monitor recovers when that crash
+/// ends.
 pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [PlannedFault]) {
     let area = |fault: &PlannedFault| match &scenario.faults[fault.origin as usize].kind {
         FaultKind::Crash(crash) if fault.effect.is_some() && target::is_area(&crash.target) => {
@@ -15,8 +16,8 @@ pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [Pla
         }
         _ => None,
     };
-    let indexed = faults.iter().enumerate();
-    let mut crashes: Vec<_> = indexed
+    let indexed_faults = faults.iter().enumerate();
+    let mut crashes: Vec<_> = indexed_faults
         .filter_map(|(index, fault)| Some((fault.from, index, area(fault)?)))
         .collect();
     sort::by_key(&mut crashes, |(from, ..)| *from);
@@ -26,8 +27,8 @@ pub(super) fn add_monitors(scenario: &Scenario, shape: &Shape, faults: &mut [Pla
         let until = down_until.entry(area).or_insert(fault.to);
         *until = fault.to.max(*until);
         down_until.retain(|_, until| *until > from);
-        let down: Vec<_> = down_until.keys().collect();
-        for monitor in target::monitors_in(shape, &down) {
+        let down_areas: Vec<_> = down_until.keys().collect();
+        for monitor in target::monitors_in(shape, &down_areas) {
             if !fault.processes.contains(&monitor) {
                 fault.processes.push(monitor);
             }

@@ -2,8 +2,8 @@
 //!
 //! Each folder holds one policy's parameters, validation and gate.
 //!
-//! [`Call`] is released and gains no fields: declare new keys in `CallKeys` (`scenario/extension/call.rs`). All four slots of
-//! [`Gates`] are taken, so a new policy wraps or replaces a gate in `all_gates`, as the per-user and per-instance limits do.
+//! [`Call`] is part of the released API and must not gain fields, so declare new keys in `CallKeys` (`scenario/extension/call.rs`). All four entries
+//! of [`Gates`] are in use, so a new policy must wrap or replace a gate in `all_gates`, as the per-user and per-instance limits do.
 
 pub mod breaker;
 pub mod bulkhead;
@@ -48,7 +48,7 @@ pub(crate) fn all_gates(call: &WholeCall) -> Gates {
     if call.keys.bulkhead.has_effect() {
         *bulkhead = bulkhead
             .take()
-            .map(|total| bulkhead::per_instance(total, &call.keys.bulkhead));
+            .map(|shared_bulkhead| bulkhead::per_instance(shared_bulkhead, &call.keys.bulkhead));
     }
     gates
 }

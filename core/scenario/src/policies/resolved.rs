@@ -1,4 +1,4 @@
-//! The resolved settings of the gates.
+//! The resolved settings of bulkheads, limits and connection pools.
 
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::{

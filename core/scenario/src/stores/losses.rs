@@ -12,8 +12,8 @@ pub(crate) struct StoreLosses(pub(crate) Vec<Loss>);
 impl Derived for StoreLosses {
     fn of(facts: &Facts<'_>) -> Self {
         let detectors = super::OBSERVERS.iter().flat_map(|observer| observer.losses);
-        let replicated = detectors.flat_map(|detector| (detector.find)(facts));
-        Self(replicated.chain(unsynced(facts)).collect())
+        let replication_losses = detectors.flat_map(|detector| (detector.find)(facts));
+        Self(replication_losses.chain(unsynced_losses(facts)).collect())
     }
 }
 
@@ -27,7 +27,7 @@ pub(crate) fn unreplicated(plan: &Plan) -> impl Iterator<Item = (usize, &NodeSha
 }
 
 /// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
-fn unsynced(facts: &Facts<'_>) -> Vec<Loss> {
+fn unsynced_losses(facts: &Facts<'_>) -> Vec<Loss> {
     unreplicated(facts.plan)
         .flat_map(|(index, node)| unsynced_at(facts, index, node))
         .collect()
@@ -57,7 +57,7 @@ fn unsynced_at(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
     if losses.is_empty() {
         return losses;
     }
-    // A reply that a crash or a timeout has cut off acknowledges nothing.
+    // A write does not count as acknowledged if a crash or timeout kept the response from the caller.
     let mut is_acknowledged = SortedMap::<_, bool>::new();
     for call in facts
         .calls_of(index)

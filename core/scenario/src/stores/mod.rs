@@ -111,19 +111,19 @@ fn majority(replicas: u32) -> u32 {
 }
 
 /// The weakness of a majority quorum with an even replica count. The fix adds a replica.
-fn even_replicas(replicas: u32) -> Option<Weakness> {
+fn even_replica_weakness(replicas: u32) -> Option<Weakness> {
     let fix = [("replication.replicas", json!(replicas + 1))];
-    even_majority(replicas).map(|why| Weakness::new(Promise::Spare, why, &fix))
+    even_majority(replicas).map(|reason| Weakness::new(Promise::Spare, reason, &fix))
 }
 
-/// Why an even number of replicas is of little use where a majority decides.
+/// Explains why an even replica count adds no fault tolerance under majority quorums. Returns `None` for an odd count.
 fn even_majority(replicas: u32) -> Option<String> {
-    let needed = majority(replicas);
-    let spare = replicas - needed;
+    let quorum = majority(replicas);
+    let tolerated_failures = replicas - quorum;
     match replicas {
         2 => Some("with two replicas, a majority needs both, so one failure stops the store and availability is lower than with a single replica".to_owned()),
         even if even % 2 == 0 => Some(format!(
-            "{even} replicas need a majority of {needed}, so they tolerate no more failures ({spare}) than {} replicas do",
+            "{even} replicas need a majority of {quorum}, so they tolerate no more failures ({tolerated_failures}) than {} replicas do",
             even - 1
         )),
         _ => None,

@@ -1,8 +1,7 @@
 //! Load balancers: each forwards a request to one backend process.
 //!
-//! A balancer is a service with one call, or a weighted branch over several, and no concurrency limit.
-//! Its algorithm is the `balance` policy of that call, as for any other
-//! caller, so the parameter exists in one place.
+//! A balancer is a service without a concurrency limit that makes one call, or a weighted choice between several calls. As for any other caller, the
+//! call's `balance` policy selects the algorithm, so the balancer needs no parameter for it.
 
 pub mod params;
 mod plan;

@@ -55,7 +55,7 @@ impl Field for Weight {
         Some(param)
     }
 
-    fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
-        into.extend(self.find(&[]).map(|param| (prefix.to_owned(), param)));
+    fn list(&self, prefix: &str, params: &mut Vec<(String, Param)>) {
+        params.extend(self.find(&[]).map(|param| (prefix.to_owned(), param)));
     }
 }

@@ -10,8 +10,8 @@ use crate::scenario::{Arm, Step, Steps};
 
 /// The balancer's callees, excluding service registries.
 fn backends(site: Site<'_>) -> impl Iterator<Item = &str> {
-    let pairs = site.scenario.calls.keys();
-    pairs
+    let call_keys = site.scenario.calls.keys();
+    call_keys
         .filter_map(|key| key.split_once("->"))
         .filter(move |(caller, _)| *caller == site.name)
         .map(|(_, callee)| callee)
@@ -54,11 +54,11 @@ impl NodeKind for Balancer {
         let path = Path::root().child("calls");
         let callees: Vec<_> = backends(site).collect();
         if callees.len() != 1 {
-            let (found, name) = (callees.len(), site.name);
+            let (callee_count, name) = (callees.len(), site.name);
             let mut problem = format!(
-                "expected exactly one call from load balancer {name}, such as \"{name}->app\", found {found}"
+                "expected exactly one call from load balancer {name}, such as \"{name}->app\", found {callee_count}"
             );
-            if found > 1 {
+            if callee_count > 1 {
                 problem += "; to split traffic, give each backend a weight in the balancer's `to`";
             }
             issues.add(&path, problem);
@@ -95,12 +95,13 @@ impl Balancer {
         }
     }
 
-    /// The step that forwards a request. A pool with weight 0 keeps its arm, so that new weights leave requests in flight valid.
+    /// The step that forwards a request. A pool with weight 0 keeps its branch arm, so that changing the weights does not invalidate in-flight
+    /// requests.
     fn step(&self, site: Site<'_>) -> Option<Step> {
         if self.to.is_empty() {
             return backends(site)
                 .next()
-                .map(|only| Step::Call(only.to_owned()));
+                .map(|backend| Step::Call(backend.to_owned()));
         }
         let arm = |(pool, weight): (&String, &Weight)| Arm {
             weight: weight.0,

@@ -18,30 +18,34 @@ pub(super) struct RetentionTracker(SortedMap<RequestKind, Topic>);
 struct Topic {
     /// The retention period.
     period: Span,
-    /// The arrival time and number of each event, oldest first. Some may be finished.
+    /// The arrival time and number of each event, oldest first. The queue may still contain finished events.
     events: VecDeque<(Instant, u32)>,
     /// True if a retention check is scheduled.
     is_check_scheduled: bool,
 }
 
 impl Topic {
-    /// Removes the oldest events while `is_due` holds.
-    fn take(&mut self, is_due: impl Fn(&(Instant, u32)) -> bool) -> Vec<u32> {
-        let due = self.events.iter().take_while(|event| is_due(event)).count();
-        self.events.drain(..due).map(|(_, event)| event).collect()
+    /// Removes and returns the oldest events for as long as `should_remove` is true.
+    fn take(&mut self, should_remove: impl Fn(&(Instant, u32)) -> bool) -> Vec<u32> {
+        let count = self
+            .events
+            .iter()
+            .take_while(|event| should_remove(event))
+            .count();
+        self.events.drain(..count).map(|(_, event)| event).collect()
     }
 
     /// The time until the oldest event expires.
     fn next(&self, now: Instant) -> Option<Span> {
-        let (since, _) = self.events.front()?;
-        let left = self.period.0.saturating_sub((now - *since).0);
-        Some(Span(left).max(MIN_CHECK_DELAY))
+        let (arrived_at, _) = self.events.front()?;
+        let remaining = self.period.0.saturating_sub((now - *arrived_at).0);
+        Some(Span(remaining).max(MIN_CHECK_DELAY))
     }
 }
 
 impl RetentionTracker {
     pub(super) fn new(plans: &[SubscriptionPlan]) -> Self {
-        let kept = plans.iter().filter_map(|plan| {
+        let topics = plans.iter().filter_map(|plan| {
             let period = plan.retention?;
             let topic = Topic {
                 period,
@@ -50,13 +54,13 @@ impl RetentionTracker {
             };
             Some((plan.topic, topic))
         });
-        Self(kept.collect())
+        Self(topics.collect())
     }
 
     /// True if an event has outlived its retention period.
-    pub(super) fn is_expired(&self, event: EventId, since: Instant, now: Instant) -> bool {
+    pub(super) fn is_expired(&self, event: EventId, arrived_at: Instant, now: Instant) -> bool {
         let topic = self.0.get(&event.topic());
-        topic.is_some_and(|topic| now - since >= topic.period)
+        topic.is_some_and(|topic| now - arrived_at >= topic.period)
     }
 
     /// Tracks an event. Returns the delay of a retention check to schedule, unless one is pending. `is_open` tests whether an event is
@@ -64,12 +68,12 @@ impl RetentionTracker {
     pub(super) fn add(
         &mut self,
         event: EventId,
-        (since, now): (Instant, Instant),
+        (arrived_at, now): (Instant, Instant),
         is_open: impl Fn(u32) -> bool,
     ) -> Option<Span> {
         let topic = self.0.get_mut(&event.topic())?;
         topic.take(|(_, event)| !is_open(*event));
-        topic.events.push_back((since, event.number()));
+        topic.events.push_back((arrived_at, event.number()));
         let is_check_scheduled = std::mem::replace(&mut topic.is_check_scheduled, true);
         topic.next(now).filter(|_| !is_check_scheduled)
     }
@@ -84,10 +88,10 @@ impl RetentionTracker {
             return (Vec::new(), None);
         };
         let period = topic.period;
-        let old = topic.take(|(since, _)| now - *since >= period);
-        let next = topic.next(now);
-        topic.is_check_scheduled = next.is_some();
-        (old, next)
+        let expired_events = topic.take(|(arrived_at, _)| now - *arrived_at >= period);
+        let next_check = topic.next(now);
+        topic.is_check_scheduled = next_check.is_some();
+        (expired_events, next_check)
     }
 
     /// Forgets all events.

@@ -13,10 +13,10 @@ use super::plan::Settings;
 use super::replicated::ReplicatedLog;
 
 /// Gives transactionally published events a different random key from the event that caused them.
-const ENCLOSED: Entity = Entity::named("enclosed");
+const TRANSACTIONAL_EVENT: Entity = Entity::named("enclosed");
 
 /// The log is first compacted at this many records, then whenever it has doubled in size.
-const FIRST_COMPACTION: u64 = 10_000;
+const MIN_COMPACTION_RECORDS: u64 = 10_000;
 
 /// A record of the log.
 #[derive(Clone, Copy, Debug)]
@@ -25,7 +25,7 @@ pub(super) enum Record {
     Published(Published),
     /// A subscription has finished with an event.
     Committed { subscription: usize, event: u32 },
-    /// Like `Committed`, plus the events that the subscriber published in the same transaction.
+    /// A subscription has finished with an event, and its subscriber published new events in the same transaction.
     Handled {
         subscription: usize,
         enclosed: Enclosed,
@@ -37,7 +37,7 @@ pub(super) enum Record {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Published {
     pub(super) event: Request,
-    /// The publish call, which its retries share.
+    /// The ID of the publish call. Retries have the same ID.
     pub(super) call: CallId,
     /// The arrival time, on the local clock.
     pub(super) since: Instant,
@@ -59,13 +59,13 @@ impl Enclosed {
     pub(super) fn events(self) -> impl Iterator<Item = Request> {
         let topics = (0..).zip(self.topics.to_be_bytes());
         let topics = topics.filter(|(_, topic)| *topic != 0);
-        let (first, distance) = self.numbers;
+        let (first_number, stride) = self.numbers;
         (0..).zip(topics).map(move |(count, (index, topic))| {
             let cause = Request {
-                fortune: self.cause.fortune.call(ENCLOSED, index),
+                fortune: self.cause.fortune.call(TRANSACTIONAL_EVENT, index),
                 ..self.cause
             };
-            event(&cause, RequestKind(topic), first + count * distance)
+            event(&cause, RequestKind(topic), first_number + count * stride)
         })
     }
 }
@@ -81,12 +81,14 @@ pub(super) fn event(request: &Request, topic: RequestKind, number: u32) -> Reque
 impl Record {
     /// The events that this record publishes.
     pub(super) fn published(&self) -> impl Iterator<Item = Request> + use<> {
-        let (single, others) = match self {
+        let (direct_event, transactional_events) = match self {
             Self::Published(published) => (Some(published.event), None),
             Self::Committed { .. } => (None, None),
             Self::Handled { enclosed, .. } => (None, Some(enclosed.events())),
         };
-        single.into_iter().chain(others.into_iter().flatten())
+        direct_event
+            .into_iter()
+            .chain(transactional_events.into_iter().flatten())
     }
 
     /// The arrival time of the record's events.
@@ -159,11 +161,11 @@ impl DiskLog {
             return;
         }
         // An event may be removed only after its commit record is durable.
-        let fresh = self.disk.fresh().iter().filter_map(Record::committed);
-        let fresh: SortedSet<_> = fresh.map(|(_, event)| event).collect();
-        let is_open = |event| is_open(event) || fresh.contains(&event);
+        let unsynced_commits = self.disk.fresh().iter().filter_map(Record::committed);
+        let unsynced_events: SortedSet<_> = unsynced_commits.map(|(_, event)| event).collect();
+        let is_open = |event| is_open(event) || unsynced_events.contains(&event);
         self.disk.compact(|record| record.is_needed(is_open));
-        self.compact_at = FIRST_COMPACTION.max(self.disk.records() * 2);
+        self.compact_at = MIN_COMPACTION_RECORDS.max(self.disk.records() * 2);
     }
 }
 
@@ -177,7 +179,7 @@ impl Log {
             }
             None if settings.durable => Self::Disk(DiskLog {
                 disk: Disk::default(),
-                compact_at: FIRST_COMPACTION,
+                compact_at: MIN_COMPACTION_RECORDS,
             }),
             None => Self::Memory,
         }

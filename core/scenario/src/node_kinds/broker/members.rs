@@ -32,13 +32,13 @@ pub(super) type DeliveryId = (u32, u16);
 
 #[derive(Clone, Copy)]
 struct Consumer {
-    /// The restart count from the consumer's heartbeats. Unknown to a broker that has just taken over.
+    /// The restart count from the consumer's heartbeats, or `None` if the broker has just taken over.
     restarts: Option<u32>,
-    /// True from a restart until its previous session expires.
+    /// True if the consumer has restarted and its previous session has not yet expired.
     awaits_expiry: bool,
-    /// True from a missed poll interval until it has finished its events.
+    /// True if the consumer has missed a poll interval and is still processing its events.
     is_stalled: bool,
-    /// The number of its entries in [`Members::in_flight`].
+    /// The number of this consumer's entries in [`Members::in_flight`].
     in_flight: u32,
 }
 
@@ -71,8 +71,8 @@ impl Members {
     pub(super) fn new(plan: GroupPlan, partitions: u32) -> Self {
         let (partitions, members) = (partitions as u16, plan.members);
         let mut listener = Listener::new(Span::ZERO, plan.session, u32::from(members));
-        for absent in plan.initial..members {
-            listener.left::<Infallible>(absent.into(), &mut Vec::new());
+        for absent_member in plan.initial..members {
+            listener.left::<Infallible>(absent_member.into(), &mut Vec::new());
         }
         let consumer = Consumer {
             restarts: Some(0),
@@ -99,10 +99,10 @@ impl Members {
         self.group.owner(partition).map(u32::from)
     }
 
-    pub(super) fn step(&mut self, now: Instant, sign: GroupInput) -> GroupOutputs {
+    pub(super) fn step(&mut self, now: Instant, input: GroupInput) -> GroupOutputs {
         let (mut outputs, mut changes) = (Vec::<Output<Infallible>>::new(), Vec::new());
         let mut stalled = None;
-        match sign {
+        match input {
             GroupInput::Up { first } => {
                 let members = 0..u32::from(self.plan.members);
                 self.listener.go_on(now, members, &mut outputs);
@@ -125,11 +125,11 @@ impl Members {
             }
             GroupInput::Woken(wake) => self.listener.woken(now, wake, &mut outputs),
         }
-        let expired = outputs.iter().filter_map(|output| match output {
+        let expired_members = outputs.iter().filter_map(|output| match output {
             Output::Thinks { of, opinion } => (*opinion == Opinion::Failed).then_some(*of as u16),
             Output::Wake { .. } | Output::Send { .. } => None,
         });
-        for member in expired.collect::<Vec<_>>() {
+        for member in expired_members.collect::<Vec<_>>() {
             self.forget_deliveries(member);
             if std::mem::take(&mut self.consumers[usize::from(member)].awaits_expiry) {
                 self.renew_session(now, member, &mut outputs, &mut changes);
@@ -148,7 +148,7 @@ impl Members {
         }
     }
 
-    /// Renews the session of a member, and lets it join if it polls.
+    /// Renews a member's session, and adds the member to the group unless it is stalled.
     fn renew_session(
         &mut self,
         now: Instant,
@@ -168,13 +168,13 @@ impl Members {
 
     /// Starts a rebalance if a heartbeat shows that a member restarted while its session was open.
     fn check_restart(&mut self, member: u16, restarts: u32, changes: &mut Vec<GroupChange>) {
-        let known = self.consumers[usize::from(member)]
+        let known_restarts = self.consumers[usize::from(member)]
             .restarts
             .get_or_insert(restarts);
-        if restarts <= *known {
+        if restarts <= *known_restarts {
             return;
         }
-        *known = restarts;
+        *known_restarts = restarts;
         let has_left = self.consumers[usize::from(member)].is_stalled
             || self.listener.opinion(u32::from(member)) == Opinion::Failed;
         self.forget_deliveries(member);
@@ -184,7 +184,7 @@ impl Members {
         }
     }
 
-    /// Removes the member that still processes a delivery from the group, and returns its process.
+    /// If a member is still processing `delivery`, removes the member from the group and returns its process index.
     fn check_poll(&mut self, delivery: DeliveryId, changes: &mut Vec<GroupChange>) -> Option<u32> {
         let member = *self.in_flight.get(&delivery)?;
         if std::mem::replace(&mut self.consumers[usize::from(member)].is_stalled, true) {
@@ -194,7 +194,7 @@ impl Members {
         Some(self.plan.first + u32::from(member))
     }
 
-    /// The owner of a partition starts to process a delivery. Returns the poll interval, if it is limited.
+    /// Records that a partition's owner has started to process a delivery. Returns the maximum poll interval, if any.
     pub(super) fn delivered(&mut self, delivery: DeliveryId, partition: u32) -> Option<Span> {
         let (interval, member) = (self.plan.max_poll_interval?, self.group.owner(partition)?);
         self.finished(delivery);
@@ -203,7 +203,7 @@ impl Members {
         Some(interval)
     }
 
-    /// A delivery has ended. A stalled member rejoins with the first heartbeat after its last delivery.
+    /// Records the end of a delivery. A stalled member rejoins with the first heartbeat after its last delivery.
     pub(super) fn finished(&mut self, delivery: DeliveryId) {
         if let Some(member) = self.in_flight.remove(&delivery) {
             let consumer = &mut self.consumers[usize::from(member)];
@@ -216,7 +216,7 @@ impl Members {
         let consumer = &mut self.consumers[usize::from(member)];
         consumer.is_stalled = false;
         if std::mem::take(&mut consumer.in_flight) > 0 {
-            self.in_flight.retain(|_, other| *other != member);
+            self.in_flight.retain(|_, owner| *owner != member);
         }
     }
 
@@ -255,8 +255,8 @@ impl Members {
         } else {
             Input::Opened
         };
-        let ask = |partition: u16| input(partition.into());
-        partitions.map(ask).collect()
+        let to_input = |partition: u16| input(partition.into());
+        partitions.map(to_input).collect()
     }
 
     /// The inputs that close unassigned and short-polled partitions when a broker starts.

@@ -9,8 +9,8 @@
 //! A delivery is an ordinary request to the subscriber, made by a background program of the broker, so concurrency limits, call policies,
 //! links and faults apply to it. The response is the acknowledgement, and the call's timeout is the visibility timeout.
 //!
-//! A subscriber's processes may form a consumer group. Each then sends heartbeats to the broker, as it would to a registry, and an event
-//! goes only to the owner of its partition.
+//! A subscriber's processes may form a consumer group. Each member then sends heartbeats to the broker, as it would to a registry, and an event goes
+//! only to the owner of its partition.
 //!
 //! A broker with several processes replicates its log ([`netsplit_machines::replication::in_sync`]). Only the leader accepts and delivers events.
 

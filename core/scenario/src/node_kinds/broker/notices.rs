@@ -9,7 +9,7 @@ use crate::node_kinds::contract::Site;
 use crate::scenario::Step;
 use netsplit_base::params::counted;
 
-/// The amplification from which an event cycle never ends: 1, less a rounding tolerance.
+/// An event cycle never ends if its amplification reaches this threshold, which is 1 minus a rounding tolerance.
 const ENDLESS_AMPLIFICATION: f64 = 0.999_999;
 
 impl Broker {
@@ -44,21 +44,24 @@ impl Broker {
     /// Finds an endless event cycle through `topic`. Returns its topics and the number of events that each event causes.
     fn event_cycle(&self, site: Site<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
         let mut chains = vec![(vec![topic.to_owned()], 1.0)];
-        let mut seen = Vec::new();
+        let mut visited_topics = Vec::new();
         while let Some((chain, events)) = chains.pop() {
-            let last = &chain[chain.len() - 1];
-            let last_topic = self.topics.get(last);
-            for (next, more) in last_topic
+            let last_name = &chain[chain.len() - 1];
+            let last_topic = self.topics.get(last_name);
+            for (next_topic, fan_out) in last_topic
                 .into_iter()
-                .flat_map(|declared| caused_events(site, declared, last))
+                .flat_map(|declared| caused_events(site, declared, last_name))
             {
-                let (longer, events) = ([&chain[..], &[next.to_owned()]].concat(), events * more);
-                if next == topic && events >= ENDLESS_AMPLIFICATION {
-                    return Some((longer, events));
+                let (extended_chain, events) = (
+                    [&chain[..], &[next_topic.to_owned()]].concat(),
+                    events * fan_out,
+                );
+                if next_topic == topic && events >= ENDLESS_AMPLIFICATION {
+                    return Some((extended_chain, events));
                 }
-                if next != topic && !seen.contains(&next) {
-                    seen.push(next);
-                    chains.push((longer, events));
+                if next_topic != topic && !visited_topics.contains(&next_topic) {
+                    visited_topics.push(next_topic);
+                    chains.push((extended_chain, events));
                 }
             }
         }
@@ -78,29 +81,33 @@ fn describe_amplification(events: f64) -> String {
 fn caused_events<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> {
     let subscribers = topic.to.iter();
     let subscribers = subscribers.filter_map(|to| site.kind_of(to)?.handlers());
-    let mut caused: Vec<(&str, f64)> = Vec::new();
+    let mut events_by_topic: Vec<(&str, f64)> = Vec::new();
     for steps in subscribers.filter_map(|handlers| handlers.get(name)) {
-        let mut reached = ReachProbability::default();
+        let mut reach_probability = ReachProbability::default();
         for step in steps {
-            reached.pass(step);
+            reach_probability.pass(step);
             let events = step.events().into_iter();
             for event in events.filter(|event| event.to == site.name) {
-                let (next, share) = (event.publish.as_str(), reached.share(topic));
-                match caused.iter_mut().find(|(known, _)| *known == next) {
-                    Some((_, events)) => *events += share,
-                    None => caused.push((next, share)),
+                let (next_topic, probability) =
+                    (event.publish.as_str(), reach_probability.share(topic));
+                match events_by_topic
+                    .iter_mut()
+                    .find(|(known_topic, _)| *known_topic == next_topic)
+                {
+                    Some((_, events)) => *events += probability,
+                    None => events_by_topic.push((next_topic, probability)),
                 }
             }
         }
     }
-    caused
+    events_by_topic
 }
 
 /// The probability that an event reaches a step of its handler.
 struct ReachProbability {
     /// The fraction of events without a permanent failure before the step.
     not_failed: f64,
-    /// The probability that one delivery of such an event reaches the step.
+    /// The probability that one delivery reaches the step, given that the event has no permanent failure.
     per_delivery: f64,
 }
 
@@ -115,16 +122,16 @@ impl Default for ReachProbability {
 
 impl ReachProbability {
     fn pass(&mut self, step: &Step) {
-        let Step::Fail(shares) = step else {
+        let Step::Fail(failure_rates) = step else {
             return;
         };
-        for (status, share) in shares {
-            let passes = if status_outcome(status).is_some_and(lasts) {
+        for (status, failure_rate) in failure_rates {
+            let pass_probability = if status_outcome(status).is_some_and(lasts) {
                 &mut self.not_failed
             } else {
                 &mut self.per_delivery
             };
-            *passes *= 1.0 - share.0;
+            *pass_probability *= 1.0 - failure_rate.0;
         }
     }
 
@@ -134,17 +141,17 @@ impl ReachProbability {
             Acknowledge::Before => Some(1),
             Acknowledge::After => topic.deliveries,
         };
-        let never = deliveries.map_or(0.0, |max| {
+        let miss_probability = deliveries.map_or(0.0, |max| {
             libm::pow(1.0 - self.per_delivery, f64::from(max))
         });
-        self.not_failed * (1.0 - never)
+        self.not_failed * (1.0 - miss_probability)
     }
 }
 
 /// Warns about a topic without a publisher.
 fn no_publisher_notice(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
-    let is_silent = !site.is_published(name);
-    is_silent.then(|| {
+    let has_no_publisher = !site.is_published(name);
+    has_no_publisher.then(|| {
         let problem = "no handler publishes to this topic, so its subscribers receive no events";
         let advice = format!("publish {name} from a handler, or remove the topic");
         Notice::new(path, problem.to_owned(), advice)
@@ -172,15 +179,15 @@ fn idle_consumers_notice(site: Site<'_>, topic: &Topic, path: &Path) -> Option<N
 /// Warns if events expire before they can be redelivered.
 fn short_retention_notice(topic: &Topic, path: &Path) -> Option<Notice> {
     let retention = topic.retention?;
-    let comes_again = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);
-    let pause = comes_again.then_some((topic.pause, "a failed event is redelivered"));
+    let redelivers = topic.acknowledge == Acknowledge::After && topic.deliveries != Some(1);
+    let pause = redelivers.then_some((topic.pause, "a failed event is redelivered"));
     let session = topic.group.as_ref().map(|group| group.session);
     let session =
         session.map(|session| (session, "a crashed consumer's partitions are reassigned"));
-    let mut lags = session.into_iter().chain(pause);
-    let (lag, setting) = lags.find(|(lag, _)| *lag >= retention)?;
+    let mut delays = session.into_iter().chain(pause);
+    let (delay, recovery) = delays.find(|(lag, _)| *lag >= retention)?;
     let problem = format!(
-        "the retention period is {retention}, but {setting} only after {lag}, so events expire first"
+        "the retention period is {retention}, but {recovery} only after {delay}, so events expire first"
     );
     Some(Notice::new(
         &path.child("retention"),

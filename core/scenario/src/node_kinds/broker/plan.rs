@@ -22,7 +22,7 @@ use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::contract::{Hosting, NodeKind, Promise, Resolver, Site, Weakness};
 use crate::scenario::Call;
 
-/// The maximum number of topics and request types of a scenario together: a message tells them apart by a byte.
+/// The maximum combined number of topics and request types in a scenario. A message identifies its topic or type with one byte.
 const MAX_TOPICS: usize = 200;
 
 /// The resolved settings of a broker.
@@ -32,7 +32,7 @@ pub(super) struct Settings {
     pub(super) durable: bool,
     /// True if retried publishes are deduplicated.
     pub(super) idempotent: bool,
-    /// Replication of the log, if several processes keep it.
+    /// The replication settings, if the log is replicated.
     pub(super) replicated: Option<InSyncSettings>,
     /// The subscriptions, grouped by topic. Each index is also the number of a background program.
     pub(super) subscriptions: Vec<SubscriptionPlan>,
@@ -74,12 +74,12 @@ pub(super) struct GroupPlan {
 impl Group {
     fn plan(&self, route: u16, resolver: &Resolver<'_>) -> GroupPlan {
         let node = resolver.shape.routes[route as usize].to;
-        let initial = resolver.initial_replicas(node) as u16;
+        let initial_members = resolver.initial_replicas(node) as u16;
         let node = &resolver.shape.topology.nodes[node as usize];
         GroupPlan {
             first: node.first,
             members: node.replicas as u16,
-            initial,
+            initial: initial_members,
             session: self.session,
             rebalance: match self.rebalance {
                 Stops::All => Rebalance::Eager,
@@ -116,10 +116,10 @@ impl Replicated {
                 "expected `keeps: disk` for a replicated log, found `keeps: memory`",
             );
         }
-        let (replicas, minimum) = (self.replicas, self.minimum);
-        if minimum > replicas {
+        let (replicas, min_in_sync) = (self.replicas, self.minimum);
+        if min_in_sync > replicas {
             let problem = format!(
-                "expected min in-sync replicas of at most {replicas} (the number of replicas), found {minimum}"
+                "expected min in-sync replicas of at most {replicas} (the number of replicas), found {min_in_sync}"
             );
             issues.add(&path.child("minimum"), problem);
         }
@@ -133,15 +133,15 @@ impl Replicated {
     }
 
     fn weakness(&self) -> Option<Weakness> {
-        let is_weak = self.acknowledge != Copies::All || self.unclean;
-        is_weak.then(|| {
-            let why =
+        let can_lose_events = self.acknowledge != Copies::All || self.unclean;
+        can_lose_events.then(|| {
+            let reason =
                 "a failover can lose acknowledged events, because the new leader may not have them";
             let fix = [
                 ("replicated.acknowledge", json!("all")),
                 ("replicated.unclean", json!(false)),
             ];
-            Weakness::new(Promise::Kept, why, &fix)
+            Weakness::new(Promise::Kept, reason, &fix)
         })
     }
 }
@@ -164,9 +164,9 @@ impl Topic {
 impl Broker {
     fn subscriptions(&self, resolver: &Resolver<'_>) -> Vec<SubscriptionPlan> {
         let shape = resolver.shape;
-        let of_topic = |(name, topic): (&String, &Topic)| {
+        let topic_subscriptions = |(name, topic): (&String, &Topic)| {
             let routes = topic.to.iter();
-            let routes = routes.filter_map(|to| shape.route(resolver.node, to));
+            let routes = routes.filter_map(|subscriber| shape.route(resolver.node, subscriber));
             let plan = |route| SubscriptionPlan {
                 topic: shape.topic(name),
                 route,
@@ -179,7 +179,7 @@ impl Broker {
             };
             routes.map(plan).collect::<Vec<_>>()
         };
-        self.topics.iter().flat_map(of_topic).collect()
+        self.topics.iter().flat_map(topic_subscriptions).collect()
     }
 }
 
@@ -268,9 +268,9 @@ impl NodeKind for Broker {
         let path = path.child("topics");
         let (topics, types) = (site.topics(), &site.scenario.requests);
         if self.topics.is_empty() || topics.len() + types.len() > MAX_TOPICS {
-            let found = topics.len();
+            let topic_count = topics.len();
             let problem = format!(
-                "expected at least 1 topic, and at most {MAX_TOPICS} topics and request types in total, found {found} topics"
+                "expected at least 1 topic, and at most {MAX_TOPICS} topics and request types in total, found {topic_count} topics"
             );
             issues.add(&path, problem);
         }
@@ -292,28 +292,34 @@ impl NodeKind for Broker {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        let forgets = (self.keeps == Keeps::Memory).then(|| {
-            let why = "the broker stores events in memory, so a crash loses all unconsumed events";
-            Weakness::new(Promise::Kept, why, &[("keeps", json!("disk"))])
+        let memory_weakness = (self.keeps == Keeps::Memory).then(|| {
+            let reason =
+                "the broker stores events in memory, so a crash loses all unconsumed events";
+            Weakness::new(Promise::Kept, reason, &[("keeps", json!("disk"))])
         });
         let topics = self.topics.iter();
-        let hasty = topics.filter(|(_, topic)| topic.acknowledge == Acknowledge::Before);
-        let hasty = hasty.map(|(name, _)| {
-            let why = format!("topic {name} uses at-most-once delivery, so a consumer crash loses its in-flight events");
+        let at_most_once_topics =
+            topics.filter(|(_, topic)| topic.acknowledge == Acknowledge::Before);
+        let topic_weaknesses = at_most_once_topics.map(|(name, _)| {
+            let reason = format!("topic {name} uses at-most-once delivery, so a consumer crash loses its in-flight events");
             let path = format!("topics.{name}.acknowledge");
-            Weakness::new(Promise::Kept, why, &[(&path, json!("after"))])
+            Weakness::new(Promise::Kept, reason, &[(&path, json!("after"))])
         });
-        let copies = self.replicated.as_ref().and_then(Replicated::weakness);
-        forgets.into_iter().chain(hasty).chain(copies).collect()
+        let replication_weakness = self.replicated.as_ref().and_then(Replicated::weakness);
+        memory_weakness
+            .into_iter()
+            .chain(topic_weaknesses)
+            .chain(replication_weakness)
+            .collect()
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
         let subscriptions = self.subscriptions(resolver);
-        let deliver =
+        let delivery_program =
             |subscription: &SubscriptionPlan| Program::of(vec![Op::HandOn(subscription.route)]);
         let mut handlers = NodeSettings::handled_by(&program);
-        handlers.background = subscriptions.iter().map(deliver).collect();
+        handlers.background = subscriptions.iter().map(delivery_program).collect();
         Ok(NodeSettings {
             pool: self.pool(),
             handlers,
@@ -346,13 +352,23 @@ fn check_name(name: &str, topics: &[&str], path: &Path, issues: &mut Issues) {
 
 fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let nodes = &site.scenario.nodes;
-    let takes = |name: &str| {
+    let accepts_events = |name: &str| {
         site.traits_of(name)
             .is_some_and(|traits| traits.takes_events)
     };
-    let known = || listed(nodes.keys().map(String::as_str).filter(|name| takes(name)));
+    let valid_names = || {
+        listed(
+            nodes
+                .keys()
+                .map(String::as_str)
+                .filter(|name| accepts_events(name)),
+        )
+    };
     if names.is_empty() {
-        let problem = format!("expected at least one subscriber ({}), found none", known());
+        let problem = format!(
+            "expected at least one subscriber ({}), found none",
+            valid_names()
+        );
         issues.add(path, problem);
     }
     for (index, name) in names.iter().enumerate() {
@@ -363,12 +379,15 @@ fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut
                 unknown(
                     "node",
                     name,
-                    nodes.keys().map(String::as_str).filter(|name| takes(name)),
+                    nodes
+                        .keys()
+                        .map(String::as_str)
+                        .filter(|name| accepts_events(name)),
                 ),
             );
-        } else if !takes(name) {
+        } else if !accepts_events(name) {
             let found = shorten(name);
-            let problem = format!("expected a service ({}), found \"{found}\"", known());
+            let problem = format!("expected a service ({}), found \"{found}\"", valid_names());
             issues.add(&path, problem);
         }
         if names[..index].contains(name) {
@@ -423,12 +442,12 @@ impl MachineSettings for Settings {
         Box::new(BrokerDriver::new(self.clone(), number))
     }
 
-    /// Two events for the syncs, plus six for each additional replica.
+    /// Expects two simulation events for the fsyncs, plus six for each follower.
     fn expected_events(&self) -> f64 {
-        let others = self
+        let followers = self
             .replicated
             .map_or(0, |replication| replication.replicas - 1);
-        2.0 + 6.0 * f64::from(others)
+        2.0 + 6.0 * f64::from(followers)
     }
 
     fn repeats(&self) -> bool {

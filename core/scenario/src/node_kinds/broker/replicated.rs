@@ -38,7 +38,7 @@ pub(super) enum LogEvent {
     Deposed,
     /// This process has become the leader.
     Elected {
-        /// The last event in its log. Any later event is lost.
+        /// The last event in the new leader's log. Any later event is lost.
         last: EventId,
         /// The events that may be unfinished.
         open: Vec<Request>,
@@ -62,7 +62,7 @@ impl ReplicatedLog {
         }
     }
 
-    /// The number of the last known leader, from 1; 0 if it is unknown.
+    /// The 1-based number of the last known leader, or 0 if the leader is unknown.
     pub(super) fn hint(&self) -> u32 {
         match &self.replica.protocol.machine {
             InSync::Replica(replica) if replica.election().term > 0 => {
@@ -120,7 +120,7 @@ impl ReplicatedLog {
                 self.told = log.length();
                 let entries = log.entries(0, self.told).iter();
                 let log_records: Vec<_> = entries.map(|entry| entry.what).collect();
-                let (last, open) = (last_event(&log_records), unfinished(&log_records));
+                let (last, open) = (last_event(&log_records), unfinished_events(&log_records));
                 log_events.push(LogEvent::Elected { last, open });
             }
         }
@@ -130,34 +130,34 @@ impl ReplicatedLog {
         } else {
             u64::MAX
         };
-        let confirmed = log.confirmed().unwrap_or(0).min(limit);
-        if self.told < confirmed {
-            let entries = log.entries(self.told, confirmed).iter();
-            let published = entries.flat_map(|entry| entry.what.published());
-            log_events.extend(published.map(LogEvent::Acknowledged));
-            self.told = confirmed;
+        let confirmed_index = log.confirmed().unwrap_or(0).min(limit);
+        if self.told < confirmed_index {
+            let entries = log.entries(self.told, confirmed_index).iter();
+            let events = entries.flat_map(|entry| entry.what.published());
+            log_events.extend(events.map(LogEvent::Acknowledged));
+            self.told = confirmed_index;
         }
-        let Some(committed) = log.committed().map(|index| index.min(limit)) else {
+        let Some(commit_index) = log.committed().map(|index| index.min(limit)) else {
             return log_events;
         };
-        match self.delivered.replace(committed) {
+        match self.delivered.replace(commit_index) {
             None => {
-                let entries = log.entries(0, committed).iter();
+                let entries = log.entries(0, commit_index).iter();
                 log_events.push(LogEvent::Recovered(
                     entries.map(|entry| entry.what).collect(),
                 ));
             }
-            Some(delivered) => {
-                let entries = log.entries(delivered, committed).iter();
-                let published = entries.flat_map(|entry| entry.what.published());
-                log_events.extend(published.map(LogEvent::Committed));
+            Some(delivered_index) => {
+                let entries = log.entries(delivered_index, commit_index).iter();
+                let events = entries.flat_map(|entry| entry.what.published());
+                log_events.extend(events.map(LogEvent::Committed));
             }
         }
         log_events
     }
 }
 
-/// The last event of a log; its number is 0 if there is none.
+/// The last event in a log, or event 0 if the log has no events.
 fn last_event(records: &[Record]) -> EventId {
     let mut events = records.iter().rev();
     let last = events.find_map(|record| record.published().last());
@@ -165,12 +165,12 @@ fn last_event(records: &[Record]) -> EventId {
 }
 
 /// The events that no subscription has finished. They may not have been acknowledged yet.
-fn unfinished(records: &[Record]) -> Vec<Request> {
-    let done = records.iter().filter_map(Record::committed);
-    let done: SortedSet<_> = done.map(|(_, event)| event).collect();
+fn unfinished_events(records: &[Record]) -> Vec<Request> {
+    let commits = records.iter().filter_map(Record::committed);
+    let finished_events: SortedSet<_> = commits.map(|(_, event)| event).collect();
     let events = records.iter().flat_map(Record::published);
-    let open = events.filter(|event| !done.contains(&event.event_id().number()));
-    open.collect()
+    let open_events = events.filter(|event| !finished_events.contains(&event.event_id().number()));
+    open_events.collect()
 }
 
 /// A replica of the log or its controller, and its timers.
@@ -179,13 +179,13 @@ pub(super) struct LogProcess {
     number: u32,
     settings: InSyncSettings,
     timers: Timers<3>,
-    /// The last event number that it assigned, across restarts.
+    /// The last event number that this process assigned. It survives restarts.
     last_event_number: u32,
-    /// The publish calls in its log, if the producer is idempotent.
+    /// The publish calls in the log, if the producer is idempotent.
     published_calls: Option<PublishedCalls>,
     /// The last observed role, term and ISR size.
     last_observed: Option<(ReplicaRole, u32, u32)>,
-    /// True from a controlled shutdown until the restart, at which it registers with the controller again.
+    /// True between a controlled shutdown and the next restart, when the replica registers with the controller again.
     has_left: bool,
 }
 
@@ -213,27 +213,27 @@ impl LogProcess {
 
     /// The next event number. It exceeds all numbers in the log, and is unique across replicas.
     fn next_number(&self) -> u32 {
-        let last = match &self.machine {
+        let newest_event = match &self.machine {
             InSync::Replica(log) => {
                 let mut entries = log.entries(0, log.length()).iter().rev();
                 entries.find_map(|entry| entry.what.published().last())
             }
             InSync::Controller(_) => None,
         };
-        let last = last.map_or(0, |event| event.event_id().number());
+        let last_number = newest_event.map_or(0, |event| event.event_id().number());
         let replicas = self.settings.replicas;
-        (last.max(self.last_event_number) / replicas + 1) * replicas + self.number
+        (last_number.max(self.last_event_number) / replicas + 1) * replicas + self.number
     }
 
     /// Gives new events their numbers.
-    fn number(&mut self, record: Record, since: Instant) -> Record {
+    fn number(&mut self, record: Record, arrived_at: Instant) -> Record {
         match record {
             Record::Published(published) => {
                 self.last_event_number = self.next_number();
                 let topic = published.event.event_id().topic();
                 Record::Published(Published {
                     event: event(&published.event, topic, self.last_event_number),
-                    since,
+                    since: arrived_at,
                     ..published
                 })
             }
@@ -247,34 +247,35 @@ impl LogProcess {
                     numbers,
                     ..enclosed
                 };
-                let last = enclosed.events().last();
+                let last_output = enclosed.events().last();
                 self.last_event_number =
-                    last.map_or(self.last_event_number, |event| event.event_id().number());
+                    last_output.map_or(self.last_event_number, |event| event.event_id().number());
                 Record::Handled {
                     subscription,
                     enclosed,
-                    since,
+                    since: arrived_at,
                 }
             }
             Record::Committed { .. } => record,
         }
     }
 
-    /// True if the log has an event of the same call.
+    /// True if the log already has an event from this publish call.
     fn is_duplicate(&mut self, call: CallId) -> bool {
-        let (Some(known), InSync::Replica(log)) = (&mut self.published_calls, &self.machine) else {
+        let (Some(known_calls), InSync::Replica(log)) = (&mut self.published_calls, &self.machine)
+        else {
             return false;
         };
         if !log.leads() {
             return false;
         }
         let term = log.election().term;
-        if known.term != term {
+        if known_calls.term != term {
             let entries = log.entries(0, log.length()).iter();
             let calls = entries.filter_map(|entry| entry.what.call()).collect();
-            *known = PublishedCalls { term, calls };
+            *known_calls = PublishedCalls { term, calls };
         }
-        known.calls.contains(&call)
+        known_calls.calls.contains(&call)
     }
 
     fn length(&self) -> u64 {
@@ -298,16 +299,16 @@ impl LogProcess {
                 .machine
                 .step(now, Input::Confirm { request: task }, outputs);
         }
-        let before = self.length();
+        let old_length = self.length();
         let input = Input::Append {
             request: Some(task),
             what: self.number(Record::Published(published), now),
         };
         self.machine.step(now, input, outputs);
         // The log may have rejected the event.
-        let is_appended = self.length() > before;
-        if let Some(known) = self.published_calls.as_mut().filter(|_| is_appended) {
-            known.calls.insert(call);
+        let is_appended = self.length() > old_length;
+        if let Some(known_calls) = self.published_calls.as_mut().filter(|_| is_appended) {
+            known_calls.calls.insert(call);
         }
     }
 }
@@ -354,8 +355,8 @@ impl Protocol for LogProcess {
     fn stop(&mut self, log: &[Self::Record], _: &mut dyn Runtime) {
         self.timers.stop();
         self.last_observed = None;
-        if let Some(known) = &mut self.published_calls {
-            *known = PublishedCalls::default();
+        if let Some(known_calls) = &mut self.published_calls {
+            *known_calls = PublishedCalls::default();
         }
         self.machine = InSync::recover(self.settings, self.number, log, &mut Vec::new());
     }
@@ -401,7 +402,7 @@ impl Protocol for LogProcess {
         }
     }
 
-    /// For `NotLeader` the value is the number of the leader from 1, or 0.
+    /// For `NotLeader`, the value is the leader's 1-based number, or 0 if the leader is unknown.
     fn outcome(reply: &Reply) -> (Outcome, u32) {
         match reply {
             Reply::Kept => (Outcome::Success, 0),
@@ -446,18 +447,18 @@ impl Protocol for LogProcess {
             return;
         };
         let election = log.election();
-        let (role, in_sync) = if log.leads() {
+        let (role, isr_size) = if log.leads() {
             (ReplicaRole::Leader, election.in_sync.count_ones())
         } else {
             (ReplicaRole::Follower, 0)
         };
-        let (term, before) = (election.term as u32, self.last_observed);
-        self.last_observed = Some((role, term, in_sync));
-        if before.map(|(role, term, _)| (role, term)) != Some((role, term)) {
+        let (term, previous_state) = (election.term as u32, self.last_observed);
+        self.last_observed = Some((role, term, isr_size));
+        if previous_state.map(|(role, term, _)| (role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }
-        if log.leads() && before != self.last_observed {
-            run.observe(Observed::InSync { replicas: in_sync });
+        if log.leads() && previous_state != self.last_observed {
+            run.observe(Observed::InSync { replicas: isr_size });
         }
     }
 

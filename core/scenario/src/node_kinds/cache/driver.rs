@@ -14,7 +14,7 @@ use netsplit_machines::traffic::{Cache, Lookup};
 
 use super::plan::Settings;
 
-/// A cache, and the writes that the store behind it does not have yet.
+/// A cache and the writes that it has not yet flushed to the backing store.
 pub(super) struct CacheDriver {
     settings: Settings,
     /// The instance number.
@@ -24,10 +24,11 @@ pub(super) struct CacheDriver {
     buffered: SortedMap<u32, BufferedWrite>,
     /// The purpose of each running timer, by generation.
     timers: SortedMap<u32, TimerPurpose>,
-    /// A counter that numbers timers and random draws.
+    /// The generation of the most recent timer.
     sequence: u32,
     draws: u64,
-    /// True until a crash or a flush. With a stated hit ratio, a key without an entry then still has its initial value.
+    /// True until the cache crashes or is flushed. While it is true, a cache with a fixed hit ratio assumes that a key without an entry has its
+    /// initial value.
     is_intact: bool,
 }
 
@@ -68,31 +69,39 @@ impl CacheDriver {
         run.draw(Purpose::Timer, key).uniform()
     }
 
-    /// Fills a warm cache with keys that have never been written. The most popular key is used last.
+    /// Fills a warm cache with initial values. The most popular key is inserted last, so that it is evicted last.
     fn preload(&mut self, run: &dyn Runtime) {
-        let lists = Arc::clone(&self.settings.warm);
-        let keys = lists.get(self.number as usize).or(lists.first());
+        let keys_by_instance = Arc::clone(&self.settings.warm);
+        let keys = keys_by_instance
+            .get(self.number as usize)
+            .or(keys_by_instance.first());
         for key in keys.into_iter().flatten().rev() {
             let age = self.draw_uniform(run);
             self.cache.preload(run.local_now(), *key, 0, age);
         }
     }
 
-    fn wake_after(&mut self, span: Span, alarm: TimerPurpose, run: &mut dyn Runtime) {
+    fn wake_after(&mut self, delay: Span, purpose: TimerPurpose, run: &mut dyn Runtime) {
         self.sequence += 1;
-        let setting = self.sequence;
-        self.timers.insert(setting, alarm);
-        run.wake_after(span, TimerKey { timer: 0, setting });
+        let generation = self.sequence;
+        self.timers.insert(generation, purpose);
+        run.wake_after(
+            delay,
+            TimerKey {
+                timer: 0,
+                setting: generation,
+            },
+        );
     }
 
     /// Responds with a hit or a miss. A coalesced request gets its response later.
-    fn recall(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
-        let luck = self.draw_uniform(run);
-        let buffered = self.buffered.get(&key).map(|write| write.request.written());
-        let lookup = match (buffered, self.settings.hit_ratio) {
+    fn handle_lookup(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
+        let sample = self.draw_uniform(run);
+        let buffered_value = self.buffered.get(&key).map(|write| write.request.written());
+        let lookup = match (buffered_value, self.settings.hit_ratio) {
             (Some(value), _) => Lookup::Hit(value),
-            (None, Some(ratio)) if luck >= ratio => Lookup::Load,
-            (None, ratio) => match self.cache.look_up(run.local_now(), key, luck, task) {
+            (None, Some(ratio)) if sample >= ratio => Lookup::Load,
+            (None, ratio) => match self.cache.look_up(run.local_now(), key, sample, task) {
                 Lookup::Load if ratio.is_some() && self.is_intact => Lookup::Hit(0),
                 lookup => lookup,
             },
@@ -116,34 +125,34 @@ impl CacheDriver {
     }
 
     /// Repeats the lookup for requests whose coalesced load did not complete.
-    fn repeat_lookups(&mut self, key: u32, waiting: Vec<TaskId>, run: &mut dyn Runtime) {
-        for task in waiting {
-            self.recall(task, key, run);
+    fn repeat_lookups(&mut self, key: u32, waiters: Vec<TaskId>, run: &mut dyn Runtime) {
+        for task in waiters {
+            self.handle_lookup(task, key, run);
         }
     }
 
-    /// Invalidates an entry. A stated hit ratio already includes the misses after writes, so the entry then gets the new value.
+    /// Invalidates an entry. If the hit ratio is fixed, it already accounts for misses after writes, so the entry gets the new value instead.
     fn drop(&mut self, request: &Request, run: &mut dyn Runtime) {
         let key = request.key;
-        let waiting = match self.settings.hit_ratio {
+        let waiters = match self.settings.hit_ratio {
             Some(_) => self
                 .cache
                 .replace(run.local_now(), key, written_by(request.request), 0.0),
             None => self.cache.drop(key),
         };
-        self.repeat_lookups(key, waiting, run);
+        self.repeat_lookups(key, waiters, run);
     }
 
-    /// Stores a value. A written value replaces the entry; a loaded one fills it.
+    /// Stores a value. A write replaces the entry, whereas a value loaded from the store completes a cache fill.
     fn keep(&mut self, request: &Request, run: &mut dyn Runtime) {
-        let (now, luck) = (run.local_now(), self.draw_uniform(run));
+        let (now, sample) = (run.local_now(), self.draw_uniform(run));
         let (key, value) = (request.key, request.value);
-        let waiting = if request.payload() == Payload::Value(written_by(request.request)) {
-            self.cache.replace(now, key, value, luck)
+        let waiters = if request.payload() == Payload::Value(written_by(request.request)) {
+            self.cache.replace(now, key, value, sample)
         } else {
-            self.cache.keep(now, key, value, luck)
+            self.cache.keep(now, key, value, sample)
         };
-        for task in waiting {
+        for task in waiters {
             run.reply(task, Outcome::Success, value);
         }
     }
@@ -151,13 +160,13 @@ impl CacheDriver {
     /// Buffers a write and schedules its flush.
     fn write_behind(&mut self, request: &Request, delay: Span, run: &mut dyn Runtime) {
         self.keep(request, run);
-        let buffered = BufferedWrite {
+        let write = BufferedWrite {
             request: *request,
             sent: false,
         };
-        let before = self.buffered.insert(request.key, buffered);
+        let previous_write = self.buffered.insert(request.key, write);
         // A flush that is already scheduled will send the new value.
-        if before.is_none_or(|before| before.sent) {
+        if previous_write.is_none_or(|previous| previous.sent) {
             self.wake_after(delay, TimerPurpose::Save(request.key), run);
         }
     }
@@ -181,7 +190,7 @@ impl Driver for CacheDriver {
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         match (request.verb, self.settings.delay) {
-            (Verb::Read, _) => self.recall(task, request.key, run),
+            (Verb::Read, _) => self.handle_lookup(task, request.key, run),
             (Verb::Write | Verb::CompareAndSet | Verb::Event, delay) => {
                 match delay {
                     Some(delay) => self.write_behind(request, delay, run),
@@ -194,9 +203,9 @@ impl Driver for CacheDriver {
         self.report(run);
     }
 
-    fn consult(&mut self, task: TaskId, deed: Deed, request: &Request, run: &mut dyn Runtime) {
-        match deed {
-            Deed::Recall => return self.recall(task, request.key, run),
+    fn consult(&mut self, task: TaskId, action: Deed, request: &Request, run: &mut dyn Runtime) {
+        match action {
+            Deed::Recall => return self.handle_lookup(task, request.key, run),
             Deed::Keep => self.keep(request, run),
             Deed::Drop => self.drop(request, run),
         }
@@ -214,16 +223,16 @@ impl Driver for CacheDriver {
         run: &mut dyn Runtime,
     ) {
         let key = request.key;
-        let Some(buffered) = self.buffered.get_mut(&key) else {
+        let Some(write) = self.buffered.get_mut(&key) else {
             return;
         };
-        if buffered.request.request != request.request {
+        if write.request.request != request.request {
             return;
         }
         if outcome.is_success() {
             self.buffered.remove(&key);
         } else if let Some(delay) = self.settings.delay {
-            buffered.sent = false;
+            write.sent = false;
             self.wake_after(delay, TimerPurpose::Save(key), run);
         }
         self.report(run);
@@ -239,13 +248,13 @@ impl Driver for CacheDriver {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         match self.timers.remove(&key.setting) {
             Some(TimerPurpose::Lease { key, load }) if self.cache.load(key) == Some(load) => {
-                let waiting = self.cache.give_up_load(key);
-                self.repeat_lookups(key, waiting, run);
+                let waiters = self.cache.give_up_load(key);
+                self.repeat_lookups(key, waiters, run);
             }
             Some(TimerPurpose::Save(key)) => {
-                if let Some(buffered) = self.buffered.get_mut(&key) {
-                    buffered.sent = true;
-                    run.start_with(0, &buffered.request, buffered.request.payload());
+                if let Some(write) = self.buffered.get_mut(&key) {
+                    write.sent = true;
+                    run.start_with(0, &write.request, write.request.payload());
                 }
             }
             Some(TimerPurpose::Lease { .. }) | None => {}
@@ -256,9 +265,9 @@ impl Driver for CacheDriver {
 
     /// Empties the cache, and records unsent write-behind writes as lost.
     fn crash(&mut self, run: &mut dyn Runtime) {
-        for (key, buffered) in std::mem::take(&mut self.buffered) {
-            if !buffered.sent {
-                let value = buffered.request.written();
+        for (key, write) in std::mem::take(&mut self.buffered) {
+            if !write.sent {
+                let value = write.request.written();
                 run.observe(Observed::Lost { key, value });
             }
         }

@@ -7,7 +7,7 @@ use crate::node_kinds::{self, contract::Site};
 use crate::scenario::{Kind, defaults};
 
 impl Cache {
-    /// Reports callers other than one service, and the settings that only a cache server has.
+    /// Checks that the cache's only caller is one service, and that it has no settings that apply only to a cache server.
     pub(super) fn check_in_process(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let default: Self = defaults();
         for (field, is_set) in [
@@ -29,25 +29,25 @@ impl Cache {
         match callers[..] {
             [] => {}
             [owner] if matches!(site.scenario.nodes[owner].kind, Kind::Service(_)) => {
-                let why = "an in-process cache is used without a network call";
+                let reason = "an in-process cache is used without a network call";
                 Site::new(site.scenario, owner, node_kinds::of)
-                    .check_no_policies(site.name, why, issues);
+                    .check_no_policies(site.name, reason, issues);
                 let route = format!("{owner}->{}", site.name);
                 if site.scenario.network.links.contains_key(&route) {
                     let path = Path::root().child("network").child("links").child(&route);
                     issues.add(
                         &path,
                         format!(
-                            "expected no link settings, found some for {}; {why}",
+                            "expected no link settings, found some for {}; {reason}",
                             shorten(&route)
                         ),
                     );
                 }
             }
             _ => {
-                let found = listed(callers);
+                let caller_names = listed(callers);
                 let problem = format!(
-                    "expected one service as the caller of an in-process cache, found {found}; give each service its own cache"
+                    "expected one service as the caller of an in-process cache, found {caller_names}; give each service its own cache"
                 );
                 issues.add(&path.child("in_process"), problem);
             }

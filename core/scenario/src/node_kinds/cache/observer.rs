@@ -35,8 +35,8 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         lines: |facts| {
             let course = Course::of(facts.recording);
             let count = |only_hits: bool| {
-                let wanted = look_ups(facts).filter(|(_, hit)| *hit || !only_hits);
-                course.count(wanted.map(|(observation, _)| observation.at))
+                let matching_lookups = all_lookups(facts).filter(|(_, hit)| *hit || !only_hits);
+                course.count(matching_lookups.map(|(observation, _)| observation.at))
             };
             vec![Line::new(
                 "hits",
@@ -61,7 +61,7 @@ fn writes_behind(plan: &Plan) -> bool {
 }
 
 /// Every look-up, and whether it hit.
-fn look_ups<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, bool)> {
+fn all_lookups<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, bool)> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|observation| match observation.what {
         Observed::Lookup { hit } => Some((observation, hit)),
@@ -71,14 +71,15 @@ fn look_ups<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, boo
 
 fn hit_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
-    let measured = look_ups(facts).filter(|(observation, _)| (from..to).contains(&observation.at));
-    let (hits, lookups) = measured.fold((0, 0), |(hits, lookups), (_, hit)| {
+    let measured_lookups =
+        all_lookups(facts).filter(|(observation, _)| (from..to).contains(&observation.at));
+    let (hits, lookups) = measured_lookups.fold((0, 0), |(hits, lookups), (_, hit)| {
         (hits + u64::from(hit), lookups + 1)
     });
     share(hits, lookups)
 }
 
-/// The flushes of write-behind caches that may never reach the store: interrupted by a crash, or failed and not repeated with success.
+/// Counts the write-behind flushes that may never reach the store, because a crash interrupted them or they failed without a successful retry.
 pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
     let shape = &facts.plan.shape;
     let caches = facts.plan.nodes_with::<Settings>();
@@ -86,19 +87,22 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
     let routes = caches
         .flat_map(|(node, _)| &shape.routes_of[shape.processes[node.first as usize].node as usize]);
     let calls = routes.flat_map(|route| facts.calls_of(shape.routes[*route as usize].to.into()));
-    let (mut interrupted, mut failed) = (0, SortedSet::new());
+    let (mut interrupted_count, mut failed_keys) = (0, SortedSet::new());
     for call in calls.filter(|call| call.kind.mutates()) {
         match call.outcome {
-            None => interrupted += usize::from(call.invoked + IN_TRANSIT < facts.recording.end),
+            None => {
+                interrupted_count += usize::from(call.invoked + IN_TRANSIT < facts.recording.end)
+            }
             Some(outcome) if outcome.is_success() => {
-                failed.remove(&(call.store, call.key));
+                failed_keys.remove(&(call.store, call.key));
             }
             Some(_) => {
-                failed.extend((call.invoked < facts.window().1).then_some((call.store, call.key)));
+                failed_keys
+                    .extend((call.invoked < facts.window().1).then_some((call.store, call.key)));
             }
         }
     }
-    interrupted + failed.len()
+    interrupted_count + failed_keys.len()
 }
 
 fn losses(facts: &Facts<'_>) -> Vec<Loss> {

@@ -17,7 +17,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 use crate::scenario::defaults;
 use crate::scenario::extension::NodeKeys;
 
-/// The most keys that workloads can access: the largest `first` plus the largest `keys`.
+/// The maximum number of keys that workloads can access: the upper limit of `first` plus the upper limit of `keys`.
 const MAX_KEYS: u32 = 2_000_000;
 
 /// The resolved settings of a cache.
@@ -28,7 +28,7 @@ pub struct Settings {
     pub delay: Option<Span>,
     /// The keys that the instances start with, see `Cache::warm_keys`.
     pub warm: Arc<[Vec<u32>]>,
-    /// The probability of a hit, if the scenario states it. Entries then never expire, and only supply the values.
+    /// The hit probability, if the scenario fixes it. With a fixed ratio, entries never expire and serve only to supply values.
     pub hit_ratio: Option<f64>,
 }
 
@@ -43,46 +43,52 @@ impl Cache {
     }
 
     fn machine(&self, resolver: &mut Resolver<'_>) -> Settings {
-        let warm = resolver.tables.warm_keys.entry(resolver.node);
+        let warm_entry = resolver.tables.warm_keys.entry(resolver.node);
         let hit_ratio = NodeKeys::of(resolver.scenario, resolver.name)
             .cache
             .hit_ratio;
-        let unlimited = hit_ratio.map(|_| Self {
+        let unlimited_cache = hit_ratio.map(|_| Self {
             capacity: MAX_KEYS,
             ttl: None,
             ..defaults()
         });
-        let effective = unlimited.as_ref().unwrap_or(self);
-        let warm = warm.or_insert_with(|| effective.warm_keys(resolver.site).into());
+        let params = unlimited_cache.as_ref().unwrap_or(self);
+        let warm_keys = warm_entry.or_insert_with(|| params.warm_keys(resolver.site).into());
         Settings {
             cache: CacheSettings {
-                capacity: effective.capacity,
-                ttl: effective.ttl,
-                jitter: effective.jitter.0,
-                coalesce: effective.coalesce,
-                lease: effective.lease,
-                eagerness: effective.eagerness,
+                capacity: params.capacity,
+                ttl: params.ttl,
+                jitter: params.jitter.0,
+                coalesce: params.coalesce,
+                lease: params.lease,
+                eagerness: params.eagerness,
             },
             hit_ratio: hit_ratio.map(|ratio| ratio.0),
             delay: self.writes_behind().then_some(self.delay),
-            warm: Arc::clone(warm),
+            warm: Arc::clone(warm_keys),
         }
     }
 
-    /// The programs for reads and for writes, given the route to the store behind it.
+    /// Builds the read and write programs. `store` is the route to the backing store, if any.
     fn programs(&self, store: Option<u16>) -> (Program, Program) {
         let work = || Op::Work(self.work.sampler());
         let Some(store) = store else {
-            let act = Program::of(vec![work(), Op::Act]);
-            return (act.clone(), act);
+            let program = Program::of(vec![work(), Op::Act]);
+            return (program.clone(), program);
         };
-        let load = || Op::Calls(vec![store]);
-        let (recall, keep) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
+        let call_store = || Op::Calls(vec![store]);
+        let (lookup, fill) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
         // A miss skips the jump and continues at the load.
-        let read = Program::of(vec![work(), recall, Op::Jump(5), load(), keep.clone()]);
+        let read = Program::of(vec![
+            work(),
+            lookup,
+            Op::Jump(5),
+            call_store(),
+            fill.clone(),
+        ]);
         let write = match self.write {
-            WriteMode::Through => vec![work(), load(), keep],
-            WriteMode::Around => vec![work(), load(), Op::Consult(Deed::Drop)],
+            WriteMode::Through => vec![work(), call_store(), fill],
+            WriteMode::Around => vec![work(), call_store(), Op::Consult(Deed::Drop)],
             WriteMode::Behind => vec![work(), Op::Act],
         };
         (read.with_alternative(1, 3), Program::of(write))
@@ -161,8 +167,8 @@ impl NodeKind for Cache {
         let store = self.store.as_deref();
         let store = store.and_then(|store| resolver.shape.route(resolver.node, store));
         let (read, write) = self.programs(store);
-        let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read };
-        let mut handlers = Handlers::each(|verb| by_verb(verb).clone());
+        let program_for = |verb: Verb| if verb.mutates() { &write } else { &read };
+        let mut handlers = Handlers::each(|verb| program_for(verb).clone());
         if self.writes_behind() {
             handlers.background = vec![Program::of(vec![Op::Calls(store.into_iter().collect())])];
         }

@@ -17,30 +17,30 @@ impl Cache {
             return Vec::new();
         }
         let shards = if self.sharded { self.replicas } else { 1 };
-        let mut lists = vec![Vec::new(); shards as usize];
-        let (mut hashing, mut seen) = (LoadBalancer::new(0..shards), SortedSet::new());
-        let mut room = u64::from(shards) * u64::from(self.capacity);
+        let mut keys_by_shard = vec![Vec::new(); shards as usize];
+        let (mut hashing, mut seen_keys) = (LoadBalancer::new(0..shards), SortedSet::new());
+        let mut free_entries = u64::from(shards) * u64::from(self.capacity);
         let ranges = key_ranges(site);
-        let keys = by_popularity(&ranges).filter(|key| seen.insert(*key));
+        let keys = by_popularity(&ranges).filter(|key| seen_keys.insert(*key));
         for key in keys {
-            let list = &mut lists[hashing.spread_by_key(key, &[]) as usize];
-            if list.len() < self.capacity as usize {
-                list.push(key);
-                room -= 1;
+            let shard_keys = &mut keys_by_shard[hashing.spread_by_key(key, &[]) as usize];
+            if shard_keys.len() < self.capacity as usize {
+                shard_keys.push(key);
+                free_entries -= 1;
             }
-            if room == 0 {
+            if free_entries == 0 {
                 break;
             }
         }
-        lists
+        keys_by_shard
     }
 }
 
 /// The key ranges of the workloads that can reach the node, longest first.
 fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
-    let (mut callers, mut next) = (SortedSet::new(), vec![site.name]);
-    while let Some(callee) = next.pop() {
-        next.extend(
+    let (mut callers, mut to_visit) = (SortedSet::new(), vec![site.name]);
+    while let Some(callee) = to_visit.pop() {
+        to_visit.extend(
             site.callers_of(callee)
                 .filter(|caller| callers.insert(*caller)),
         );
@@ -51,20 +51,20 @@ fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
         let mix = workload.mix();
         let types = mix.requests.iter();
         let types = types.filter_map(|name| site.scenario.requests.get(name));
-        let keys = types
+        let key_count = types
             .map(|request_type| mix.keys_of(request_type).0)
             .max()
             .unwrap_or(mix.keys);
-        ranges.push(mix.first..mix.first + keys);
+        ranges.push(mix.first..mix.first + key_count);
     }
     sort::by_key(&mut ranges, |range| Reverse(range.len()));
     ranges
 }
 
-/// The first key of each range, then the second, and so on: a skewed workload favours its first keys.
+/// Yields the first key of each range, then the second key, and so on, because a skewed workload favours its lowest keys.
 fn by_popularity(ranges: &[Range<u32>]) -> impl Iterator<Item = u32> {
-    let longest = ranges.first().map_or(0, |range| range.end - range.start);
-    (0..longest).flat_map(move |rank| {
+    let max_length = ranges.first().map_or(0, |range| range.end - range.start);
+    (0..max_length).flat_map(move |rank| {
         ranges.iter().map_while(move |range| {
             let key = range.start + rank;
             range.contains(&key).then_some(key)

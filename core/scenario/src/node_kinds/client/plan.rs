@@ -84,15 +84,20 @@ impl NodeKind for Client {
 }
 
 /// Reports unknown request types, and a mix whose weights are all zero.
-fn check_types(sent: &[String], site: Site<'_>, path: &Path, issues: &mut Issues) {
+fn check_types(type_names: &[String], site: Site<'_>, path: &Path, issues: &mut Issues) {
     let path = path.child("mix").child("requests");
     let types = &site.scenario.requests;
-    for name in sent.iter().filter(|name| !types.contains_key(*name)) {
+    for name in type_names.iter().filter(|name| !types.contains_key(*name)) {
         let problem = unknown("request type", name, types.keys().map(String::as_str));
         issues.add(&path, problem);
     }
-    let shares = sent.iter().filter_map(|name| types.get(name));
-    if !sent.is_empty() && shares.map(|request_type| request_type.share).sum::<f64>() == 0.0 {
+    let used_types = type_names.iter().filter_map(|name| types.get(name));
+    if !type_names.is_empty()
+        && used_types
+            .map(|request_type| request_type.share)
+            .sum::<f64>()
+            == 0.0
+    {
         issues.add(
             &path,
             "expected at least one request type with a `weight` above 0, found none",
@@ -109,16 +114,18 @@ fn mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, String> {
         });
     }
     let types = &resolver.scenario.requests;
-    let sent = || types.iter().filter(|(name, _)| mix.requests.contains(name));
-    let total_weight: f64 = sent().map(|(_, request_type)| request_type.share).sum();
-    let mut up_to = 0.0;
+    let used_types = || types.iter().filter(|(name, _)| mix.requests.contains(name));
+    let total_weight: f64 = used_types()
+        .map(|(_, request_type)| request_type.share)
+        .sum();
+    let mut cumulative_share = 0.0;
     let mut settings = Vec::new();
-    for (name, request_type) in sent() {
-        up_to += request_type.share / total_weight;
+    for (name, request_type) in used_types() {
+        cumulative_share += request_type.share / total_weight;
         let (keys, skew) = mix.keys_of(request_type);
         settings.push(TypeSettings {
             kind: resolver.kind_of(name),
-            up_to,
+            up_to: cumulative_share,
             verb: verb(request_type.does),
             keys: resolver.keys(keys, skew)?,
         });
@@ -159,8 +166,8 @@ fn load(workload: &Workload) -> Load {
     }
 }
 
-fn verb(deed: Deed) -> Verb {
-    match deed {
+fn verb(operation: Deed) -> Verb {
+    match operation {
         Deed::Read => Verb::Read,
         Deed::Write => Verb::Write,
     }

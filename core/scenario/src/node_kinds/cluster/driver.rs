@@ -56,7 +56,7 @@ pub(super) struct ClusterDriver<D> {
     first: u32,
     /// The incarnation: the number of crashes so far.
     life: u32,
-    /// Steps and messages so far, across restarts.
+    /// The numbers of steps taken and messages sent so far, across restarts.
     steps: u64,
     sent: u32,
 }
@@ -88,8 +88,8 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
                 Output::Send { to, message } => {
                     self.sent += 1;
                     let kind = message.kind();
-                    let letter = run.letters().post(message);
-                    run.send(to, self.sent, kind, letter);
+                    let payload = run.letters().post(message);
+                    run.send(to, self.sent, kind, payload);
                 }
                 Output::Wake { wake, min, max } => {
                     let key = TimerKey {
@@ -108,22 +108,27 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
 
     /// The lowest-numbered member that this process does not consider failed.
     fn leader(&self) -> u32 {
-        let mut before = 0..self.number;
-        let up = before.find(|other| self.detector.opinion(*other) != Opinion::Failed);
-        up.unwrap_or(self.number)
+        let mut lower_members = 0..self.number;
+        let first_live_member =
+            lower_members.find(|member| self.detector.opinion(*member) != Opinion::Failed);
+        first_live_member.unwrap_or(self.number)
     }
 
     fn report(&self, run: &mut dyn Runtime) {
-        let up = (0..self.size).filter(|other| self.detector.opinion(*other) != Opinion::Failed);
+        let live_members =
+            (0..self.size).filter(|member| self.detector.opinion(*member) != Opinion::Failed);
         run.report(&[
-            (ReportName::Members, up.count() as u64),
+            (ReportName::Members, live_members.count() as u64),
             (ReportName::Leader, u64::from(self.leader()) + 1),
         ]);
     }
 
-    fn observe(&self, of: u32, opinion: Opinion, run: &mut dyn Runtime) {
-        let of = self.first + of;
-        run.observe(Observed::Thinks { of, opinion });
+    fn observe(&self, member: u32, opinion: Opinion, run: &mut dyn Runtime) {
+        let process = self.first + member;
+        run.observe(Observed::Thinks {
+            of: process,
+            opinion,
+        });
     }
 }
 

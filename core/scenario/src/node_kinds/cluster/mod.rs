@@ -6,8 +6,8 @@
 //!                       cluster/2, cluster/3 ... <-- heartbeats, or probes and acks --> cluster/1
 //! ```
 //!
-//! Requests fail until a leader's crash is detected. There is no election, so a false positive produces two leaders, and so does a leader's
-//! restart for a moment.
+//! Requests fail until a leader's crash is detected. There is no election, so a false positive produces two leaders. A leader's restart also briefly
+//! produces two leaders.
 
 mod driver;
 mod observer;

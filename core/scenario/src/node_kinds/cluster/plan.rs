@@ -20,7 +20,7 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
 /// The resolved settings of a cluster.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
-    /// Index of its first process.
+    /// The index of the cluster's first process.
     first: u32,
     pub(super) pace: Pace,
     pub(super) by: DetectorSettings,
@@ -49,13 +49,13 @@ impl NodeKind for Cluster {
     }
 
     fn detail(&self, processes: &str) -> String {
-        let by = match &self.detector {
+        let detector_label = match &self.detector {
             Detector::Timeout(detector) => format!("timeout {}", detector.timeout),
             Detector::Phi(detector) => format!("phi {}", detector.phi),
             Detector::Probe(detector) => format!("probes, threshold {}", detector.failures),
             Detector::Swim(_) => "SWIM".to_owned(),
         };
-        format!("{processes}{by}")
+        format!("{processes}{detector_label}")
     }
 
     fn gossips(&self) -> bool {
@@ -92,20 +92,20 @@ impl NodeKind for Cluster {
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
         let nodes = &resolver.shape.topology.nodes;
-        let first = nodes[resolver.node as usize].first;
+        let first_process = nodes[resolver.node as usize].first;
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
-            machine: Some(Arc::new(self.detector_settings(first))),
+            machine: Some(Arc::new(self.detector_settings(first_process))),
             ..NodeSettings::default()
         })
     }
 }
 
 impl Cluster {
-    fn detector_settings(&self, first: u32) -> Settings {
+    fn detector_settings(&self, first_process: u32) -> Settings {
         Settings {
-            first,
+            first: first_process,
             pace: Pace {
                 interval: self.interval,
                 grace: self.grace,

@@ -12,15 +12,15 @@ const MAX_ITEMS: usize = 100;
 pub(super) fn check(database: &Database, path: &Path, issues: &mut Issues) {
     check_replication(database, path, issues);
     check_columns(database, &path.child("values"), issues);
-    let path_of_all = path.child("transactions");
+    let transactions_path = path.child("transactions");
     check_length(
         database.transactions.len(),
         "transactions",
-        &path_of_all,
+        &transactions_path,
         issues,
     );
     for (name, statements) in &database.transactions {
-        let path = path_of_all.child(name);
+        let path = transactions_path.child(name);
         check_length(statements.len(), "statements", &path, issues);
         for (index, statement) in statements.iter().enumerate() {
             check_statement(database, statement, &path.child(&index.to_string()), issues);
@@ -59,11 +59,11 @@ fn check_replication(database: &Database, path: &Path, issues: &mut Issues) {
     }
 }
 
-fn check_length(found: usize, noun: &str, path: &Path, issues: &mut Issues) {
-    if found > MAX_ITEMS {
+fn check_length(count: usize, noun: &str, path: &Path, issues: &mut Issues) {
+    if count > MAX_ITEMS {
         issues.add(
             path,
-            format!("expected at most {MAX_ITEMS} {noun}, found {found}"),
+            format!("expected at most {MAX_ITEMS} {noun}, found {count}"),
         );
     }
 }
@@ -84,17 +84,17 @@ fn check_conditions(
 }
 
 fn check_columns(database: &Database, path: &Path, issues: &mut Issues) {
-    let found = database.values.len();
-    if found > MAX_ITEMS || found == 0 && !database.transactions.is_empty() {
+    let column_count = database.values.len();
+    if column_count > MAX_ITEMS || column_count == 0 && !database.transactions.is_empty() {
         issues.add(
             path,
-            format!("expected 1 to {MAX_ITEMS} columns, found {found}"),
+            format!("expected 1 to {MAX_ITEMS} columns, found {column_count}"),
         );
     }
     for name in database.values.keys() {
         // A column name is valid if it parses as an expression of only that name.
-        let read = Expression::sum(name);
-        if !read.is_ok_and(|read| read.names() == [name.as_str()]) {
+        let parse_result = Expression::sum(name);
+        if !parse_result.is_ok_and(|expression| expression.names() == [name.as_str()]) {
             issues.add(
                 &path.child(name),
                 "expected a column name that starts with a letter and contains only letters, digits and underscores",
@@ -109,9 +109,9 @@ fn check_statement(database: &Database, statement: &Statement, path: &Path, issu
         Statement::Require(condition) => {
             check_expression(database, &condition.0, &path.child("require"), issues);
         }
-        Statement::Write(sets) => {
+        Statement::Write(assignments) => {
             let path = path.child("write");
-            for (name, sum) in sets {
+            for (name, sum) in assignments {
                 let path = path.child(name);
                 check_names(database, std::slice::from_ref(name), &path, issues);
                 check_expression(database, &sum.0, &path, issues);
@@ -142,9 +142,9 @@ fn check_expression(
 ) -> Option<i64> {
     check_names(database, expression.names(), path, issues);
     let columns: Vec<_> = database.values.keys().map(String::as_str).collect();
-    let start: Vec<_> = database.values.values().collect();
+    let initial_values: Vec<_> = database.values.values().collect();
     let formula = Formula::new(expression.clone(), &columns).ok()?;
-    let value = formula.evaluate(|column| i64::from(*start[column as usize]));
+    let value = formula.evaluate(|column| i64::from(*initial_values[column as usize]));
     if value.is_none() {
         let text = shorten(expression.text());
         issues.add(

@@ -56,7 +56,7 @@ impl Database {
             .map(|&(option, _)| option)
     }
 
-    /// Its idempotency keys, which mode `single` may also declare.
+    /// The idempotency key settings, which may be given on the database or in replication mode `single`.
     pub(super) fn idempotency_keys(&self) -> Option<&Idempotency> {
         match &self.replication {
             Replication::Single(single) if self.idempotency.is_none() => {
@@ -73,7 +73,7 @@ impl Database {
     ) -> impl Iterator<Item = &str> {
         let statements = self.transactions.get(transaction).into_iter().flatten();
         let writes = statements.filter_map(|statement| match statement {
-            Statement::Write(sets) => Some(sets.keys()),
+            Statement::Write(assignments) => Some(assignments.keys()),
             _ => None,
         });
         writes.flatten().map(String::as_str)
@@ -119,7 +119,7 @@ impl NodeKind for Database {
         traits
     }
 
-    /// An unreplicated database that only runs transactions is judged by its isolation verdicts, not as a key-value store.
+    /// An unreplicated database that only runs transactions gets isolation checks instead of key-value store checks.
     fn traits_in(&self, site: Site<'_>) -> Traits {
         let has_plain_callers = || {
             let mut callers = site

@@ -25,9 +25,9 @@ use crate::stores::{Durability, Idempotency};
 /// The resolved settings of a database.
 #[derive(Clone, Debug)]
 pub(super) struct Settings {
-    /// Index of its node.
+    /// The index of the database's node.
     pub(super) node: u16,
-    /// Processes that hold data.
+    /// The number of processes that store data.
     pub(super) replicas: u32,
     pub(super) storage: Storage,
     pub(super) isolation: Isolation,
@@ -42,15 +42,15 @@ pub(super) struct Settings {
     pub(super) rules: Vec<Formula>,
     /// Conditions that rows should meet at the end.
     pub(super) at_rest: Vec<Formula>,
-    /// True if transactions under outdated locks are aborted.
+    /// True if transactions with a stale fencing token are aborted.
     pub(super) fencing: bool,
-    /// Set if the driver spends these times; otherwise the node's handlers do.
+    /// The service times of plain requests, if the driver simulates them. Otherwise the node's handlers do.
     pub(super) plain_times: Option<PlainTimes>,
     pub(super) idempotency: Option<Idempotency>,
     pub(super) outbox: Option<OutboxSettings>,
-    /// True if observers compare its rows with published events.
+    /// True if observers compare the database's rows with published events.
     pub(super) observes_rows: bool,
-    /// The orchestrators that call it, by route.
+    /// The orchestrators that call the database, by route.
     pub(super) coordinators: Coordinators,
 }
 
@@ -76,7 +76,7 @@ pub(super) struct PlainTimes {
 pub(super) struct OutboxSettings {
     topic: RequestKind,
     pub(super) poll: Span,
-    /// Events between two checkpoints, with change data capture.
+    /// The number of events between checkpoints, if the outbox uses change data capture (CDC).
     pub(super) checkpoint: Option<u32>,
 }
 
@@ -126,7 +126,7 @@ impl Settings {
         observes_rows: bool,
     ) -> Self {
         let columns: Vec<_> = node.values.keys().map(String::as_str).collect();
-        let planned = |statement: &params::Statement| {
+        let timed_statement = |statement: &params::Statement| {
             let time = match statement {
                 params::Statement::Work(think_time) => &think_time.work,
                 params::Statement::Read(_)
@@ -170,7 +170,7 @@ impl Settings {
             start: node.values.values().copied().map(i64::from).collect(),
             rows: node.rows,
             transactions: transactions
-                .map(|statements| statements.iter().filter_map(planned).collect())
+                .map(|statements| statements.iter().filter_map(timed_statement).collect())
                 .collect(),
             rules: formulas(&node.rules),
             at_rest: formulas(&node.at_rest),
@@ -195,42 +195,45 @@ fn formula(expression: &Expression, columns: &[&str]) -> Option<Formula> {
 }
 
 fn resolve(statement: &params::Statement, columns: &[&str]) -> Option<Statement> {
-    let place = |name: &String| {
+    let column_index = |name: &String| {
         let index = columns.iter().position(|column| column == name);
         index.map(|index| index as u32)
     };
     Some(match statement {
-        params::Statement::Read(names) => Statement::Read(names.iter().filter_map(place).collect()),
+        params::Statement::Read(names) => {
+            Statement::Read(names.iter().filter_map(column_index).collect())
+        }
         params::Statement::Require(condition) => {
             Statement::Require(formula(&condition.0, columns)?)
         }
-        params::Statement::Write(sets) => {
-            let sets = sets.iter();
-            let sets = sets.map(|(name, sum)| Some((place(name)?, formula(&sum.0, columns)?)));
-            Statement::Write(sets.collect::<Option<_>>()?)
+        params::Statement::Write(assignments) => {
+            let assignments = assignments.iter();
+            let assignments = assignments
+                .map(|(name, sum)| Some((column_index(name)?, formula(&sum.0, columns)?)));
+            Statement::Write(assignments.collect::<Option<_>>()?)
         }
         params::Statement::Work(_) => Statement::Work,
     })
 }
 
 impl Settings {
-    /// The initial row after the writes of these transactions, and the columns that they write.
+    /// Applies the writes of `transactions` to the initial row. Returns the resulting row and the written columns.
     pub(super) fn dry_run(&self, transactions: &[u32]) -> (Vec<i64>, SortedSet<usize>) {
-        let (mut row, mut written) = (self.start.clone(), SortedSet::new());
+        let (mut row, mut written_columns) = (self.start.clone(), SortedSet::new());
         let indices = transactions.iter();
         let procedures = indices.filter_map(|index| self.transactions.get(*index as usize));
-        for planned in procedures.flatten() {
-            let Statement::Write(assignments) = &planned.statement else {
+        for step in procedures.flatten() {
+            let Statement::Write(assignments) = &step.statement else {
                 continue;
             };
-            let before = row.clone();
+            let old_row = row.clone();
             for (column, formula) in assignments {
-                let value = formula.evaluate(|column| before[column as usize]);
+                let value = formula.evaluate(|column| old_row[column as usize]);
                 row[*column as usize] = value.unwrap_or(i64::MAX);
-                written.insert(*column as usize);
+                written_columns.insert(*column as usize);
             }
         }
-        (row, written)
+        (row, written_columns)
     }
 }
 
@@ -241,26 +244,32 @@ impl MachineSettings for Settings {
 
     /// One event per statement, plus the fsync or replication. Observed rows add an outbox poll and an fsync.
     fn expected_events(&self) -> f64 {
-        let longest = self.transactions.iter().map(Vec::len).max();
-        let log = self
+        let max_statements = self.transactions.iter().map(Vec::len).max();
+        let log_events = self
             .embedded()
             .map_or(1.0, MachineSettings::expected_events);
-        longest.unwrap_or_default() as f64 + log + if self.observes_rows { log + 1.0 } else { 0.0 }
+        max_statements.unwrap_or_default() as f64
+            + log_events
+            + if self.observes_rows {
+                log_events + 1.0
+            } else {
+                0.0
+            }
     }
 
     fn decode_write(&self, value: u32) -> Payload {
-        let order = Order::of(value);
-        if (order.transaction as usize) < self.transactions.len() {
-            Payload::Transaction(order)
+        let command = Order::of(value);
+        if (command.transaction as usize) < self.transactions.len() {
+            Payload::Transaction(command)
         } else {
             Payload::Value(value)
         }
     }
 
     fn column_changes(&self, transaction: u32) -> Vec<(u32, i64)> {
-        let (row, written) = self.dry_run(&[transaction]);
+        let (row, written_columns) = self.dry_run(&[transaction]);
         let change = |column: usize| (column as u32, row[column].wrapping_sub(self.start[column]));
-        written.into_iter().map(change).collect()
+        written_columns.into_iter().map(change).collect()
     }
 
     fn fences(&self) -> bool {
@@ -268,14 +277,14 @@ impl MachineSettings for Settings {
     }
 
     fn changes_data(&self, write: &Request) -> bool {
-        let Payload::Transaction(order) = write.payload() else {
+        let Payload::Transaction(command) = write.payload() else {
             return true;
         };
-        let statements = self.transactions.get(order.transaction as usize);
+        let statements = self.transactions.get(command.transaction as usize);
         statements.is_some_and(|statements| {
             statements
                 .iter()
-                .any(|planned| matches!(planned.statement, Statement::Write(_)))
+                .any(|step| matches!(step.statement, Statement::Write(_)))
         })
     }
 

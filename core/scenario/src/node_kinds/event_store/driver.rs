@@ -20,7 +20,7 @@ const MAX_AMOUNT: u32 = 100;
 /// A projection's poll request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PollRequest {
-    /// The conversation between the projection and its event store.
+    /// The trace ID that the projection and its event store use for polls.
     pub(super) conversation: u64,
     /// The projection's offset in the log.
     pub(super) after: u32,
@@ -42,13 +42,13 @@ pub(super) struct Batch {
 pub(super) struct EventStoreDriver {
     settings: Settings,
     machine: EventStore,
-    disk: Disk<EntityEvent, Waiting>,
+    disk: Disk<EntityEvent, DiskWaiter>,
     stage: Stage,
-    /// The generation of its timer.
+    /// The generation of the current timer. Older timers are ignored.
     timer_generation: u32,
     /// The current code version.
     code: u32,
-    /// The balance of each entity as it was observed last.
+    /// The last balance reported to observers for each entity.
     observed: SortedMap<u32, i32>,
 }
 
@@ -64,7 +64,7 @@ enum Stage {
 
 /// An entry that waits for the disk.
 #[derive(Clone, Copy)]
-enum Waiting {
+enum DiskWaiter {
     /// An event and the task that waits for it.
     Event(TaskId, EntityEvent),
     /// A response that depends on events which may not be durable yet.
@@ -102,22 +102,28 @@ impl EventStoreDriver {
             Appended::New => {
                 self.disk.append(event);
                 // The event was just appended, so it always waits for the next fsync.
-                self.disk.wait(Waiting::Event(task, event));
+                self.disk.wait(DiskWaiter::Event(task, event));
                 self.sync(run);
             }
-            Appended::Known => self.answer(task, request.key, Outcome::Success, run),
-            Appended::Refused => self.answer(task, request.key, Outcome::Conflict, run),
+            Appended::Known => self.reply_when_durable(task, request.key, Outcome::Success, run),
+            Appended::Refused => self.reply_when_durable(task, request.key, Outcome::Conflict, run),
         }
     }
 
     /// Responds once the entity's events are durable, so that a crash cannot invalidate the response.
-    fn answer(&mut self, task: TaskId, entity: u32, outcome: Outcome, run: &mut dyn Runtime) {
-        let now = if self.machine.is_ahead(entity) {
-            self.disk.wait(Waiting::Answer(task, outcome))
+    fn reply_when_durable(
+        &mut self,
+        task: TaskId,
+        entity: u32,
+        outcome: Outcome,
+        run: &mut dyn Runtime,
+    ) {
+        let ready_reply = if self.machine.is_ahead(entity) {
+            self.disk.wait(DiskWaiter::Answer(task, outcome))
         } else {
-            Some(Waiting::Answer(task, outcome))
+            Some(DiskWaiter::Answer(task, outcome))
         };
-        if now.is_some() {
+        if ready_reply.is_some() {
             run.reply(task, outcome, 0);
         }
     }
@@ -130,17 +136,17 @@ impl EventStoreDriver {
     }
 
     /// How often an event is applied: twice if the injected bug affects it.
-    fn times(&self, event: &EntityEvent, run: &dyn Runtime) -> i32 {
+    fn apply_count(&self, event: &EntityEvent, run: &dyn Runtime) -> i32 {
         let key = DrawKey::ordinal(u64::from(event.id));
         let draw = run.lasting_draw(Purpose::Error, key);
-        let is_twice = draw.chance(self.settings.bug);
-        if is_twice { 2 } else { 1 }
+        let hits_bug = draw.chance(self.settings.bug);
+        if hits_bug { 2 } else { 1 }
     }
 
     /// Applies an event that has become durable.
     fn apply(&mut self, event: EntityEvent, run: &mut dyn Runtime) {
-        let times = self.times(&event, run);
-        let balance = self.machine.apply(event, times).balance;
+        let count = self.apply_count(&event, run);
+        let balance = self.machine.apply(event, count).balance;
         let EntityEvent { entity, id, amount } = event;
         self.observed.insert(entity, balance);
         run.observe(Observed::Source(SourceChange::Appended {
@@ -153,8 +159,8 @@ impl EventStoreDriver {
 
     /// Starts a snapshot if one is due. It blocks other disk writes.
     fn begin_snapshot(&mut self, run: &mut dyn Runtime) {
-        let since = self.to_replay();
-        let is_due = |after: u32| since >= u64::from(after);
+        let new_events = self.replay_backlog();
+        let is_due = |interval: u32| new_events >= u64::from(interval);
         if self.stage == Stage::Open && self.settings.snapshots.is_some_and(is_due) {
             let entities = self.machine.begin_snapshot();
             self.enter(
@@ -169,8 +175,14 @@ impl EventStoreDriver {
     fn enter(&mut self, stage: Stage, duration: Span, run: &mut dyn Runtime) {
         self.stage = stage;
         self.timer_generation += 1;
-        let setting = self.timer_generation;
-        run.wake_after(duration, TimerKey { timer: 0, setting });
+        let generation = self.timer_generation;
+        run.wake_after(
+            duration,
+            TimerKey {
+                timer: 0,
+                setting: generation,
+            },
+        );
     }
 
     /// Observes the balances that a restart has changed.
@@ -184,8 +196,8 @@ impl EventStoreDriver {
         }
     }
 
-    /// Events that a restart would have to replay.
-    fn to_replay(&self) -> u64 {
+    /// The number of events that a restart would have to replay.
+    fn replay_backlog(&self) -> u64 {
         (self.disk.durable().len() - self.machine.saved()) as u64
     }
 
@@ -193,24 +205,33 @@ impl EventStoreDriver {
         run.report(&[
             (ReportName::Keys, self.machine.entities().len() as u64),
             (ReportName::LogLength, self.disk.records()),
-            (ReportName::ToReplay, self.to_replay()),
+            (ReportName::ToReplay, self.replay_backlog()),
         ]);
     }
 }
 
 impl Driver for EventStoreDriver {
-    /// Loads the last snapshot and replays the later events, which takes time for each.
+    /// Loads the last snapshot and replays the later events. Each loaded entity and replayed event adds to the recovery time.
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         if !self.settings.trusts_any {
             self.machine.distrust(self.code);
         }
         let (mut machine, log) = (std::mem::take(&mut self.machine), self.disk.durable());
-        let (read, replayed) = machine.recover(log, |event| self.times(event, &*run));
+        let (loaded_entities, replayed_events) =
+            machine.recover(log, |event| self.apply_count(event, &*run));
         self.machine = machine;
         if incarnation > 0 {
-            let took = self.settings.save * read as u64 + self.settings.replay * replayed as u64;
-            let events = replayed as u32;
-            self.enter(Stage::Replaying { events, took }, took, run);
+            let duration = self.settings.save * loaded_entities as u64
+                + self.settings.replay * replayed_events as u64;
+            let events = replayed_events as u32;
+            self.enter(
+                Stage::Replaying {
+                    events,
+                    took: duration,
+                },
+                duration,
+                run,
+            );
         }
         self.report(run);
     }
@@ -246,10 +267,10 @@ impl Driver for EventStoreDriver {
             return;
         };
         let log = self.disk.durable();
-        let rest = log.get(poll_request.after as usize..).unwrap_or_default();
+        let unread_events = log.get(poll_request.after as usize..).unwrap_or_default();
         let batch = Batch {
             after: poll_request.after,
-            events: rest[..rest.len().min(poll_request.most as usize)].to_vec(),
+            events: unread_events[..unread_events.len().min(poll_request.most as usize)].to_vec(),
             all: log.len() as u32,
         };
         let address = Way {
@@ -257,12 +278,12 @@ impl Driver for EventStoreDriver {
             back: true,
             caller: from,
         };
-        let letter = run.letters().post(batch);
+        let response = run.letters().post(batch);
         run.converse(
             poll_request.conversation,
             address,
             MessageKind::Entries,
-            letter,
+            response,
         );
     }
 
@@ -290,13 +311,13 @@ impl Driver for EventStoreDriver {
 
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
-        while let Some(ready) = self.disk.next_ready() {
-            match ready {
-                Waiting::Event(task, event) => {
+        while let Some(waiter) = self.disk.next_ready() {
+            match waiter {
+                DiskWaiter::Event(task, event) => {
                     self.apply(event, run);
                     run.reply(task, Outcome::Success, 0);
                 }
-                Waiting::Answer(task, outcome) => run.reply(task, outcome, 0),
+                DiskWaiter::Answer(task, outcome) => run.reply(task, outcome, 0),
             }
         }
         self.begin_snapshot(run);

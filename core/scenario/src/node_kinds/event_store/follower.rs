@@ -18,9 +18,9 @@ pub(super) struct ProjectionDriver {
     /// The replica number.
     number: u32,
     reader: LogReader,
-    /// The newest event of each entity that it has seen.
+    /// The newest applied event of each entity.
     newest: SortedMap<u32, u32>,
-    /// All events that it has seen.
+    /// The IDs of all applied events.
     seen: SortedSet<u32>,
     /// The batch that is being applied.
     batch: Vec<EntityEvent>,
@@ -28,16 +28,16 @@ pub(super) struct ProjectionDriver {
     readiness: Readiness,
     /// The start of the rebuild in progress, if any.
     since: Option<Instant>,
-    /// Reads that wait for an event, by its number.
+    /// The reads that are waiting for an event, keyed by event ID.
     waiting: SortedMap<u32, Vec<(TaskId, u32)>>,
     /// True while a poll is in flight.
     is_polling: bool,
     has_slept: bool,
-    /// The generation of its timer.
+    /// The generation of the current timer. Older timers are ignored.
     timer_generation: u32,
 }
 
-/// The state of a projection at one moment, on its disk.
+/// A copy of a projection's state that is saved on disk.
 #[derive(Clone, Default)]
 struct Checkpoint {
     position: u32,
@@ -76,19 +76,19 @@ impl ProjectionDriver {
 
     /// The trace id of the polls, which belong to no client request.
     fn conversation(&self) -> u64 {
-        let name = u64::from(self.settings.node) << 16 | u64::from(self.number);
-        name << 32 | u64::from(NO_REQUEST)
+        let process_id = u64::from(self.settings.node) << 16 | u64::from(self.number);
+        process_id << 32 | u64::from(NO_REQUEST)
     }
 
     /// Passes an input to the log reader and executes its output. `events` is the batch just received.
     fn step(&mut self, input: ReaderInput, events: Vec<EntityEvent>, run: &mut dyn Runtime) {
         match self.reader.step(input) {
             None => {}
-            Some(ReaderOutput::Ask(after)) => self.send_poll(after, run),
+            Some(ReaderOutput::Ask(offset)) => self.send_poll(offset, run),
             Some(ReaderOutput::Work) => {
                 self.batch = events;
-                let span = self.apply_time(run);
-                self.wake_after(span, run);
+                let duration = self.apply_time(run);
+                self.wake_after(duration, run);
             }
             Some(ReaderOutput::Sleep) => self.sleep(run),
         }
@@ -125,27 +125,27 @@ impl ProjectionDriver {
             // Report the lower offset now, because no further event may arrive.
             run.observe(Observed::Source(SourceChange::Shown { events: position }));
         }
-        let since = *self.since.get_or_insert(run.now());
+        let started_at = *self.since.get_or_insert(run.now());
         if matches!(self.readiness, Readiness::CatchingUp(all) if position >= all) {
             self.readiness = Readiness::Ready;
             self.since = None;
-            let took = run.now() - since;
+            let duration = run.now() - started_at;
             run.observe(Observed::Source(SourceChange::Rebuilt {
-                took: took.into(),
+                took: duration.into(),
             }));
         }
     }
 
-    /// Polls the event store, and starts the timeout for another poll.
-    fn send_poll(&mut self, after: u32, run: &mut dyn Runtime) {
+    /// Polls the event store, and starts a timer to poll again if no response arrives.
+    fn send_poll(&mut self, offset: u32, run: &mut dyn Runtime) {
         self.end_poll(Outcome::Timeout, run);
         self.is_polling = true;
         run.attempt(self.settings.route, true);
         let conversation = self.conversation();
         run.begin_own_conversation(conversation);
-        let letter = run.letters().post(PollRequest {
+        let payload = run.letters().post(PollRequest {
             conversation,
-            after,
+            after: offset,
             most: self.settings.batch,
         });
         let address = Way {
@@ -153,7 +153,7 @@ impl ProjectionDriver {
             back: false,
             caller: self.number,
         };
-        run.converse(conversation, address, MessageKind::Digest, letter);
+        run.converse(conversation, address, MessageKind::Digest, payload);
         self.wake_after(self.settings.timeout, run);
     }
 
@@ -164,10 +164,16 @@ impl ProjectionDriver {
     }
 
     /// Sets the only timer. The poll interval, batch processing and the poll timeout never overlap.
-    fn wake_after(&mut self, span: Span, run: &mut dyn Runtime) {
+    fn wake_after(&mut self, delay: Span, run: &mut dyn Runtime) {
         self.timer_generation += 1;
-        let setting = self.timer_generation;
-        run.wake_after(span, TimerKey { timer: 0, setting });
+        let generation = self.timer_generation;
+        run.wake_after(
+            delay,
+            TimerKey {
+                timer: 0,
+                setting: generation,
+            },
+        );
     }
 
     fn apply_time(&self, run: &dyn Runtime) -> Span {
@@ -198,15 +204,15 @@ impl ProjectionDriver {
     }
 
     fn serve_read(&self, task: TaskId, key: u32, run: &mut dyn Runtime) {
-        let newest = self.newest.get(&key).copied();
-        run.reply(task, Outcome::Success, newest.unwrap_or(0));
+        let newest_event = self.newest.get(&key).copied();
+        run.reply(task, Outcome::Success, newest_event.unwrap_or(0));
     }
 
     /// Resets the state to the checkpoint, or to the start of the log if there is none.
     fn reset_to_checkpoint(&mut self) {
-        let saved = self.checkpoint.clone().unwrap_or_default();
-        self.reader = LogReader::at(saved.position);
-        (self.newest, self.seen) = (saved.newest, saved.seen);
+        let checkpoint = self.checkpoint.clone().unwrap_or_default();
+        self.reader = LogReader::at(checkpoint.position);
+        (self.newest, self.seen) = (checkpoint.newest, checkpoint.seen);
         self.batch.clear();
         self.readiness = Readiness::Starting;
         self.since = None;
@@ -232,8 +238,8 @@ impl Driver for ProjectionDriver {
         } else if let Token::Write(value) = request.payload().session()
             && !self.seen.contains(&value)
         {
-            let waiting = self.waiting.entry(value).or_default();
-            waiting.push((task, request.key));
+            let waiters = self.waiting.entry(value).or_default();
+            waiters.push((task, request.key));
             run.park(task);
         } else {
             self.serve_read(task, request.key, run);
@@ -294,11 +300,11 @@ impl Driver for ProjectionDriver {
     }
 
     fn records(&self) -> u64 {
-        let saved = self.checkpoint.as_ref();
-        let saved = saved.map_or(0, |checkpoint| {
+        let saved_state = self.checkpoint.as_ref();
+        let checkpoint_records = saved_state.map_or(0, |checkpoint| {
             checkpoint.newest.len() + checkpoint.seen.len()
         });
-        (self.newest.len() + self.seen.len() + saved) as u64
+        (self.newest.len() + self.seen.len() + checkpoint_records) as u64
     }
 
     fn stored_events(&self) -> Vec<(u16, u32)> {

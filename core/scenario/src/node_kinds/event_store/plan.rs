@@ -19,7 +19,7 @@ use crate::scenario::Kind;
 /// The resolved settings of an event store.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
-    /// Events between snapshots; `None` is no snapshot.
+    /// The number of events between snapshots, or `None` if snapshots are disabled.
     pub(super) snapshots: Option<u32>,
     /// Time to write or to read one entity of a snapshot.
     pub(super) save: Span,
@@ -34,17 +34,17 @@ pub(super) struct Settings {
 /// The resolved settings of a projection.
 #[derive(Clone, Debug)]
 pub(super) struct ProjectionSettings {
-    /// Index of its node.
+    /// The index of the projection's node.
     pub(super) node: u16,
-    /// The route to its event store.
+    /// The route to the event store.
     pub(super) route: u16,
     pub(super) poll: Span,
     pub(super) batch: u32,
     pub(super) timeout: Span,
     pub(super) apply: Sampler,
-    /// True if its state is only in memory.
+    /// True if the projection keeps its state only in memory.
     pub(super) is_volatile: bool,
-    /// The time at which it saves its checkpoint.
+    /// The time at which the projection saves its checkpoint.
     pub(super) checkpoint: Option<Instant>,
 }
 
@@ -164,8 +164,8 @@ impl NodeKind for Projection {
             let problem = unknown("event store", &self.follows, stores);
             issues.add(&path.child("follows"), problem);
         }
-        let why = "a projection polls with its own `timeout`";
-        site.check_no_policies(&self.follows, why, issues);
+        let reason = "a projection polls with its own `timeout`";
+        site.check_no_policies(&self.follows, reason, issues);
     }
 
     fn writes_to(&self, _: Site<'_>, _: &str) -> bool {
@@ -185,7 +185,7 @@ impl NodeKind for Projection {
                 timeout: self.timeout,
                 apply: self.apply.sampler(),
                 is_volatile: self.keeps == Keeps::Memory,
-                checkpoint: self.checkpoint.map(|since| Instant(since.0)),
+                checkpoint: self.checkpoint.map(|offset| Instant(offset.0)),
             })),
             ..NodeSettings::default()
         })

@@ -20,7 +20,7 @@ pub(super) struct LedgerDriver {
     settings: Arc<Settings>,
     ledger: Ledger,
     relay: Relay,
-    disk: Disk<Record, Waiting>,
+    disk: Disk<Record, PendingReply>,
     /// Number of outgoing events so far, across restarts.
     told: u32,
 }
@@ -32,7 +32,7 @@ enum Record {
     Consumed {
         request: Request,
         willing: bool,
-        /// The settings at that time, so that a replay gives the same result after a rule change.
+        /// The settings when the event was consumed, so that a replay gives the same result after a rule change.
         settings: Arc<Settings>,
         told: Vec<(u32, Outgoing)>,
     },
@@ -41,7 +41,7 @@ enum Record {
 }
 
 /// A response and its effects, which wait for the fsync.
-struct Waiting {
+struct PendingReply {
     task: TaskId,
     request: Request,
     changes: Vec<Change>,
@@ -60,10 +60,10 @@ impl LedgerDriver {
     }
 
     /// Passes an event to the state machine and returns the changes.
-    fn hear(
+    fn consume_event(
         &mut self,
         request: &Request,
-        willing: bool,
+        accepts_order: bool,
         settings: &Settings,
         run: &mut dyn Runtime,
     ) -> Vec<Change> {
@@ -71,24 +71,24 @@ impl LedgerDriver {
             return Vec::new();
         };
         let mut topics = settings.topics.iter();
-        let Some(meaning) = topics.position(|topic| *topic == event.topic()) else {
+        let Some(event_type) = topics.position(|topic| *topic == event.topic()) else {
             return Vec::new();
         };
-        let number = run
+        let sequence_number = run
             .sequences()
             .number(settings.node, request.request, event.0);
-        let event = (meaning as Meaning, number);
+        let event = (event_type as Meaning, sequence_number);
         let (rule, transitions) = (settings.rule, &settings.transitions);
         self.ledger
-            .hear(request.request, event, willing, rule, transitions)
+            .hear(request.request, event, accepts_order, rule, transitions)
     }
 
     /// The outgoing events for these changes.
     fn outgoing_events(&mut self, request: &Request, changes: &[Change]) -> Vec<(u32, Outgoing)> {
-        let published = &self.settings.told;
-        let program = |change: &Change| published.iter().position(|kind| kind == change);
+        let published_changes = &self.settings.told;
+        let program = |change: &Change| published_changes.iter().position(|kind| kind == change);
         let programs: Vec<_> = changes.iter().filter_map(program).collect();
-        let outgoing = |program: usize| {
+        let to_outgoing = |program: usize| {
             self.told += 1;
             let event = Outgoing {
                 program: program as u16,
@@ -96,10 +96,10 @@ impl LedgerDriver {
             };
             (self.told, event)
         };
-        programs.into_iter().map(outgoing).collect()
+        programs.into_iter().map(to_outgoing).collect()
     }
 
-    fn forget(&mut self, event: Option<u32>, run: &mut dyn Runtime) {
+    fn mark_relayed(&mut self, event: Option<u32>, run: &mut dyn Runtime) {
         if let Some(event) = event {
             self.disk.append(Record::Relayed(event));
             begin_sync(&mut self.disk, run);
@@ -109,16 +109,16 @@ impl LedgerDriver {
 
     /// The durable outgoing events that the disk does not mark as relayed.
     fn outbox(&self) -> SortedMap<u32, Outgoing> {
-        let mut waiting = SortedMap::new();
+        let mut unpublished_events = SortedMap::new();
         for record in self.disk.durable() {
             match record {
-                Record::Consumed { told, .. } => waiting.extend(told.iter().copied()),
+                Record::Consumed { told, .. } => unpublished_events.extend(told.iter().copied()),
                 Record::Relayed(event) => {
-                    waiting.remove(event);
+                    unpublished_events.remove(event);
                 }
             }
         }
-        waiting
+        unpublished_events
     }
 
     fn report(&self, run: &mut dyn Runtime) {
@@ -143,7 +143,7 @@ impl Driver for LedgerDriver {
                 ..
             } = record
             {
-                self.hear(&request, willing, &settings, run);
+                self.consume_event(&request, willing, &settings, run);
             }
         }
         for (number, event) in self.outbox() {
@@ -163,18 +163,18 @@ impl Driver for LedgerDriver {
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         let key = DrawKey::ordinal(u64::from(request.request));
-        let willing = !run.draw(Purpose::Refusal, key).chance(self.settings.refuse);
+        let accepts_order = !run.draw(Purpose::Refusal, key).chance(self.settings.refuse);
         let settings = Arc::clone(&self.settings);
-        let changes = self.hear(request, willing, &settings, run);
+        let changes = self.consume_event(request, accepts_order, &settings, run);
         let outgoing = self.outgoing_events(request, &changes);
         self.disk.append(Record::Consumed {
             request: *request,
-            willing,
+            willing: accepts_order,
             settings,
             told: outgoing.clone(),
         });
         // The record was just appended, so it always waits for the next fsync.
-        self.disk.wait(Waiting {
+        self.disk.wait(PendingReply {
             task,
             request: *request,
             changes,
@@ -193,10 +193,10 @@ impl Driver for LedgerDriver {
         _: u32,
         run: &mut dyn Runtime,
     ) {
-        let published = self
+        let published_event = self
             .relay
             .attempt_ended(request, outcome, self.settings.poll, run);
-        self.forget(published, run);
+        self.mark_relayed(published_event, run);
     }
 
     fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
@@ -207,15 +207,15 @@ impl Driver for LedgerDriver {
 
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
-        while let Some(ready) = self.disk.next_ready() {
-            for change in ready.changes {
-                let order = ready.request.request;
+        while let Some(reply) = self.disk.next_ready() {
+            for change in reply.changes {
+                let order = reply.request.request;
                 run.observe(Observed::Order { order, change });
             }
-            for (number, event) in ready.told {
+            for (number, event) in reply.told {
                 self.relay.add(number, event, self.settings.poll, run);
             }
-            run.reply(ready.task, Outcome::Success, 0);
+            run.reply(reply.task, Outcome::Success, 0);
         }
         begin_sync(&mut self.disk, run);
     }

@@ -147,11 +147,12 @@ impl Order {
     }
 }
 
-/// The orders before the cool-down, by request, and the number left out because they are half done with events still pending.
+/// The orders placed before the cool-down, keyed by request. The second field counts the inconsistent orders that are omitted because they still have
+/// pending events.
 struct Orders(SortedMap<u32, Order>, usize);
 
 impl Orders {
-    /// Metrics leave out the warm-up; verdicts do not.
+    /// The orders placed after the warm-up. Metrics use only these orders, whereas verdicts use all orders.
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = (&u32, &Order)> {
         let (operations, (from, _)) = (&facts.recording.operations, facts.window());
         self.0
@@ -172,12 +173,12 @@ impl Derived for Orders {
             };
             let index = ledgers
                 .iter()
-                .position(|first| *first == observation.process);
+                .position(|process| *process == observation.process);
             let Some(index) = index.filter(|_| is_checked(order)) else {
                 continue;
             };
-            let fresh = || Order(vec![OrderState::default(); ledgers.len()]);
-            let order_state = &mut orders.entry(order).or_insert_with(fresh).0[index];
+            let new_order = || Order(vec![OrderState::default(); ledgers.len()]);
+            let order_state = &mut orders.entry(order).or_insert_with(new_order).0[index];
             order_state.apply(change, observation.at);
         }
         // Ignore orders that changed state without a reservation, a release or a rejection.
@@ -189,15 +190,15 @@ impl Derived for Orders {
         });
         let (is_pending, total) = (is_pending(facts), orders.len());
         orders.retain(|number, order| order.is_consistent() || !is_pending(*number));
-        let pending = total - orders.len();
-        Self(orders, pending)
+        let pending_count = total - orders.len();
+        Self(orders, pending_count)
     }
 }
 
 fn count(facts: &Facts<'_>, predicate: impl Fn(&Order) -> bool) -> f64 {
     let orders = facts.get::<Orders>();
-    let matching = orders.measured(facts).filter(|(_, order)| predicate(order));
-    matching.count() as f64
+    let matching_orders = orders.measured(facts).filter(|(_, order)| predicate(order));
+    matching_orders.count() as f64
 }
 
 pub(crate) fn inconsistent_orders(facts: &Facts<'_>) -> Vec<Part> {
@@ -226,24 +227,25 @@ pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
         .collect()
 }
 
-fn parts(facts: &Facts<'_>, is_harmed: fn(&Order) -> bool) -> Vec<Part> {
-    let (orders, misdelivered) = (facts.get::<Orders>(), misdeliveries(facts));
+fn parts(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
+    let (orders, delivery_problems) = (facts.get::<Orders>(), misdeliveries(facts));
     let part = |(number, order): (&u32, &Order)| {
         let order_states = || ledgers(facts.plan).zip(&order.0);
-        let (ledger, last) = order_states().max_by_key(|(_, order_state)| order_state.at)?;
-        let repeated = order_states()
+        let (ledger, latest_state) =
+            order_states().max_by_key(|(_, order_state)| order_state.at)?;
+        let duplicate_cause = order_states()
             .find(|(_, order_state)| order_state.was_taken_twice)
             .map(|(ledger, _)| Mechanism::AppliedTwice.at(ledger.first));
-        let cause = misdelivered.get(number).copied().or(repeated);
+        let cause = delivery_problems.get(number).copied().or(duplicate_cause);
         Some(
             cause
                 .unwrap_or(Mechanism::Unknown.at(ledger.first))
-                .hits(*number, last.at),
+                .hits(*number, latest_state.at),
         )
     };
     orders
         .measured(facts)
-        .filter(|(_, order)| is_harmed(order))
+        .filter(|(_, order)| is_affected(order))
         .filter_map(part)
         .collect()
 }
@@ -251,51 +253,58 @@ fn parts(facts: &Facts<'_>, is_harmed: fn(&Order) -> bool) -> Vec<Part> {
 fn p99(facts: &Facts<'_>) -> Option<f64> {
     let operations = &facts.recording.operations;
     let orders = facts.get::<Orders>();
-    let whole = orders
+    let consistent_orders = orders
         .measured(facts)
         .filter(|(_, order)| order.is_consistent());
-    let took = |(number, order): (&u32, &Order)| {
-        let last = order.0.iter().map(|order_state| order_state.at).max();
-        Some(last? - operations[*number as usize].arrived)
+    let settle_time = |(number, order): (&u32, &Order)| {
+        let settled_at = order.0.iter().map(|order_state| order_state.at).max();
+        Some(settled_at? - operations[*number as usize].arrived)
     };
-    let mut spans: Vec<_> = whole.filter_map(took).collect();
-    let [p99] = quantiles(&mut spans, [0.99]);
+    let mut durations: Vec<_> = consistent_orders.filter_map(settle_time).collect();
+    let [p99] = quantiles(&mut durations, [0.99]);
     p99.map(Span::as_secs)
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
     let orders = facts.get::<Orders>();
-    let torn = orders.0.iter().filter(|(_, order)| !order.is_consistent());
-    let torn: Vec<_> = torn.collect();
-    let done = orders.0.values();
-    let done = done.filter(|order| order.is_consistent() && order.0[0].taken > 0);
-    let says = match torn.len() {
+    let inconsistencies = orders.0.iter().filter(|(_, order)| !order.is_consistent());
+    let inconsistencies: Vec<_> = inconsistencies.collect();
+    let all_orders = orders.0.values();
+    let completed_orders = all_orders.filter(|order| order.is_consistent() && order.0[0].taken > 0);
+    let summary = match inconsistencies.len() {
         0 => format!(
             "The ledgers agree on every order (orders: {}, completed: {}); orders that did not complete were rejected or compensated.",
             orders.0.len(),
-            done.count()
+            completed_orders.count()
         ),
         count => format!(
             "The ledgers disagree (inconsistent orders: {count} of {}).",
             orders.0.len()
         ),
     };
-    let evidence = torn.first().map(|(number, order)| {
+    let evidence = inconsistencies.first().map(|(number, order)| {
         let ledgers: Vec<_> = ledgers(facts.plan).collect();
         let order_states = facts.plan.nodes_with::<Settings>().zip(&order.0);
-        let says = order_states.map(|((node, ledger), order_state)| {
+        let descriptions = order_states.map(|((node, ledger), order_state)| {
             let states = states(facts, node.first, ledger, **number);
             format!("{} {} ({states})", node.label, describe_order(order_state))
         });
-        let last = order.0.iter().map(|order_state| order_state.at).max();
+        let last_change = order.0.iter().map(|order_state| order_state.at).max();
         Evidence {
-            at: last.unwrap_or_default().as_secs(),
-            requests: torn.iter().take(20).map(|(order, _)| **order).collect(),
+            at: last_change.unwrap_or_default().as_secs(),
+            requests: inconsistencies
+                .iter()
+                .take(20)
+                .map(|(order, _)| **order)
+                .collect(),
             processes: ledgers.iter().map(|node| node.first).collect(),
-            says: format!("Order {number}: {}.", says.collect::<Vec<_>>().join(", ")),
+            says: format!(
+                "Order {number}: {}.",
+                descriptions.collect::<Vec<_>>().join(", ")
+            ),
         }
     });
-    Judgement::checked(orders.0.len(), "orders", says, evidence)
+    Judgement::checked(orders.0.len(), "orders", summary, evidence)
         .unless_unfinished(orders.1, "orders")
         .of_final_state(facts)
 }
@@ -303,14 +312,14 @@ fn check(facts: &Facts<'_>) -> Judgement {
 /// Lists the states of an order at a ledger, which reveal reordered events.
 fn states(facts: &Facts<'_>, process: u32, ledger: &Settings, number: u32) -> String {
     let observations = facts.recording.observations.iter();
-    let entered = observations.filter_map(|observation| match observation.what {
+    let entered_states = observations.filter_map(|observation| match observation.what {
         Observed::Order {
             order,
             change: Change::Entered(state),
         } if order == number && observation.process == process => Some(state),
         _ => None,
     });
-    let states = std::iter::once(0).chain(entered);
+    let states = std::iter::once(0).chain(entered_states);
     listed(states.map(|state| ledger.states[usize::from(state)].as_str()))
 }
 

@@ -22,7 +22,7 @@ pub struct Settings {
     pub(super) topics: Vec<RequestKind>,
     /// The topics that the ledger subscribes to.
     pub(super) subscribed: Vec<RequestKind>,
-    /// Index of its node.
+    /// The index of the ledger's node.
     pub(super) node: u16,
     /// Names of the states of an order.
     pub(super) states: Vec<String>,
@@ -52,10 +52,10 @@ impl Tells {
 impl Ledger {
     /// The topics of the short form, each with its effect.
     fn shorthand_topics(&self) -> impl Iterator<Item = (&str, Effect)> {
-        let takes = self.takes.iter().map(|topic| (topic, Effect::Take));
-        let confirms = self.confirms.iter().map(|topic| (topic, Effect::Nothing));
-        let returns = self.returns.iter().map(|topic| (topic, Effect::Return));
-        let topics = takes.chain(confirms).chain(returns);
+        let reserve_topics = self.takes.iter().map(|topic| (topic, Effect::Take));
+        let confirm_topics = self.confirms.iter().map(|topic| (topic, Effect::Nothing));
+        let release_topics = self.returns.iter().map(|topic| (topic, Effect::Return));
+        let topics = reserve_topics.chain(confirm_topics).chain(release_topics);
         topics.map(|(topic, effect)| (topic.as_str(), effect))
     }
 
@@ -71,11 +71,11 @@ impl Ledger {
 
     /// Checks that the ledger uses either explicit states or the shorthand, not both.
     fn check_orders(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let declares = !self.states.is_empty() || !self.transitions.is_empty();
-        if declares && self.shorthand_topics().next().is_some() {
+        let has_state_machine = !self.states.is_empty() || !self.transitions.is_empty();
+        if has_state_machine && self.shorthand_topics().next().is_some() {
             let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`reserve_on`, `confirm_on`, `release_on`), found both; keep one of the two forms";
             issues.add(path, problem);
-        } else if declares {
+        } else if has_state_machine {
             self.check_states(site, path, issues);
         } else if self.takes.is_none() {
             let problem = "expected the ledger to define either `reserve_on` or both `states` and `transitions`, found neither";
@@ -121,41 +121,41 @@ impl NodeKind for Ledger {
     }
 
     fn callees(&self, _: Site<'_>) -> Vec<String> {
-        self.tells.iter().map(|tells| tells.to.clone()).collect()
+        self.tells.iter().map(|outbox| outbox.to.clone()).collect()
     }
 
     fn publishes(&self) -> Vec<&str> {
-        let tells = self.tells.iter().flat_map(Tells::topics);
-        tells.map(|(_, topic)| topic).collect()
+        let topics = self.tells.iter().flat_map(Tells::topics);
+        topics.map(|(_, topic)| topic).collect()
     }
 
     /// Warns about topics from which the ledger never receives an event.
     fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
-        let missing = |topic: &str, consequence: &str, path: &Path| {
+        let missing_topic_notice = |topic: &str, consequence: &str, path: &Path| {
             let problem = format!("this ledger receives no {topic} events, so {consequence}");
             let advice = format!("add the ledger to the subscribers of {topic}");
             (!site.hears_of(topic)).then(|| Notice::new(path, problem, advice))
         };
         let shorthand = self.shorthand_topics();
         let shorthand = shorthand.filter_map(|(topic, effect)| {
-            missing(topic, self.missing_topic_consequence(effect)?, path)
+            missing_topic_notice(topic, self.missing_topic_consequence(effect)?, path)
         });
-        let declared = self.transitions.iter().enumerate();
-        let declared = declared.filter_map(|(index, transition)| {
+        let transitions = self.transitions.iter().enumerate();
+        let transition_notices = transitions.filter_map(|(index, transition)| {
             let path = path.child("transitions").child(&index.to_string());
-            missing(&transition.on, "this transition never runs", &path)
+            missing_topic_notice(&transition.on, "this transition never runs", &path)
         });
-        shorthand.chain(declared).collect()
+        shorthand.chain(transition_notices).collect()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         self.check_orders(site, path, issues);
-        if let Some(tells) = &self.tells {
+        if let Some(outbox) = &self.tells {
             let path = path.child("tells");
-            for (_, topic) in tells.topics() {
-                site.check_event(topic, &tells.to, &path, issues);
+            for (_, topic) in outbox.topics() {
+                site.check_event(topic, &outbox.to, &path, issues);
             }
-            if tells.topics().next().is_none() {
+            if outbox.topics().next().is_none() {
                 issues.add(
                     &path,
                     "expected at least one topic for the ledger to publish to, found none; set `taken`, `refused` or `returned`",
@@ -168,22 +168,22 @@ impl NodeKind for Ledger {
         let shape = resolver.shape;
         let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
         let mut handlers = NodeSettings::handled_by(&program);
-        let mut published = Vec::new();
-        if let Some(tells) = &self.tells {
-            let route = shape.route(resolver.node, &tells.to);
-            for (change, topic) in tells.topics() {
+        let mut published_changes = Vec::new();
+        if let Some(outbox) = &self.tells {
+            let route = shape.route(resolver.node, &outbox.to);
+            for (change, topic) in outbox.topics() {
                 let publish = route.map(|route| Op::Publish {
                     route,
                     topic: shape.topic(topic),
                     waits: true,
                 });
-                published.push(change);
+                published_changes.push(change);
                 let publish = Program::of(publish.into_iter().collect());
                 handlers.background.push(publish);
             }
         }
         let states = States::of(self);
-        let subscribed = states
+        let subscribed_topics = states
             .topics
             .iter()
             .filter(|topic| resolver.site.hears_of(topic));
@@ -196,14 +196,14 @@ impl NodeKind for Ledger {
                     .iter()
                     .map(|topic| shape.topic(topic))
                     .collect(),
-                subscribed: subscribed.map(|topic| shape.topic(topic)).collect(),
+                subscribed: subscribed_topics.map(|topic| shape.topic(topic)).collect(),
                 node: resolver.node,
                 states: states.names.into_iter().map(str::to_owned).collect(),
                 transitions: states.transitions,
                 rule: self.rule(),
                 refuse: self.refuse.0,
-                told: published,
-                poll: self.tells.as_ref().map_or(Span::ZERO, |tells| tells.poll),
+                told: published_changes,
+                poll: self.tells.as_ref().map_or(Span::ZERO, |outbox| outbox.poll),
             })),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()

@@ -6,7 +6,7 @@ use netsplit_machines::events;
 use super::params::{Effect, Ledger, Rule, Transition};
 use crate::node_kinds::contract::Site;
 
-/// The maximum number of states: a guard has a bit for each.
+/// The maximum number of states. A transition stores its source states in a 32-bit mask.
 const MAX_STATES: usize = 32;
 
 /// The maximum number of transitions.
@@ -39,49 +39,49 @@ impl<'a> States<'a> {
                 transition.does,
             );
         }
-        if let Some(takes) = &ledger.takes {
-            machine.add_default_transitions(takes, ledger);
+        if let Some(reserve_topic) = &ledger.takes {
+            machine.add_default_transitions(reserve_topic, ledger);
         }
         machine
     }
 
     /// Adds the default transitions. The rule `state` discards events without a transition, so it also gets transitions for early events.
-    fn add_default_transitions(&mut self, takes: &'a str, ledger: &'a Ledger) {
+    fn add_default_transitions(&mut self, reserve_topic: &'a str, ledger: &'a Ledger) {
         self.names = DEFAULT_STATES.to_vec();
         let [new, created, confirmed, settled, cancelled] = DEFAULT_STATES;
-        let drops = ledger.rule == Rule::State;
+        let discards_events = ledger.rule == Rule::State;
         match &ledger.confirms {
-            Some(confirms) if drops => {
-                self.add(takes, &[new], created, Effect::Nothing);
-                self.add(confirms, &[new], confirmed, Effect::Nothing);
-                self.add(takes, &[confirmed], settled, Effect::Take);
-                self.add(confirms, &[created], settled, Effect::Take);
+            Some(confirm_topic) if discards_events => {
+                self.add(reserve_topic, &[new], created, Effect::Nothing);
+                self.add(confirm_topic, &[new], confirmed, Effect::Nothing);
+                self.add(reserve_topic, &[confirmed], settled, Effect::Take);
+                self.add(confirm_topic, &[created], settled, Effect::Take);
             }
-            Some(confirms) => {
-                self.add(takes, &[new], created, Effect::Take);
-                self.add(confirms, &[created], settled, Effect::Nothing);
+            Some(confirm_topic) => {
+                self.add(reserve_topic, &[new], created, Effect::Take);
+                self.add(confirm_topic, &[created], settled, Effect::Nothing);
             }
-            None => self.add(takes, &[new], created, Effect::Take),
+            None => self.add(reserve_topic, &[new], created, Effect::Take),
         }
-        let from = if drops {
+        let source_states = if discards_events {
             &DEFAULT_STATES[..]
         } else {
             &DEFAULT_STATES[1..]
         };
-        for returns in &ledger.returns {
-            self.add(returns, from, cancelled, Effect::Return);
+        for release_topic in &ledger.returns {
+            self.add(release_topic, source_states, cancelled, Effect::Return);
         }
     }
 
-    fn add(&mut self, on: &'a str, from: &[&str], into: &str, does: Effect) {
-        if !self.topics.contains(&on) {
-            self.topics.push(on);
+    fn add(&mut self, topic: &'a str, from: &[&str], into: &str, effect: Effect) {
+        if !self.topics.contains(&topic) {
+            self.topics.push(topic);
         }
         self.transitions.push(events::Transition {
-            on: place(&self.topics, on),
+            on: index_of(&self.topics, topic),
             from: from.iter().fold(0, |mask, state| mask | self.bit(state)),
-            into: place(&self.names, into),
-            does: match does {
+            into: index_of(&self.names, into),
+            does: match effect {
                 Effect::Nothing => None,
                 Effect::Take => Some(events::Effect::Take),
                 Effect::Return => Some(events::Effect::Return),
@@ -90,33 +90,34 @@ impl<'a> States<'a> {
     }
 
     fn bit(&self, state: &str) -> u32 {
-        1 << place(&self.names, state)
+        1 << index_of(&self.names, state)
     }
 
     /// The reachable states, as a bit mask.
     fn reachable(&self) -> u32 {
-        let further = |known: u32, transition: &events::Transition| {
-            known | u32::from(transition.from & known != 0) << transition.into
+        let extend_mask = |mask: u32, transition: &events::Transition| {
+            mask | u32::from(transition.from & mask != 0) << transition.into
         };
         // A shortest path visits each state at most once.
-        (0..MAX_STATES).fold(1, |known, _| self.transitions.iter().fold(known, further))
+        (0..MAX_STATES).fold(1, |mask, _| self.transitions.iter().fold(mask, extend_mask))
     }
 
     /// Explains why a transition can never fire from `state`; `None` if it can.
     fn dead_transition_reason(&self, index: usize, state: &str, reachable: u32) -> Option<String> {
-        let (bit, on) = (self.bit(state), self.transitions[index].on);
-        let (found, first) = (shorten(state), shorten(self.names[0]));
+        let (bit, event_type) = (self.bit(state), self.transitions[index].on);
+        let (state_name, initial_state) = (shorten(state), shorten(self.names[0]));
         if reachable & bit == 0 {
             let names = self.names.iter().copied();
-            let known = listed(names.filter(|name| reachable & self.bit(name) != 0));
+            let reachable_names = listed(names.filter(|name| reachable & self.bit(name) != 0));
             return Some(format!(
-                "expected a reachable state ({known}), found {found}; no sequence of events leads from {first} to {found}"
+                "expected a reachable state ({reachable_names}), found {state_name}; no sequence of events leads from {initial_state} to {state_name}"
             ));
         }
-        let mut before = self.transitions[..index].iter();
-        let other = before.position(|earlier| earlier.on == on && earlier.from & bit != 0)?;
+        let mut earlier_transitions = self.transitions[..index].iter();
+        let duplicate_index = earlier_transitions
+            .position(|earlier| earlier.on == event_type && earlier.from & bit != 0)?;
         Some(format!(
-            "expected one transition per event and state, found a second for state {found}; transition {other} already handles this event in that state"
+            "expected one transition per event and state, found a second for state {state_name}; transition {duplicate_index} already handles this event in that state"
         ))
     }
 }
@@ -125,24 +126,30 @@ fn names(strings: &[String]) -> Vec<&str> {
     strings.iter().map(String::as_str).collect()
 }
 
-fn place(names: &[&str], name: &str) -> u8 {
+fn index_of(names: &[&str], name: &str) -> u8 {
     names
         .iter()
         .take_while(|candidate| **candidate != name)
         .count() as u8
 }
 
-/// Reports a name that is not in `known`.
-pub(super) fn check_name(noun: &str, name: &str, known: &[&str], path: &Path, issues: &mut Issues) {
-    if !known.contains(&name) {
-        let problem = unknown(noun, name, known.iter().copied());
+/// Reports a name that is not in `valid_names`.
+pub(super) fn check_name(
+    noun: &str,
+    name: &str,
+    valid_names: &[&str],
+    path: &Path,
+    issues: &mut Issues,
+) {
+    if !valid_names.contains(&name) {
+        let problem = unknown(noun, name, valid_names.iter().copied());
         issues.add(path, problem);
     }
 }
 
-fn check_length(found: usize, max: usize, path: &Path, issues: &mut Issues) {
-    if found == 0 || found > max {
-        issues.add(path, format!("expected 1 to {max} items, found {found}"));
+fn check_length(count: usize, max: usize, path: &Path, issues: &mut Issues) {
+    if count == 0 || count > max {
+        issues.add(path, format!("expected 1 to {max} items, found {count}"));
     }
 }
 
@@ -164,9 +171,9 @@ impl Transition {
 impl Ledger {
     /// Validates the declared states and transitions. Each stage relies on the previous stage.
     pub(super) fn check_states(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let before = issues.0.len();
+        let issue_count = issues.0.len();
         self.check_lists(path, issues);
-        if issues.0.len() > before {
+        if issues.0.len() > issue_count {
             return;
         }
         let (states, path) = (names(&self.states), path.child("transitions"));
@@ -189,10 +196,10 @@ impl Ledger {
         );
         for (index, name) in self.states.iter().enumerate().take(MAX_STATES) {
             if self.states[..index].contains(name) {
-                let found = shorten(name);
+                let duplicate = shorten(name);
                 issues.add(
                     &states,
-                    format!("expected each state only once, found {found} twice"),
+                    format!("expected each state only once, found {duplicate} twice"),
                 );
             }
         }
@@ -202,8 +209,9 @@ impl Ledger {
         let states = States::of(self);
         let reachable = states.reachable();
         for (index, transition) in self.transitions.iter().enumerate() {
-            let never = |state: &String| states.dead_transition_reason(index, state, reachable);
-            if let Some(problem) = transition.from.iter().find_map(never) {
+            let dead_reason =
+                |state: &String| states.dead_transition_reason(index, state, reachable);
+            if let Some(problem) = transition.from.iter().find_map(dead_reason) {
                 issues.add(&path.child(&index.to_string()).child("from"), problem);
             }
         }

@@ -42,10 +42,16 @@ impl LimiterDriver {
 
     fn reply_after(&mut self, task: TaskId, wait: Span, run: &mut dyn Runtime) {
         self.timers += 1;
-        let setting = self.timers;
-        self.waiting.insert(setting, task);
+        let generation = self.timers;
+        self.waiting.insert(generation, task);
         run.park(task);
-        run.wake_after(wait, TimerKey { timer: 0, setting });
+        run.wake_after(
+            wait,
+            TimerKey {
+                timer: 0,
+                setting: generation,
+            },
+        );
     }
 }
 

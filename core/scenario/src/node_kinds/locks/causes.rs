@@ -12,7 +12,7 @@ struct Grant<'a> {
     seen: &'a Observation,
     request: u32,
     waited: Span,
-    /// The index of the grant whose end made way for this grant, and how it ended.
+    /// The index of the previous grant of the lock, and how its lease ended.
     predecessor: Option<(usize, LeaseChange)>,
 }
 
@@ -32,42 +32,45 @@ fn changes<'a>(
 }
 
 fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
-    let (mut grants, mut held, mut ended) = (Vec::new(), SortedMap::new(), None);
-    for (seen, request, change) in changes(facts) {
+    let (mut grants, mut grant_by_request, mut last_lease_end) =
+        (Vec::new(), SortedMap::new(), None);
+    for (observation, request, change) in changes(facts) {
         if let LeaseChange::Granted { waited } = change {
-            let predecessor = ended
+            let predecessor = last_lease_end
                 .take()
-                .and_then(|(at, grant)| (at == seen.at).then_some(grant));
-            held.insert(request, grants.len());
+                .and_then(|(at, grant)| (at == observation.at).then_some(grant));
+            grant_by_request.insert(request, grants.len());
             grants.push(Grant {
-                seen,
+                seen: observation,
                 request,
                 waited,
                 predecessor,
             });
         } else {
-            ended = held.get(&request).map(|index| (seen.at, (*index, change)));
+            last_lease_end = grant_by_request
+                .get(&request)
+                .map(|index| (observation.at, (*index, change)));
         }
     }
     grants
 }
 
-/// The wait at the 99th percentile, split among the holders that it queued behind.
+/// The 99th-percentile lock wait, split among the holders that the request queued behind.
 pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
     let (grants, (from, to), mut parts) = (grants(facts), facts.window(), Vec::new());
-    let mut measured = grants
+    let mut measured_grants = grants
         .iter()
         .filter(|grant| (from..to).contains(&grant.seen.at));
-    let mut waits: Vec<_> = measured.clone().map(|grant| grant.waited).collect();
+    let mut waits: Vec<_> = measured_grants.clone().map(|grant| grant.waited).collect();
     let [p99] = quantiles(&mut waits, [0.99]);
-    let Some(slow) = measured.find(|grant| Some(grant.waited) == p99) else {
+    let Some(p99_grant) = measured_grants.find(|grant| Some(grant.waited) == p99) else {
         return parts;
     };
-    let (mut grant, mut left) = (slow, slow.waited);
-    while left > Span::ZERO {
+    let (mut grant, mut remaining_wait) = (p99_grant, p99_grant.waited);
+    while remaining_wait > Span::ZERO {
         let (delay, time) = match grant.predecessor {
             Some((index, end)) => {
-                let time = left.min(grant.seen.at - grants[index].seen.at);
+                let time = remaining_wait.min(grant.seen.at - grants[index].seen.at);
                 grant = &grants[index];
                 (
                     if end == LeaseChange::Expired {
@@ -78,15 +81,15 @@ pub(crate) fn slow_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
                     time,
                 )
             }
-            None => (Delay::Unknown, left),
+            None => (Delay::Unknown, remaining_wait),
         };
-        let cause = Mechanism::Spent(delay).at(slow.seen.process);
+        let cause = Mechanism::Spent(delay).at(p99_grant.seen.process);
         parts.push(
             cause
-                .hits(slow.request, slow.seen.at)
+                .hits(p99_grant.request, p99_grant.seen.at)
                 .weighing(time.as_secs()),
         );
-        left = Span(left.0 - time.0);
+        remaining_wait = Span(remaining_wait.0 - time.0);
     }
     parts
 }
@@ -96,10 +99,10 @@ pub(crate) fn expired_leases(facts: &Facts<'_>) -> Vec<Part> {
     let ends = changes(facts).filter(|(observation, _, change)| {
         (from..to).contains(&observation.at) && !matches!(change, LeaseChange::Granted { .. })
     });
-    let expired = ends
+    let expiries = ends
         .clone()
         .filter(|(.., change)| *change == LeaseChange::Expired);
-    let parts = expired.map(|(observation, request, _)| {
+    let parts = expiries.map(|(observation, request, _)| {
         Mechanism::Unknown
             .at(observation.process)
             .hits(request, observation.at)

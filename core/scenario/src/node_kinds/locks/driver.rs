@@ -24,7 +24,7 @@ pub(super) struct LocksDriver {
     running: SortedMap<u32, Lease>,
     /// The incarnation: the number of crashes so far.
     life: u32,
-    /// `None` for a single instance. A grant waits in the log until it is committed.
+    /// The replicated log, or `None` for a single instance. A grant waits in the log until it is committed.
     log: Option<Box<ReplicatedLog<Entry, Grant<LockRequest>>>>,
     /// Requests for a lock that have no response yet, each with its key. A duplicated datagram gives an attempt two tasks.
     pending: SortedMap<AttemptId, Vec<(TaskId, u32)>>,
@@ -61,7 +61,7 @@ struct Lease {
 #[derive(Clone, Copy)]
 struct LockRequest {
     task: TaskId,
-    /// The client request that caused it.
+    /// The client request that needs the lock.
     request: u32,
     since: Instant,
     attempt: AttemptId,
@@ -101,9 +101,16 @@ impl LocksDriver {
     }
 
     /// Starts a timer for one lease duration.
-    fn start_timer(&self, timer: u32, setting: u32, run: &mut dyn Runtime) {
+    fn start_timer(&self, timer: u32, generation: u32, run: &mut dyn Runtime) {
         let Settings { lease } = self.settings;
-        run.set_timer(TimerKey { timer, setting }, lease, lease);
+        run.set_timer(
+            TimerKey {
+                timer,
+                setting: generation,
+            },
+            lease,
+            lease,
+        );
     }
 
     /// Grants a lock: at once, or when a majority has logged the grant.
@@ -113,7 +120,7 @@ impl LocksDriver {
             self.take_pending(grant.owner);
             run.reply(grant.owner.task, Outcome::Timeout, 0);
             match self.leases.end(grant.key, grant.token) {
-                Some(next) => grant = next,
+                Some(next_grant) => grant = next_grant,
                 None => return,
             }
         }
@@ -126,7 +133,7 @@ impl LocksDriver {
         log.wait(index, grant);
     }
 
-    /// Removes a request from those without a response. Returns false if it has been cancelled.
+    /// Removes a request from the pending requests. Returns false if it was already cancelled.
     fn take_pending(&mut self, lock_request: LockRequest) -> bool {
         let Some(mut tasks) = self.pending.remove(&lock_request.attempt) else {
             return false;
@@ -156,28 +163,28 @@ impl LocksDriver {
     }
 
     /// Ends a lease if it is still active, and grants the lock to the next waiter.
-    fn end(&mut self, token: u32, why: LeaseChange, run: &mut dyn Runtime) {
+    fn end(&mut self, token: u32, reason: LeaseChange, run: &mut dyn Runtime) {
         let Some(lease) = self.running.remove(&token) else {
             return;
         };
         self.tokens.remove(&lease.attempt);
-        observe(lease, why, run);
+        observe(lease, reason, run);
         if let Some(log) = &mut self.log {
             log.append(Entry::Ended { token }, run);
         }
-        if let Some(next) = self.leases.end(lease.key, token) {
-            self.grant(next, run);
+        if let Some(next_grant) = self.leases.end(lease.key, token) {
+            self.grant(next_grant, run);
         }
     }
 
     /// Follows changes of leadership, and starts the leases whose grants are committed.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(turn) = self
+        while let Some(role_change) = self
             .log
             .as_mut()
             .and_then(|log| log.turn_from(&mut self.cursor))
         {
-            match turn {
+            match role_change {
                 Turn::Serves(_, entries) => self.take_over(&entries, run),
                 Turn::Deposed => self.step_down(run),
             }
@@ -206,17 +213,17 @@ impl LocksDriver {
             }
         }
         self.running.clone_from(leases);
-        let held = self
+        let held_locks = self
             .running
             .iter()
             .map(|(token, lease)| (lease.key, *token));
-        self.leases = Leases::restored(*last_token, held);
+        self.leases = Leases::restored(*last_token, held_locks);
         for token in self.running.keys() {
             self.start_timer(LEASE_TIMER, *token, run);
         }
     }
 
-    /// Another replica leads. A grant that is not committed yet may still be, so its outcome is unknown.
+    /// Fails the pending requests after losing leadership. Their outcome is unknown, because an uncommitted grant may still commit.
     fn step_down(&mut self, run: &mut dyn Runtime) {
         for (task, _) in std::mem::take(&mut self.pending).into_values().flatten() {
             run.reply(task, Outcome::Deposed, 0);
@@ -281,7 +288,7 @@ impl Driver for LocksDriver {
         self.report(run);
     }
 
-    /// A cancelled waiter leaves the queue. If its grant has crossed the cancellation, the lock is released.
+    /// Removes a cancelled waiter from the queue. If the lock was granted before the cancellation arrived, releases the lock.
     fn cancelled(&mut self, call: CallId, attempt: u16, run: &mut dyn Runtime) {
         for (task, key) in self.pending.remove(&(call, attempt)).unwrap_or_default() {
             self.leases

@@ -59,13 +59,13 @@ const METRICS: [MetricDefinition; 2] = [
         text: "Percentage of lock leases that expired before their holder released them, among the leases that ended in the measurement window. A lease expires if its holder crashes or is too slow.",
         applies: has_locks,
         measure: |facts| {
-            let ends = |wanted: &[LeaseChange]| {
-                let ends = changes(facts).filter(|change| wanted.contains(change));
-                ends.count() as u64
+            let count_changes = |kinds: &[LeaseChange]| {
+                let matches = changes(facts).filter(|change| kinds.contains(change));
+                matches.count() as u64
             };
             share(
-                ends(&[LeaseChange::Expired]),
-                ends(&[LeaseChange::Expired, LeaseChange::Returned]),
+                count_changes(&[LeaseChange::Expired]),
+                count_changes(&[LeaseChange::Expired, LeaseChange::Returned]),
             )
         },
         note: no_note,
@@ -80,14 +80,14 @@ fn has_locks(plan: &Plan) -> bool {
 fn changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a> {
     let (from, to) = facts.window();
     let observations = facts.recording.observations.iter();
-    let measured = observations.filter(move |observation| (from..to).contains(&observation.at));
-    measured.filter_map(|observation| match observation.what {
+    let in_window = observations.filter(move |observation| (from..to).contains(&observation.at));
+    in_window.filter_map(|observation| match observation.what {
         Observed::Lease { change, .. } => Some(change),
         _ => None,
     })
 }
 
-/// True if a service made the observation. There, an outdated lock means two holders; at a database, a stale write.
+/// True if a service made the observation. An outdated lock means two concurrent holders at a service, and a stale write at a database.
 fn is_at_service(facts: &Facts<'_>, observation: &Observation) -> bool {
     let shape = &facts.plan.shape;
     shape.traits[shape.processes[observation.process as usize].node as usize].takes_events
@@ -95,28 +95,30 @@ fn is_at_service(facts: &Facts<'_>, observation: &Observation) -> bool {
 
 /// Two holders of a lock are harmless only if fencing tokens guard their writes.
 fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
-    let (mut granted, mut fenced) = (0, 0);
-    let (mut overlaps, mut writes) = (Vec::new(), Vec::new());
+    let (mut grant_count, mut fenced_writes) = (0, 0);
+    let (mut overlaps, mut stale_writes) = (Vec::new(), Vec::new());
     for observation in &facts.recording.observations {
         match observation.what {
             Observed::Lease {
                 change: LeaseChange::Granted { .. },
                 ..
-            } => granted += 1,
-            Observed::Outdated { refused: true, .. } => fenced += 1,
+            } => grant_count += 1,
+            Observed::Outdated { refused: true, .. } => fenced_writes += 1,
             Observed::Outdated { request, newer, .. } if is_at_service(facts, observation) => {
                 overlaps.push((observation, request, newer));
             }
-            Observed::Outdated { request, newer, .. } => writes.push((observation, request, newer)),
+            Observed::Outdated { request, newer, .. } => {
+                stale_writes.push((observation, request, newer))
+            }
             _ => {}
         }
     }
     let print = |count: usize| Unit::Count.print(count as f64);
-    let says = match (writes.len(), overlaps.len(), fenced) {
+    let summary = match (stale_writes.len(), overlaps.len(), fenced_writes) {
         (0, 0, 0) => "No request wrote after losing its lock.".to_owned(),
         (0, 0, _) => format!(
             "No request wrote after losing its lock. Writes rejected by fencing tokens: {}.",
-            print(fenced)
+            print(fenced_writes)
         ),
         (0, count, _) => format!(
             "Requests that entered a locked step while another request was still inside: {}.",
@@ -127,23 +129,23 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
             print(count)
         ),
     };
-    let action = if writes.is_empty() {
+    let action = if stale_writes.is_empty() {
         "was still in its locked step"
     } else {
         "wrote"
     };
-    let first = writes.first().or(overlaps.first());
-    let evidence = first.map(|&(observation, request, newer)| Evidence {
+    let first_violation = stale_writes.first().or(overlaps.first());
+    let evidence = first_violation.map(|&(observation, request, newer_request)| Evidence {
         at: observation.at.as_secs(),
-        requests: vec![request, newer],
+        requests: vec![request, newer_request],
         processes: vec![observation.process],
-        says: if request == newer {
+        says: if request == newer_request {
             format!("Two attempts of request {request} overlapped: the older attempt {action} after the lock had passed to the newer attempt.")
         } else {
-            format!("Request {request} {action} after its lock had passed to request {newer}.")
+            format!("Request {request} {action} after its lock had passed to request {newer_request}.")
         },
     });
-    Judgement::checked(granted, "granted locks", says, evidence)
+    Judgement::checked(grant_count, "granted locks", summary, evidence)
 }
 
 fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {

@@ -16,7 +16,7 @@ use super::plan::Settings;
 
 /// The driver of a service registry.
 pub(super) struct RegistryDriver {
-    /// The processes of each service that registers here, with the index of its node.
+    /// The node index and processes of each service that registers here.
     services: Vec<(u32, Range<u32>)>,
     /// All processes that register here.
     processes: Vec<u32>,
@@ -52,20 +52,20 @@ impl RegistryDriver {
 
     /// The registered instances of a service, by replica number.
     fn listing(&self, service: u32) -> InstanceSet {
-        let registered = self.services.iter().find(|&&(node, _)| node == service);
-        let places = registered
+        let entry = self.services.iter().find(|&&(node, _)| node == service);
+        let instances = entry
             .map_or(0..0, |(_, processes)| processes.clone())
             .zip(0..);
-        let listed = places.filter(|(process, _)| self.lists(*process));
-        listed.map(|(_, index)| index).collect()
+        let listed_instances = instances.filter(|(process, _)| self.is_listed(*process));
+        listed_instances.map(|(_, index)| index).collect()
     }
 
-    fn lists(&self, process: u32) -> bool {
+    fn is_listed(&self, process: u32) -> bool {
         let index = self.processes.binary_search(&process);
         index.is_ok_and(|index| self.listener.opinion(index as u32) == Opinion::Up)
     }
 
-    fn perform(&mut self, outputs: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
+    fn execute_outputs(&mut self, outputs: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
         for output in outputs {
             match output {
                 Output::Wake { wake, min, max } => {
@@ -76,8 +76,11 @@ impl RegistryDriver {
                     run.set_timer(key, min, max);
                 }
                 Output::Thinks { of, opinion } => {
-                    let of = self.processes[of as usize];
-                    run.observe(Observed::Thinks { of, opinion });
+                    let process = self.processes[of as usize];
+                    run.observe(Observed::Thinks {
+                        of: process,
+                        opinion,
+                    });
                     self.report(run);
                 }
                 Output::Send { message, .. } => match message {},
@@ -86,11 +89,11 @@ impl RegistryDriver {
     }
 
     fn report(&self, run: &mut dyn Runtime) {
-        let listed = self
+        let listed_processes = self
             .processes
             .iter()
-            .filter(|process| self.lists(**process));
-        run.report(&[(ReportName::Listed, listed.count() as u64)]);
+            .filter(|process| self.is_listed(**process));
+        run.report(&[(ReportName::Listed, listed_processes.count() as u64)]);
     }
 }
 
@@ -102,11 +105,12 @@ impl Driver for RegistryDriver {
         let indices = 0..self.processes.len() as u32;
         self.listener
             .go_on(run.monotonic_now(), indices, &mut outputs);
-        self.perform(outputs, run);
+        self.execute_outputs(outputs, run);
         self.report(run);
     }
 
-    /// A write is a heartbeat or the deregistration of the process that is its key; a read asks for the list of the service that is its key.
+    /// A write is a heartbeat or a deregistration, and its key identifies the process. A read looks up the instances of a service, and its key
+    /// identifies the service.
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         if !request.verb.mutates() {
             return run.reply_with_instances(task, self.listing(request.key));
@@ -120,7 +124,7 @@ impl Driver for RegistryDriver {
                 self.listener
                     .heard(run.monotonic_now(), index as u32, &mut outputs);
             }
-            self.perform(outputs, run);
+            self.execute_outputs(outputs, run);
         }
     }
 
@@ -135,7 +139,7 @@ impl Driver for RegistryDriver {
             };
             let mut outputs = Vec::new();
             self.listener.woken(run.monotonic_now(), wake, &mut outputs);
-            self.perform(outputs, run);
+            self.execute_outputs(outputs, run);
         }
     }
 

@@ -53,7 +53,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The mean time from an instance's crash until the registry removed it. If a crashed instance is never removed from the registry and does not restart, its deregistration time is measured until the run ends.",
         applies: has_registries,
-        measure: |facts| mean_time(facts, |crash| crash.delisted),
+        measure: |facts| mean_time_after_crash(facts, |crash| crash.delisted),
         note: no_note,
     },
     MetricDefinition {
@@ -65,7 +65,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The mean time for which callers kept sending requests to an instance after it crashed. Callers cache the instance list, so they keep calling a crashed instance even after the registry removes it.",
         applies: has_registries,
-        measure: |facts| mean_time(facts, |crash| Some(crash.last_call)),
+        measure: |facts| mean_time_after_crash(facts, |crash| Some(crash.last_call)),
         note: no_note,
     },
     MetricDefinition {
@@ -105,7 +105,7 @@ struct Crash {
 
 /// Whether a process is up, and whether it is listed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct State {
+struct InstanceState {
     is_down: bool,
     is_unlisted: bool,
 }
@@ -118,7 +118,7 @@ struct RegistrationHistory {
     /// The times at which the registry removed a running process (false positives).
     false_removals: Vec<Instant>,
     /// Changes of state of each process.
-    states: SortedMap<u32, Vec<(Instant, State)>>,
+    states: SortedMap<u32, Vec<(Instant, InstanceState)>>,
 }
 
 impl Derived for RegistrationHistory {
@@ -126,21 +126,21 @@ impl Derived for RegistrationHistory {
         let registries = facts.plan.nodes_with::<Settings>();
         let services = registries.flat_map(|(_, registry)| &registry.services);
         let processes = services.flat_map(|(_, processes)| processes.clone());
-        let mut known = processes
+        let mut instances = processes
             .map(|process| (process, Instance::default()))
             .collect();
-        let mut lists = Self::default();
+        let mut history = Self::default();
         for observation in &facts.recording.observations {
-            lists.observe(observation, &mut known);
+            history.observe(observation, &mut instances);
         }
-        lists
+        history
     }
 }
 
 /// A process that registers.
 #[derive(Clone, Copy, Debug, Default)]
 struct Instance {
-    state: State,
+    state: InstanceState,
     /// The index of the process's crash, while it is down.
     crash: Option<usize>,
     /// True from the start of a graceful shutdown until the replica is created again.
@@ -148,16 +148,16 @@ struct Instance {
 }
 
 impl RegistrationHistory {
-    fn observe(&mut self, observation: &Observation, known: &mut SortedMap<u32, Instance>) {
+    fn observe(&mut self, observation: &Observation, instances: &mut SortedMap<u32, Instance>) {
         match observation.what {
             Observed::Thinks { of, opinion } => {
-                if let Some(instance) = known.get_mut(&of) {
-                    let is_gone = opinion == Opinion::Failed;
+                if let Some(instance) = instances.get_mut(&of) {
+                    let is_failed = opinion == Opinion::Failed;
                     if of == observation.process {
-                        self.set_down(observation.at, is_gone, instance);
-                        instance.is_leaving &= is_gone;
+                        self.set_down(observation.at, is_failed, instance);
+                        instance.is_leaving &= is_failed;
                     } else {
-                        self.set_listed(observation.at, !is_gone, instance);
+                        self.set_listed(observation.at, !is_failed, instance);
                     }
                     let states = self.states.entry(of).or_default();
                     states.push((observation.at, instance.state));
@@ -166,13 +166,13 @@ impl RegistrationHistory {
             Observed::Deployment(
                 change @ (DeploymentChange::Terminating | DeploymentChange::Created { .. }),
             ) => {
-                if let Some(instance) = known.get_mut(&observation.process) {
+                if let Some(instance) = instances.get_mut(&observation.process) {
                     instance.is_leaving = change == DeploymentChange::Terminating;
                 }
             }
             Observed::Misdirected { callee } => {
                 self.misdirected.push(observation.at);
-                if let Some(crash) = known.get(&callee).and_then(|instance| instance.crash) {
+                if let Some(crash) = instances.get(&callee).and_then(|instance| instance.crash) {
                     self.crashes[crash].last_call = observation.at;
                 }
             }
@@ -180,9 +180,9 @@ impl RegistrationHistory {
         }
     }
 
-    fn set_down(&mut self, at: Instant, is_gone: bool, instance: &mut Instance) {
-        instance.state.is_down = is_gone;
-        if is_gone && !instance.is_leaving {
+    fn set_down(&mut self, at: Instant, is_down: bool, instance: &mut Instance) {
+        instance.state.is_down = is_down;
+        if is_down && !instance.is_leaving {
             instance.crash = Some(self.crashes.len());
             self.crashes.push(Crash {
                 at,
@@ -207,13 +207,16 @@ impl RegistrationHistory {
     }
 }
 
-fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<f64> {
+fn mean_time_after_crash(
+    facts: &Facts<'_>,
+    end_time: fn(&Crash) -> Option<Instant>,
+) -> Option<f64> {
     let (from, to) = facts.window();
-    let lists = facts.get::<RegistrationHistory>();
-    let measured = lists.crashes.iter();
-    let measured = measured.filter(|crash| (from..to).contains(&crash.at));
-    let times = measured.filter_map(|crash| match (until(crash), crash.restarted) {
-        (Some(until), _) => Some(until - crash.at),
+    let history = facts.get::<RegistrationHistory>();
+    let crashes = history.crashes.iter();
+    let measured_crashes = crashes.filter(|crash| (from..to).contains(&crash.at));
+    let times = measured_crashes.filter_map(|crash| match (end_time(crash), crash.restarted) {
+        (Some(at), _) => Some(at - crash.at),
         (None, None) => Some(facts.recording.end - crash.at),
         (None, Some(_)) => None,
     });
@@ -222,16 +225,16 @@ fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<
 }
 
 /// Counts the instants that fall in the measured window.
-fn count(facts: &Facts<'_>, moments: &[Instant]) -> f64 {
+fn count(facts: &Facts<'_>, times: &[Instant]) -> f64 {
     let (from, to) = facts.window();
-    let measured = moments.iter().filter(|at| (from..to).contains(at));
-    measured.count() as f64
+    let in_window = times.iter().filter(|at| (from..to).contains(at));
+    in_window.count() as f64
 }
 
 /// State timelines of the processes that register: down or up, listed or not.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let of = |(node, settings): (&netsplit_base::topology::NodeShape, &Settings)| {
-        let lists = facts.get::<RegistrationHistory>();
+    let registry_timeline = |(node, settings): (&netsplit_base::topology::NodeShape, &Settings)| {
+        let history = facts.get::<RegistrationHistory>();
         let services = settings.services.iter();
         let processes = services.flat_map(|(_, processes)| processes.clone());
         StateTimeline {
@@ -241,20 +244,24 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
                 "Shows when each instance was down but still registered, and when it was running but not registered."
                     .to_owned(),
             rows: processes
-                .map(|process| row(facts, &lists, process))
+                .map(|process| row(facts, &history, process))
                 .collect(),
         }
     };
-    facts.plan.nodes_with::<Settings>().map(of).collect()
+    facts
+        .plan
+        .nodes_with::<Settings>()
+        .map(registry_timeline)
+        .collect()
 }
 
-fn row(facts: &Facts<'_>, lists: &RegistrationHistory, process: u32) -> StateTimelineRow {
-    let changes = lists.states.get(&process).into_iter().flatten().copied();
-    let end = (facts.recording.end, State::default());
-    let mut since = (Instant::ZERO, State::default());
-    let spans = changes.chain([end]).filter_map(|next| {
-        let before = std::mem::replace(&mut since, next);
-        span(before, next.0)
+fn row(facts: &Facts<'_>, history: &RegistrationHistory, process: u32) -> StateTimelineRow {
+    let changes = history.states.get(&process).into_iter().flatten().copied();
+    let end = (facts.recording.end, InstanceState::default());
+    let mut last_change = (Instant::ZERO, InstanceState::default());
+    let spans = changes.chain([end]).filter_map(|change| {
+        let previous_change = std::mem::replace(&mut last_change, change);
+        span(previous_change, change.0)
     });
     StateTimelineRow {
         label: facts.plan.process_label(process).to_owned(),
@@ -262,8 +269,8 @@ fn row(facts: &Facts<'_>, lists: &RegistrationHistory, process: u32) -> StateTim
     }
 }
 
-fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
-    let (says, tone) = match (state.is_down, state.is_unlisted) {
+fn span((from, state): (Instant, InstanceState), to: Instant) -> Option<StateTimelineSpan> {
+    let (label, tone) = match (state.is_down, state.is_unlisted) {
         (false, false) => return None,
         (false, true) => ("up, but not registered", Tone::Busy),
         (true, false) => ("down, but still registered", Tone::Bad),
@@ -272,7 +279,7 @@ fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpa
     (from < to).then(|| StateTimelineSpan {
         from: from.as_secs(),
         to: to.as_secs(),
-        says: says.to_owned(),
+        says: label.to_owned(),
         tone,
     })
 }

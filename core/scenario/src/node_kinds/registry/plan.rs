@@ -18,9 +18,9 @@ use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
 pub(super) struct Settings {
     /// Time for which a process is listed after its last heartbeat.
     pub(super) ttl: Span,
-    /// The processes of each service that registers here, with the index of its node.
+    /// The node index and processes of each service that registers here.
     pub(super) services: Vec<(u32, Range<u32>)>,
-    /// Those processes that do not exist at the start of the run.
+    /// The processes in `services` that do not exist at the start of the run.
     pub(super) absent: Vec<u32>,
 }
 
@@ -52,16 +52,16 @@ impl NodeKind for Registry {
         let nodes = (0..).zip(&resolver.shape.topology.nodes);
         let site = &resolver.site;
         let services = nodes.filter(|(_, node)| site.registers(&node.name, site.name));
-        let absent = services.clone().flat_map(|(index, node)| {
-            let initial = resolver.initial_replicas(index as u16);
-            node.processes().skip(initial as usize)
+        let absent_processes = services.clone().flat_map(|(index, node)| {
+            let initial_count = resolver.initial_replicas(index as u16);
+            node.processes().skip(initial_count as usize)
         });
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
             machine: Some(Arc::new(Settings {
                 ttl: self.ttl,
-                absent: absent.collect(),
+                absent: absent_processes.collect(),
                 services: services
                     .map(|(index, node)| (index, node.processes()))
                     .collect(),

@@ -25,7 +25,7 @@ use super::transfers::Transfers;
 pub(super) struct RouterDriver {
     settings: RouterSettings,
     directory: Directory<KeyOperation>,
-    pairs: Pairs<Forwarded>,
+    pairs: Pairs<ForwardedRequest>,
     /// Failed transaction writes that await a retry, by timer generation.
     failed: SortedMap<u32, KeyOperation>,
     /// The durable shard assignment of each key.
@@ -49,21 +49,21 @@ pub(super) struct RouterDriver {
 
 /// A request that is being forwarded.
 #[derive(Clone, Copy)]
-struct Forwarded {
+struct ForwardedRequest {
     task: TaskId,
     verb: Verb,
     key: u32,
     value: u32,
     reach: Reach,
-    /// Its ticket in the lock table, if it holds a shared lock.
+    /// The request's ticket in the lock table, if it holds a shared lock.
     ticket: Option<u32>,
 }
 
 /// An operation to route to a key's shard.
 #[derive(Clone, Copy)]
 enum KeyOperation {
-    Request(Forwarded),
-    /// A call of a transaction.
+    Request(ForwardedRequest),
+    /// One read or write of a cross-shard transaction.
     Part(Part, Errand),
 }
 
@@ -71,7 +71,7 @@ enum KeyOperation {
 #[derive(Clone, Copy)]
 enum LogRecord {
     Moved(Move),
-    /// The state of a transaction, with the ticket that it had then.
+    /// The state of a cross-shard transaction, and its lock ticket when the record was written.
     Pair(Record, u32),
 }
 
@@ -79,7 +79,7 @@ enum LogRecord {
 #[derive(Clone, Copy)]
 enum CallPurpose {
     /// Forwards a request.
-    Forward(Forwarded),
+    Forward(ForwardedRequest),
     /// Reads or writes a key of a transaction.
     Part(Part, Errand),
     /// Part of a scatter-gather query; `has_key` is true at the shard that owns the request's key.
@@ -95,7 +95,7 @@ enum CallPurpose {
 /// A query to several shards.
 #[derive(Clone, Copy)]
 struct Query {
-    request: Forwarded,
+    request: ForwardedRequest,
     /// The number of shards that have not responded.
     left: u32,
     failure: Option<Outcome>,
@@ -124,7 +124,7 @@ impl RouterDriver {
     }
 
     fn route_to_shard(&mut self, operation: KeyOperation, run: &mut dyn Runtime) {
-        let (KeyOperation::Request(Forwarded { key, .. })
+        let (KeyOperation::Request(ForwardedRequest { key, .. })
         | KeyOperation::Part(Part { key, .. }, _)) = operation;
         match (self.directory.ask(key, operation), operation) {
             (Asked::At(shard), KeyOperation::Request(request)) if request.reach == Reach::All => {
@@ -133,8 +133,8 @@ impl RouterDriver {
             (Asked::At(shard), KeyOperation::Request(request)) => {
                 self.call(shard, CallPurpose::Forward(request), request.errand(), run);
             }
-            (Asked::At(shard), KeyOperation::Part(part, errand)) => {
-                self.call(shard, CallPurpose::Part(part, errand), errand, run);
+            (Asked::At(shard), KeyOperation::Part(part, call)) => {
+                self.call(shard, CallPurpose::Part(part, call), call, run);
             }
             (Asked::Unknown, KeyOperation::Request(request)) => {
                 run.reply(request.task, Outcome::NotFound, 0);
@@ -145,7 +145,7 @@ impl RouterDriver {
     }
 
     /// Sends a scatter-gather query to every shard that has keys.
-    fn query(&mut self, request: Forwarded, owner: u16, run: &mut dyn Runtime) {
+    fn query(&mut self, request: ForwardedRequest, owner: u16, run: &mut dyn Runtime) {
         let task = request.task;
         let shards: Vec<_> = self.directory.shards().collect();
         let query = Query {
@@ -167,25 +167,25 @@ impl RouterDriver {
     }
 
     /// Calls a shard, filling in the call's number and route.
-    fn call(&mut self, shard: u16, purpose: CallPurpose, errand: Errand, run: &mut dyn Runtime) {
+    fn call(&mut self, shard: u16, purpose: CallPurpose, template: Errand, run: &mut dyn Runtime) {
         self.call_count += 1;
         self.calls.insert(self.call_count, purpose);
-        let errand = Errand {
+        let outbound_call = Errand {
             number: self.call_count,
             route: self.settings.routes[shard as usize],
-            ..errand
+            ..template
         };
-        if errand.task.is_some() {
-            run.call(&errand);
+        if outbound_call.task.is_some() {
+            run.call(&outbound_call);
         } else {
-            run.call_with(&errand, Payload::Value(errand.value), 0);
+            run.call_with(&outbound_call, Payload::Value(outbound_call.value), 0);
         }
     }
 
     /// Ends a request for a key, and starts any migration that waited for it.
     fn release_key(&mut self, key: u32, run: &mut dyn Runtime) {
-        if let Some(next) = self.directory.done(key) {
-            self.drained(next, run);
+        if let Some(migration) = self.directory.done(key) {
+            self.drained(migration, run);
         }
     }
 
@@ -194,13 +194,13 @@ impl RouterDriver {
         &mut self,
         task: TaskId,
         has_key: bool,
-        answer: (Outcome, u32),
+        response: (Outcome, u32),
         run: &mut dyn Runtime,
     ) {
         let Some(query) = self.queries.get_mut(&task) else {
             return;
         };
-        let (outcome, value) = answer;
+        let (outcome, value) = response;
         query.left -= 1;
         if !outcome.is_success() {
             query.failure = Some(outcome);
@@ -221,15 +221,20 @@ impl RouterDriver {
         }
     }
 
-    fn begin(&mut self, next: Move, run: &mut dyn Runtime) {
-        if next.from == next.to {
-            return self.arrive(next, run);
+    fn begin(&mut self, migration: Move, run: &mut dyn Runtime) {
+        if migration.from == migration.to {
+            return self.arrive(migration, run);
         }
-        self.copy(next.from, CallPurpose::Read(next), (next.key, 0), run);
+        self.migration_call(
+            migration.from,
+            CallPurpose::Read(migration),
+            (migration.key, 0),
+            run,
+        );
     }
 
     /// Reads or writes a migrating key.
-    fn copy(
+    fn migration_call(
         &mut self,
         shard: u16,
         purpose: CallPurpose,
@@ -240,7 +245,7 @@ impl RouterDriver {
         if verb.mutates() {
             run.observe(Observed::Copied { key, to: shard });
         }
-        let errand = Errand {
+        let call = Errand {
             number: 0,
             route: 0,
             task: None,
@@ -249,91 +254,96 @@ impl RouterDriver {
             key,
             value,
         };
-        self.call(shard, purpose, errand, run);
+        self.call(shard, purpose, call, run);
     }
 
-    /// The value of a key has reached its new shard. A key without a value is only looked up there.
-    fn deliver(&mut self, next: Move, value: u32, run: &mut dyn Runtime) {
-        if value != 0 && self.settings.second_key(next.key).is_some() {
-            self.copy(
-                next.to,
-                CallPurpose::ReadTarget(next, value),
-                (next.key, 0),
+    /// Writes a transferred value to the key's new shard. If the key has no value, only reads it there.
+    fn write_to_target(&mut self, migration: Move, value: u32, run: &mut dyn Runtime) {
+        if value != 0 && self.settings.second_key(migration.key).is_some() {
+            self.migration_call(
+                migration.to,
+                CallPurpose::ReadTarget(migration, value),
+                (migration.key, 0),
                 run,
             );
         } else {
-            self.copy(next.to, CallPurpose::Write(next), (next.key, value), run);
+            self.migration_call(
+                migration.to,
+                CallPurpose::Write(migration),
+                (migration.key, value),
+                run,
+            );
         }
     }
 
-    fn copied(&mut self, next: Move, run: &mut dyn Runtime) {
-        self.disk.append(LogRecord::Moved(next));
-        self.disk.wait(LogRecord::Moved(next));
+    fn log_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
+        self.disk.append(LogRecord::Moved(migration));
+        self.disk.wait(LogRecord::Moved(migration));
         begin_sync(&mut self.disk, run);
     }
 
-    fn moved(&mut self, arrived: Move, run: &mut dyn Runtime) {
-        let Move { key, from, to } = arrived;
+    fn commit_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
+        let Move { key, from, to } = migration;
         self.durable_placement[key as usize] = to;
         run.observe(Observed::Moved { key, from, to });
-        self.arrive(arrived, run);
+        self.arrive(migration, run);
     }
 
-    fn arrive(&mut self, arrived: Move, run: &mut dyn Runtime) {
-        self.end_handover(arrived.key, run);
-        let waiting = self.directory.arrive(arrived);
-        self.settle(run);
-        self.route_waiting(waiting, run);
+    fn arrive(&mut self, migration: Move, run: &mut dyn Runtime) {
+        self.end_handover(migration.key, run);
+        let blocked_operations = self.directory.arrive(migration);
+        self.report_if_balanced(run);
+        self.route_waiting(blocked_operations, run);
     }
 
     /// Aborts a migration. The key stays on its old shard for now.
     fn abort_migration(&mut self, key: u32, run: &mut dyn Runtime) {
         self.end_handover(key, run);
-        let waiting = self.directory.stay(key);
-        self.route_waiting(waiting, run);
+        let blocked_operations = self.directory.stay(key);
+        self.route_waiting(blocked_operations, run);
     }
 
-    fn route_waiting(&mut self, waiting: Vec<KeyOperation>, run: &mut dyn Runtime) {
-        for request in waiting {
+    fn route_waiting(&mut self, operations: Vec<KeyOperation>, run: &mut dyn Runtime) {
+        for request in operations {
             self.route_to_shard(request, run);
         }
-        self.start_moving(Span::ZERO, run);
+        self.schedule_migration(Span::ZERO, run);
     }
 
     /// Computes the target placement from the settings.
-    fn place(&mut self, run: &mut dyn Runtime) {
+    fn update_placement(&mut self, run: &mut dyn Runtime) {
         if !self.replicas.coordinates() {
             return;
         }
-        let places = self.settings.places(self.salt);
+        let placement = self.settings.places(self.salt);
         let mut counts = vec![0; self.settings.routes.len()];
-        for index in &places {
+        for index in &placement {
             counts[*index as usize] += 1;
         }
         for (shard, keys) in (0..).zip(counts) {
             run.observe(Observed::Placed { shard, keys });
         }
         self.is_outdated = false;
-        self.directory.want(places);
-        self.settle(run);
-        self.start_moving(Span::ZERO, run);
+        self.directory.want(placement);
+        self.report_if_balanced(run);
+        self.schedule_migration(Span::ZERO, run);
         self.report(run);
     }
 
     /// Records the end of a rebalancing if no key is misplaced.
-    fn settle(&self, run: &mut dyn Runtime) {
+    fn report_if_balanced(&self, run: &mut dyn Runtime) {
         if self.directory.misplaced() == 0 {
             run.observe(Observed::Settled);
         }
     }
 
     /// Schedules the next key migration, if one is needed.
-    fn start_moving(&mut self, min: Span, run: &mut dyn Runtime) {
+    fn schedule_migration(&mut self, min_delay: Span, run: &mut dyn Runtime) {
         if self.directory.is_unsettled() && !self.runs {
             self.runs = true;
             self.timer += 1;
             let key = Timer::NextMigration.key(self.timer);
-            run.wake_after(self.settings.gap.max(min), key);
+            run.wake_after(self.settings.gap.max(min_delay), key);
         }
     }
 
@@ -359,7 +369,7 @@ impl Driver for RouterDriver {
             self.durable_placement = self.settings.places(self.salt);
         }
         self.directory = Directory::new(self.durable_placement.clone());
-        self.place(run);
+        self.update_placement(run);
         self.recover_pairs(run);
         self.recover_frozen(run);
     }
@@ -369,7 +379,11 @@ impl Driver for RouterDriver {
     }
 
     fn pass_on(&mut self, task: TaskId, reach: Reach, request: &Request, run: &mut dyn Runtime) {
-        self.admit(Forwarded::new(task, request, reach), request.request, run);
+        self.admit(
+            ForwardedRequest::new(task, request, reach),
+            request.request,
+            run,
+        );
     }
 
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
@@ -381,7 +395,7 @@ impl Driver for RouterDriver {
                 run.reply(request.task, forwarded_outcome(outcome), value);
                 self.leave(request, run);
             }
-            CallPurpose::Part(part, errand) => self.part_ended(part, errand, (outcome, value), run),
+            CallPurpose::Part(part, call) => self.part_ended(part, call, (outcome, value), run),
             CallPurpose::Query { task, has_key } => {
                 self.gather_response(task, has_key, (forwarded_outcome(outcome), value), run);
             }
@@ -392,13 +406,15 @@ impl Driver for RouterDriver {
             {
                 self.abort_migration(next.key, run);
             }
-            CallPurpose::Read(next) if self.settings.transfer > Span::ZERO => {
+            CallPurpose::Read(migration) if self.settings.transfer > Span::ZERO => {
                 self.transfers
-                    .add((next, value), self.settings.transfer, run);
+                    .add((migration, value), self.settings.transfer, run);
             }
-            CallPurpose::Read(next) => self.deliver(next, value, run),
-            CallPurpose::ReadTarget(next, migrated) => self.replace(next, value, migrated, run),
-            CallPurpose::Write(next) => self.copied(next, run),
+            CallPurpose::Read(migration) => self.write_to_target(migration, value, run),
+            CallPurpose::ReadTarget(migration, new_value) => {
+                self.replace(migration, value, new_value, run)
+            }
+            CallPurpose::Write(migration) => self.log_migration(migration, run),
         }
     }
 
@@ -410,8 +426,8 @@ impl Driver for RouterDriver {
 
     /// Handles the timers of migrations, handovers and write retries.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let Some((next, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
-            return self.deliver(next, value, run);
+        if let Some((migration, value)) = self.transfers.arrived(key, self.settings.transfer, run) {
+            return self.write_to_target(migration, value, run);
         }
         if key == Timer::Drain.key(key.setting) {
             return self.drain_timed_out(key.setting, run);
@@ -429,20 +445,20 @@ impl Driver for RouterDriver {
         }
         self.runs = false;
         if self.replicas.handovers.may_start()
-            && let Some(next) = self.directory.choose()
+            && let Some(migration) = self.directory.choose()
         {
-            self.drained(next, run);
+            self.drained(migration, run);
         }
-        self.start_moving(self.settings.transfer, run);
+        self.schedule_migration(self.settings.transfer, run);
         self.report(run);
     }
 
     /// Applies the migrations and commit decisions that have become durable.
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
-        while let Some(note) = self.disk.next_ready() {
-            match note {
-                LogRecord::Moved(arrived) => self.moved(arrived, run),
+        while let Some(record) = self.disk.next_ready() {
+            match record {
+                LogRecord::Moved(migration) => self.commit_migration(migration, run),
                 LogRecord::Pair(Record::Committed(pair, _), ticket) => {
                     self.commit(pair, ticket, run)
                 }
@@ -484,12 +500,12 @@ impl Driver for RouterDriver {
 
     fn configured(&mut self, run: &mut dyn Runtime) {
         if self.is_outdated {
-            self.place(run);
+            self.update_placement(run);
         }
     }
 }
 
-impl Forwarded {
+impl ForwardedRequest {
     fn new(task: TaskId, request: &Request, reach: Reach) -> Self {
         Self {
             task,

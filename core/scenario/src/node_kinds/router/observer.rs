@@ -71,7 +71,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "Percentage of keys that migrated to another shard at least once during the run.",
         applies: has_routers,
-        measure: moved,
+        measure: moved_key_ratio,
         note: no_note,
     },
     MetricDefinition {
@@ -117,27 +117,30 @@ struct MigrationWrites(SortedSet<(Instant, u32, usize)>);
 
 impl Derived for MigrationWrites {
     fn of(facts: &Facts<'_>) -> Self {
-        let of_router = |(node, router): (&NodeShape, &RouterSettings)| {
-            let seen = facts.observations_of(node);
-            let copies = seen.filter_map(|observation| match observation.what {
+        let router_writes = |(node, router): (&NodeShape, &RouterSettings)| {
+            let observations = facts.observations_of(node);
+            let writes = observations.filter_map(|observation| match observation.what {
                 Observed::Copied { key, to } => {
                     Some((observation.at, key, shard_node(facts.plan, router, to)))
                 }
                 _ => None,
             });
-            copies.collect::<Vec<_>>()
+            writes.collect::<Vec<_>>()
         };
-        Self(routers(facts.plan).flat_map(of_router).collect())
+        Self(routers(facts.plan).flat_map(router_writes).collect())
     }
 }
 
 /// The calls to a shard, excluding migration writes.
 fn client_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
-    let copies = facts.get::<MigrationWrites>();
+    let migration_writes = facts.get::<MigrationWrites>();
     let calls = facts.calls_of(shard).into_iter();
     calls.filter(move |call| {
-        let writes = call.kind != Verb::Read;
-        !writes || !copies.0.contains(&(call.invoked, call.key, shard))
+        let is_write = call.kind != Verb::Read;
+        !is_write
+            || !migration_writes
+                .0
+                .contains(&(call.invoked, call.key, shard))
     })
 }
 
@@ -145,8 +148,8 @@ fn load_skew(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let count = |route: &u16| {
         let calls = client_calls(facts, facts.plan.shape.routes[*route as usize].to as usize);
-        let measured = calls.filter(|call| (from..to).contains(&call.invoked));
-        measured.count() as u32
+        let measured_calls = calls.filter(|call| (from..to).contains(&call.invoked));
+        measured_calls.count() as u32
     };
     let skews = routers(facts.plan)
         .filter_map(|(_, router)| max_over_mean(router.routes.iter().map(count)));
@@ -163,7 +166,7 @@ fn max_over_mean(counts: impl Iterator<Item = u32>) -> Option<f64> {
 
 /// The size of the largest shard as a multiple of the mean, for the most unbalanced router.
 fn size_skew(facts: &Facts<'_>) -> Option<f64> {
-    let of_router = |(node, router): (&NodeShape, &RouterSettings)| {
+    let router_skew = |(node, router): (&NodeShape, &RouterSettings)| {
         let mut counts = vec![0; router.routes.len()];
         for observation in facts.observations_of(node) {
             if let Observed::Placed { shard, keys } = observation.what {
@@ -173,20 +176,20 @@ fn size_skew(facts: &Facts<'_>) -> Option<f64> {
         let max = counts.into_iter().max().unwrap_or_default();
         f64::from(max) * in_use(facts.plan, node) / f64::from(router.keys)
     };
-    let per_router = routers(facts.plan).map(of_router);
+    let per_router = routers(facts.plan).map(router_skew);
     per_router.max_by(f64::total_cmp)
 }
 
 /// The number of active shards at the end of the run.
 fn in_use(plan: &Plan, router: &NodeShape) -> f64 {
     let node = plan.shape.processes[router.first as usize].node as usize;
-    let last = plan.settings.last().map(|settings| &settings.nodes[node]);
-    let settings = last.and_then(NodeSettings::machine_as::<RouterSettings>);
+    let final_settings = plan.settings.last().map(|settings| &settings.nodes[node]);
+    let settings = final_settings.and_then(NodeSettings::machine_as::<RouterSettings>);
     settings.map_or(1.0, |settings| settings.in_use.len() as f64)
 }
 
-fn moved(facts: &Facts<'_>) -> Option<f64> {
-    let (mut moved, mut total) = (0, 0);
+fn moved_key_ratio(facts: &Facts<'_>) -> Option<f64> {
+    let (mut moved_keys, mut total) = (0, 0);
     for (node, router) in routers(facts.plan) {
         let moves = facts
             .observations_of(node)
@@ -197,30 +200,30 @@ fn moved(facts: &Facts<'_>) -> Option<f64> {
         let mut keys: Vec<_> = moves.collect();
         sort::ascending(&mut keys);
         keys.dedup();
-        moved += keys.len() as u64;
+        moved_keys += keys.len() as u64;
         total += u64::from(router.keys);
     }
-    share(moved, total)
+    share(moved_keys, total)
 }
 
 /// The total rebalancing time of the slowest router.
 fn rebalancing_time(facts: &Facts<'_>) -> Span {
-    let of_router = |(node, _): (&NodeShape, &RouterSettings)| {
-        let (mut since, mut sum) = (None, Span::ZERO);
+    let router_duration = |(node, _): (&NodeShape, &RouterSettings)| {
+        let (mut started_at, mut sum) = (None, Span::ZERO);
         for Observation { at, what, .. } in facts.observations_of(node) {
             match what {
                 Observed::Placed { .. } => {
-                    since.get_or_insert(*at);
+                    started_at.get_or_insert(*at);
                 }
                 Observed::Settled => {
-                    sum = sum + since.take().map_or(Span::ZERO, |since| *at - since);
+                    sum = sum + started_at.take().map_or(Span::ZERO, |start| *at - start);
                 }
                 _ => {}
             }
         }
-        sum + since.map_or(Span::ZERO, |since: Instant| facts.recording.end - since)
+        sum + started_at.map_or(Span::ZERO, |start: Instant| facts.recording.end - start)
     };
-    let durations = routers(facts.plan).map(of_router);
+    let durations = routers(facts.plan).map(router_duration);
     durations.max().unwrap_or(Span::ZERO)
 }
 
@@ -238,11 +241,11 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
 fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let is_end = observation.what == Observed::Settled && observation.at > Instant::ZERO;
     let observations = &facts.recording.observations;
-    let moved = || {
-        let at_router = observations
+    let migration_count = || {
+        let router_observations = observations
             .iter()
             .filter(|other| other.process == observation.process);
-        let earlier = at_router.take_while(|other| other.at <= observation.at);
+        let earlier = router_observations.take_while(|other| other.at <= observation.at);
         let moves = earlier.filter(|other| matches!(other.what, Observed::Moved { .. }));
         moves.count()
     };
@@ -250,7 +253,7 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
         (
             format!(
                 "finishes rebalancing, with {} so far",
-                counted(moved() as u32, "key migration", "key migrations")
+                counted(migration_count() as u32, "key migration", "key migrations")
             ),
             false,
         )

@@ -86,9 +86,9 @@ impl NodeKind for Router {
             self.check_supports_cas(site, &path.child("shards"), issues);
         }
         if self.by == Division::Region && issues.is_empty() && !self.has_local_shard(site) {
-            let home = shorten(self.region());
+            let home_region = shorten(self.region());
             let problem = format!(
-                "expected at least one active shard in the router's region, {home}, found none"
+                "expected at least one active shard in the router's region, {home_region}, found none"
             );
             issues.add(&path.child("by"), problem);
         }
@@ -96,22 +96,23 @@ impl NodeKind for Router {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let settings = RouterSettings::new(resolver.shape, resolver.node, self);
-        let pass = |reach| {
+        let forwarding_program = |reach| {
             let routes = settings.routes.clone();
             Program::of(vec![Op::Pass { routes, reach }])
         };
-        let everywhere = self.everywhere.iter().map(|name| (name, Reach::All));
-        let near = if self.by == Division::Range {
+        let scatter_gathers = self.everywhere.iter().map(|name| (name, Reach::All));
+        let scan_reach = if self.by == Division::Range {
             Reach::One
         } else {
             Reach::All
         };
-        let neighbours = self.neighbours.iter().map(|name| (name, near));
-        let pairs = self.pairs.iter().map(|name| (name, Reach::Two));
-        let types = everywhere.chain(neighbours).chain(pairs);
-        let types = types.map(|(name, reach)| (resolver.kind_of(name), pass(reach)));
+        let range_scans = self.neighbours.iter().map(|name| (name, scan_reach));
+        let transactions = self.pairs.iter().map(|name| (name, Reach::Two));
+        let types = scatter_gathers.chain(range_scans).chain(transactions);
+        let types = types.map(|(name, reach)| (resolver.kind_of(name), forwarding_program(reach)));
         Ok(NodeSettings {
-            handlers: NodeSettings::handled_by(&pass(Reach::One)).with_types(types.collect()),
+            handlers: NodeSettings::handled_by(&forwarding_program(Reach::One))
+                .with_types(types.collect()),
             machine: Some(Arc::new(settings.clone())),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
@@ -129,7 +130,7 @@ impl Router {
         }
     }
 
-    /// The region of its first replica.
+    /// The region of the router's first replica.
     fn region(&self) -> &str {
         region(&self.zones()[0])
     }
@@ -159,11 +160,11 @@ impl Router {
     }
 
     fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let found = self.shards.len();
-        if found == 0 || found > MAX_SHARDS {
+        let shard_count = self.shards.len();
+        if shard_count == 0 || shard_count > MAX_SHARDS {
             issues.add(
                 path,
-                format!("expected 1 to {MAX_SHARDS} stores, found {found}"),
+                format!("expected 1 to {MAX_SHARDS} stores, found {shard_count}"),
             );
         }
         let names: Vec<_> = self.shards.iter().map(String::as_str).collect();
@@ -189,10 +190,10 @@ impl Router {
 
     fn check_ranges(&self, path: &Path, issues: &mut Issues) {
         let shards = self.shards.len();
-        let active = self.in_use();
-        if active > shards {
+        let active_shards = self.in_use();
+        if active_shards > shards {
             let problem = format!(
-                "expected 1 to {shards} active shards (the length of `shards`), found {active}"
+                "expected 1 to {shards} active shards (the length of `shards`), found {active_shards}"
             );
             issues.add(&path.child("active"), problem);
         }
@@ -200,10 +201,10 @@ impl Router {
             return;
         }
         let path = path.child("borders");
-        let found = self.borders.len();
-        if found + 1 != active {
+        let split_points = self.borders.len();
+        if split_points + 1 != active_shards {
             let problem = format!(
-                "expected one split point fewer than the number of active shards ({active}), found {found}"
+                "expected one split point fewer than the number of active shards ({active_shards}), found {split_points}"
             );
             issues.add(&path, problem);
         }
@@ -234,9 +235,9 @@ impl Router {
                 &path.child("keys"),
                 "expected at least 2 keys for `cross_shard_transactions`, found 1",
             );
-        } else if let Some(found) = self.distance.filter(|found| *found > max) {
+        } else if let Some(distance) = self.distance.filter(|distance| *distance > max) {
             let problem = format!(
-                "expected a key distance from 1 to {max} (less than `keys`), found {found}"
+                "expected a key distance from 1 to {max} (less than `keys`), found {distance}"
             );
             issues.add(&path.child("distance"), problem);
         }
@@ -258,11 +259,11 @@ impl Router {
     }
 
     fn has_local_shard(&self, site: Site<'_>) -> bool {
-        let home = self.region();
+        let home_region = self.region();
         let mut shards = self.shards.iter().take(self.in_use());
         shards.any(|name| {
             let zones = site.zones_of(name);
-            !zones.is_empty() && zones.iter().all(|zone| region(zone) == home)
+            !zones.is_empty() && zones.iter().all(|zone| region(zone) == home_region)
         })
     }
 }
@@ -281,16 +282,16 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
 /// Reports request types that write, since scatter-gather supports only reads.
 fn check_reads(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
-    let writes = |name: &&String| {
+    let is_write = |name: &&String| {
         types
             .get(*name)
             .is_some_and(|request_type| request_type.does != Deed::Read)
     };
-    for name in names.iter().filter(writes) {
-        let found = shorten(name);
+    for name in names.iter().filter(is_write) {
+        let type_name = shorten(name);
         issues.add(
             path,
-            format!("expected a request type that only reads, found {found}, which writes"),
+            format!("expected a request type that only reads, found {type_name}, which writes"),
         );
     }
 }

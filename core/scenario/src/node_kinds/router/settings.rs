@@ -41,18 +41,18 @@ impl RouterSettings {
         let routes: Vec<_> = shards
             .filter_map(|shard| shape.route(node_index, shard))
             .collect();
-        let (abroad, Rate(pace)) = (node.by != Division::Region, node.pace);
+        let (allows_any_region, Rate(migration_rate)) = (node.by != Division::Region, node.pace);
         let transfer = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
-        let gets_keys = |route: &u16| abroad || is_within_region(shape, *route);
-        let places = (0..).zip(&routes).take(node.in_use());
+        let gets_keys = |route: &u16| allows_any_region || is_within_region(shape, *route);
+        let active_shards = (0..).zip(&routes).take(node.in_use());
         Self {
-            in_use: places
+            in_use: active_shards
                 .filter(|(_, route)| gets_keys(route))
                 .map(|(index, _)| index)
                 .collect(),
             routes,
             keys: node.keys,
-            gap: Span::from_secs(1.0 / pace),
+            gap: Span::from_secs(1.0 / migration_rate),
             transfer: node.bandwidth.map_or(Span::ZERO, transfer),
             distance: (!node.pairs.is_empty()).then(|| node.distance.unwrap_or(node.keys / 2)),
             by: node.by,

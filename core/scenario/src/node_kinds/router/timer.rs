@@ -11,9 +11,9 @@ pub(super) enum Timer {
     Transfer,
     /// A failed transaction write is retried.
     Retry,
-    /// The replicas have had enough time to drain a key. The setting is the number of the handover.
+    /// The timeout for draining a key has expired. The timer's `setting` is the handover number.
     Drain,
-    /// A replica asks about a frozen key. The setting is the key.
+    /// A replica asks the coordinator about a frozen key. The timer's `setting` is the key.
     Poll,
 }
 

@@ -7,7 +7,7 @@ use crate::node_kinds::contract::Site;
 use crate::scenario::{FaultKind, Kind};
 
 /// The fields that decide which shard owns a key.
-const PLACEMENT: [&str; 5] = ["active", "by", "points", "bound", "borders"];
+const PLACEMENT_FIELDS: [&str; 5] = ["active", "by", "points", "bound", "borders"];
 
 impl Router {
     /// Reports the settings that a router does not support when it forwards transactions.
@@ -16,20 +16,22 @@ impl Router {
             matches!(&node.kind, Kind::Orchestrator(orchestrator) if orchestrator.steps.iter().any(|step| step.is_transaction_at(site.name)))
         });
         let is_called = in_saga || site.steps_calling().0 > 0;
-        let Some(first) = self.shards.first().filter(|_| is_called) else {
+        let Some(first_shard) = self.shards.first().filter(|_| is_called) else {
             return;
         };
-        let declared = |shard: &str| {
+        let transactions_of = |shard: &str| {
             let kind = site.kind_of(shard)?;
             let names = kind.transactions().into_iter();
             let transactions = names.map(|name| (name, kind.is_read_only(name)));
             Some(transactions.collect::<Vec<_>>())
         };
         for (index, shard) in self.shards.iter().enumerate() {
-            if declared(shard).is_some_and(|transactions| Some(transactions) != declared(first)) {
-                let (first, shard) = (shorten(first), shorten(shard));
+            if transactions_of(shard)
+                .is_some_and(|transactions| Some(transactions) != transactions_of(first_shard))
+            {
+                let (first_shard, shard) = (shorten(first_shard), shorten(shard));
                 let problem = format!(
-                    "expected a database with the same transactions as {first}, found different transactions in {shard}; declare the same transactions on every shard"
+                    "expected a database with the same transactions as {first_shard}, found different transactions in {shard}; declare the same transactions on every shard"
                 );
                 issues.add(&path.child("shards").child(&index.to_string()), problem);
             }
@@ -42,7 +44,7 @@ impl Router {
         for (index, fault) in site.scenario.faults.iter().enumerate() {
             if let FaultKind::Set(set) = &fault.kind
                 && let Some(field) = set.path.strip_prefix(&prefix)
-                && PLACEMENT.iter().any(|name| field.starts_with(name))
+                && PLACEMENT_FIELDS.iter().any(|name| field.starts_with(name))
             {
                 let problem = format!(
                     "expected no resharding during the run, found a change of `{}`; a router that forwards database transactions cannot migrate rows between shards",

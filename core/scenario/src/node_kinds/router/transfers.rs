@@ -11,9 +11,9 @@ use super::timer::Timer;
 /// Keys that were read at their old shards and have not reached the new ones.
 #[derive(Default)]
 pub(super) struct Transfers {
-    /// The queued migrations with their values. The first is in transit.
+    /// The queued migrations with their values. The migration at the front is in transit.
     queue: VecDeque<(Move, u32)>,
-    /// Transfers that have begun, across restarts.
+    /// The number of transfers started, across restarts.
     begun: u32,
 }
 
@@ -35,11 +35,11 @@ impl Transfers {
         if key != Timer::Transfer.key(self.begun) {
             return None;
         }
-        let arrived = self.queue.pop_front();
+        let transfer = self.queue.pop_front();
         if !self.queue.is_empty() {
             self.begin(duration, run);
         }
-        arrived
+        transfer
     }
 
     pub(super) fn crash(&mut self) {

@@ -5,9 +5,9 @@
 //!             worker held until the saga has ended
 //! ```
 //!
-//! Both sides identify each other by the route between them. A saga's id is that of the client request, so a retry reaches the same saga
-//! by any path. Commands are not calls: the orchestrator retries them itself, even after the client has given up, so call policies are
-//! rejected on these routes. Steps at services and databases are ordinary calls (`steps`).
+//! An orchestrator and a participant identify each other by the route between them. A saga has the ID of its client request, so a retry reaches the
+//! same saga by any path. Commands to participants are not ordinary calls: the orchestrator retries them itself, even after the client has given up.
+//! Call policies are therefore rejected on these routes. Steps at services and databases are ordinary calls; see `steps`.
 
 pub mod observer;
 pub mod params;

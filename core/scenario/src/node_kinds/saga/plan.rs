@@ -184,23 +184,26 @@ impl NodeKind for Participant {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let coordinators: Vec<_> = orchestrators(resolver.scenario, resolver.name).collect();
-        let mut promising = coordinators.iter();
-        let promises = promising.find(|(_, orchestrator)| orchestrator.protocol != Protocol::Saga);
+        let mut candidates = coordinators.iter();
+        let commit_coordinator =
+            candidates.find(|(_, orchestrator)| orchestrator.protocol != Protocol::Saga);
         let store = self.store.as_ref();
         let store = store.and_then(|name| resolver.shape.route(resolver.node, name));
         Ok(NodeSettings {
-            machine: Some(match (promises, store.zip(coordinators.first())) {
-                (None, None) => Arc::new(settings::participant(self)),
-                (None, Some((route, (_, orchestrator)))) => {
-                    Arc::new(settings::participant(self).with_store(route, orchestrator.timeout))
-                }
-                (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
-                    resolver,
-                    self,
-                    coordinator,
-                    &coordinators,
-                )),
-            }),
+            machine: Some(
+                match (commit_coordinator, store.zip(coordinators.first())) {
+                    (None, None) => Arc::new(settings::participant(self)),
+                    (None, Some((route, (_, orchestrator)))) => Arc::new(
+                        settings::participant(self).with_store(route, orchestrator.timeout),
+                    ),
+                    (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
+                        resolver,
+                        self,
+                        coordinator,
+                        &coordinators,
+                    )),
+                },
+            ),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
         })
@@ -208,13 +211,13 @@ impl NodeKind for Participant {
 }
 
 impl Orchestrator {
-    /// All nodes that may receive its commands.
+    /// All nodes that may receive this orchestrator's commands.
     fn participants(&self) -> impl Iterator<Item = &str> {
-        let named = self.steps.iter().map(SagaStep::participant);
-        named.chain(self.shards.iter().map(String::as_str))
+        let step_participants = self.steps.iter().map(SagaStep::participant);
+        step_participants.chain(self.shards.iter().map(String::as_str))
     }
 
-    /// The shards of the routers that its 2PC steps name. A saga's calls go through the router instead.
+    /// The shards behind the routers that 2PC steps name. A saga has none, because its calls go through the router.
     fn routed_shards<'a>(&'a self, site: Site<'a>) -> impl Iterator<Item = &'a str> {
         let steps = self
             .steps
@@ -227,10 +230,10 @@ impl Orchestrator {
     fn check_steps(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let steps = &self.steps;
         if steps.is_empty() || steps.len() > MAX_STEPS {
-            let found = steps.len();
+            let step_count = steps.len();
             issues.add(
                 path,
-                format!("expected 2 to {MAX_STEPS} steps, found {found}"),
+                format!("expected 2 to {MAX_STEPS} steps, found {step_count}"),
             );
             return;
         }
@@ -251,24 +254,24 @@ impl Orchestrator {
     }
 
     fn check_replicas(&self, path: &Path, issues: &mut Issues) {
-        let (found, protocol) = (self.processes(), self.protocol.word());
+        let (replicas, protocol) = (self.processes(), self.protocol.word());
         let path = path.child(self.replicas.map_or("copies", |_| "replicas"));
-        if self.copies > 1 && self.copies != found {
+        if self.copies > 1 && self.copies != replicas {
             let copies = self.copies;
             let problem = format!(
-                "expected `replicas` to equal its alias `copies` ({copies}), found {found}; remove `copies`"
+                "expected `replicas` to equal its alias `copies` ({copies}), found {replicas}; remove `copies`"
             );
             issues.add(&path, problem);
         }
-        if found > 1 && self.protocol.has_peers() {
+        if replicas > 1 && self.protocol.has_peers() {
             let problem = format!(
-                "expected 1 coordinator replica with protocol {protocol}, found {found}; a replicated coordinator needs protocol two-phase or saga"
+                "expected 1 coordinator replica with protocol {protocol}, found {replicas}; a replicated coordinator needs protocol two-phase or saga"
             );
             issues.add(&path, problem);
         }
     }
 
-    /// A saga retries only commands to participants.
+    /// Rejects `attempts` on a saga without participant steps, because the setting applies only to commands to participants.
     fn check_attempts(&self, path: &Path, issues: &mut Issues) {
         let only_calls = !self.steps.iter().any(SagaStep::is_command);
         if self.protocol == Protocol::Saga
@@ -317,13 +320,16 @@ impl Orchestrator {
         }
     }
 
-    /// Checks that a participant serves only one protocol, since two would not see each other's locks.
+    /// Checks that a participant serves only one protocol, since different protocols would not see each other's locks.
     fn check_protocol(&self, site: Site<'_>, participant: &str, path: &Path, issues: &mut Issues) {
         let others = orchestrators(site.scenario, participant);
         let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
-        if let Some((other, _)) = others.next() {
-            let (protocol, participant, other) =
-                (self.protocol.word(), shorten(participant), shorten(other));
+        if let Some((other_name, _)) = others.next() {
+            let (protocol, participant, other) = (
+                self.protocol.word(),
+                shorten(participant),
+                shorten(other_name),
+            );
             let problem = format!(
                 "expected the same protocol as the orchestrator {other}, because both use the participant {participant}; found {protocol}"
             );
@@ -332,12 +338,13 @@ impl Orchestrator {
     }
 }
 
-/// A participant's peers in the termination protocol. Each pair shares one route, from the name that sorts first.
+/// A participant's peers in the termination protocol. Each pair shares one route, which starts at the participant whose name sorts first.
 fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
     let coordinators = orchestrators(site.scenario, site.name);
-    let settles = coordinators.filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
-    let peers =
-        settles.flat_map(|(_, orchestrator)| orchestrator.steps.iter().map(SagaStep::participant));
+    let peer_coordinators =
+        coordinators.filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
+    let peers = peer_coordinators
+        .flat_map(|(_, orchestrator)| orchestrator.steps.iter().map(SagaStep::participant));
     peers.filter(move |peer| *peer > site.name)
 }
 
@@ -354,10 +361,10 @@ fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 
 /// Reports other callers of a participant's store, which would overwrite its log.
 fn check_unshared(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
-    if let Some(other) = site.callers_of(store).find(|name| *name != site.name) {
-        let (found, other) = (shorten(store), shorten(other));
+    if let Some(other_caller) = site.callers_of(store).find(|name| *name != site.name) {
+        let (store_name, other_caller) = (shorten(store), shorten(other_caller));
         let problem = format!(
-            "expected a store that only this participant uses, found {found}, which {other} also calls; give this participant its own store"
+            "expected a store that only this participant uses, found {store_name}, which {other_caller} also calls; give this participant its own store"
         );
         issues.add(path, problem);
     }
@@ -368,14 +375,14 @@ fn orchestrators<'a>(
     scenario: &'a Scenario,
     participant: &'a str,
 ) -> impl Iterator<Item = (&'a str, &'a Orchestrator)> {
-    let declared = scenario
+    let all_orchestrators = scenario
         .nodes
         .iter()
         .filter_map(|(name, node)| match &node.kind {
             Kind::Orchestrator(orchestrator) => Some((name.as_str(), orchestrator)),
             _ => None,
         });
-    declared.filter(move |(_, orchestrator)| {
+    all_orchestrators.filter(move |(_, orchestrator)| {
         orchestrator.participants().any(|name| name == participant)
     })
 }
@@ -389,22 +396,25 @@ pub(super) fn check_kind(
     issues: &mut Issues,
 ) {
     let nodes = scenario.nodes.iter();
-    let known: Vec<_> = nodes
+    let valid_names: Vec<_> = nodes
         .filter(|(_, node)| node.kind.word() == kind)
         .map(|(name, _)| name.as_str())
         .collect();
-    let allowed = if known.is_empty() {
+    let expectation = if valid_names.is_empty() {
         format!("expected a {kind} (the scenario has none)")
     } else {
-        format!("expected a {kind} ({})", listed(known.iter().copied()))
+        format!(
+            "expected a {kind} ({})",
+            listed(valid_names.iter().copied())
+        )
     };
-    let found = shorten(name);
+    let node_name = shorten(name);
     match scenario.nodes.get(name) {
         Some(node) if node.kind.word() == kind => {}
         Some(other) => {
             let kind = other.kind.word();
-            issues.add(path, format!("{allowed}, found the {kind} {found}"));
+            issues.add(path, format!("{expectation}, found the {kind} {node_name}"));
         }
-        None => issues.add(path, unknown(kind, name, known)),
+        None => issues.add(path, unknown(kind, name, valid_names)),
     }
 }

@@ -37,7 +37,7 @@ impl SagaStep {
 
     /// The callees and endpoints that the step names.
     pub(super) fn endpoint_calls(&self) -> impl Iterator<Item = (&String, &String)> {
-        let named = match self {
+        let calls = match self {
             Self::Call(step) => [
                 Some(&step.call).zip(step.endpoint.as_ref()),
                 step.compensate
@@ -46,7 +46,7 @@ impl SagaStep {
             ],
             Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Transaction(_) => [None; 2],
         };
-        named.into_iter().flatten()
+        calls.into_iter().flatten()
     }
 
     pub(super) fn check(
@@ -93,11 +93,11 @@ impl SagaStep {
                         format!("`transaction` needs protocol saga or two-phase; found {protocol}");
                     issues.add(path, problem);
                 }
-                let saga_only = [
+                let saga_only_fields = [
                     ("compensate", step.compensate.is_some()),
                     ("idempotent", !step.idempotent),
                 ];
-                for (name, is_set) in saga_only {
+                for (name, is_set) in saga_only_fields {
                     if is_set && node.protocol != Protocol::Saga {
                         let problem = format!("`{name}` needs protocol saga; found {protocol}");
                         issues.add(&path.child(name), problem);
@@ -129,13 +129,13 @@ impl SagaStep {
             }),
             Self::Transaction(step) => {
                 let database = target(resolver, &step.at, None)?;
-                let named = |name: &String| CallTarget {
+                let transaction_target = |name: &String| CallTarget {
                     transaction: transaction(resolver.site, &step.at, name),
                     ..database
                 };
                 Some(CallStep {
-                    action: named(&step.transaction),
-                    compensation: step.compensate.as_ref().map(named),
+                    action: transaction_target(&step.transaction),
+                    compensation: step.compensate.as_ref().map(transaction_target),
                     idempotent: step.idempotent,
                 })
             }
@@ -144,17 +144,21 @@ impl SagaStep {
 }
 
 impl Orchestrator {
-    /// A notice if two 2PC steps lock the same value. They are separate transactions, so the second waits for the first one's decision.
+    /// Warns if two 2PC steps lock the same value. The steps are separate transactions, so one waits for a lock that the other holds until the commit
+    /// decision.
     pub(super) fn self_deadlock(&self, site: Site<'_>, path: &Path) -> Option<Notice> {
-        let mut locked = SortedSet::new();
+        let mut locked_columns = SortedSet::new();
         let mut steps = self.steps.iter().enumerate();
-        let (index, (at, column)) = steps.find_map(|(index, step)| {
+        let (index, (database, column)) = steps.find_map(|(index, step)| {
             let mut columns = written_columns(site, step)?.into_iter();
-            Some((index, columns.find(|column| !locked.insert(*column))?))
+            Some((
+                index,
+                columns.find(|column| !locked_columns.insert(*column))?,
+            ))
         })?;
-        let (at, column) = (shorten(at), shorten(column));
+        let (database, column) = (shorten(database), shorten(column));
         let problem = format!(
-            "an earlier step locks the column {column} of the same row of {at} until the decision, so every transaction deadlocks with itself"
+            "an earlier step locks the column {column} of the same row of {database} until the decision, so every transaction deadlocks with itself"
         );
         let path = path.child("steps").child(&index.to_string());
         let fix = "merge the two steps into one transaction";
@@ -202,14 +206,14 @@ impl ServiceStep {
 
 /// Reports a callee that is neither a service nor a load balancer in front of services.
 fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues) {
-    let (mut next, mut visited) = (vec![callee.to_owned()], SortedSet::new());
-    while let Some(name) = next.pop() {
+    let (mut to_visit, mut visited) = (vec![callee.to_owned()], SortedSet::new());
+    while let Some(name) = to_visit.pop() {
         if !visited.insert(name.clone()) {
             continue;
         }
         match site.kind_of(&name).filter(|kind| kind.traits().forwards) {
             Some(balancer) => {
-                next.extend(balancer.callees(Site::new(site.scenario, &name, node_kinds::of)));
+                to_visit.extend(balancer.callees(Site::new(site.scenario, &name, node_kinds::of)));
             }
             None => check_kind(site.scenario, &name, "service", path, issues),
         }
@@ -217,8 +221,8 @@ fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues)
 }
 
 fn transaction(site: Site<'_>, database: &str, name: &str) -> Option<u32> {
-    let known = site.transactions_of(site.database_behind(database))?;
-    let index = known.iter().position(|known| *known == name)?;
+    let names = site.transactions_of(site.database_behind(database))?;
+    let index = names.iter().position(|candidate| *candidate == name)?;
     Some(index as u32)
 }
 
@@ -245,6 +249,6 @@ fn max_call_duration(call: &Call) -> Option<Span> {
         Growth::None => Span::ZERO,
         Growth::Exponential => call.retry.cap * (attempts - 1),
     };
-    let retries = call.timeout.map(|timeout| timeout * attempts + backoff);
-    call.deadline.or(retries)
+    let total_with_retries = call.timeout.map(|timeout| timeout * attempts + backoff);
+    call.deadline.or(total_with_retries)
 }

@@ -7,7 +7,7 @@ use super::params::Service;
 use crate::node_kinds::contract::Site;
 use crate::scenario::Kind;
 
-/// Reports an authenticating consumer of a topic that a forged request may be published to.
+/// Warns if a service with `authenticate` consumes a topic to which forged requests can publish events.
 pub(super) fn notice(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
     let has_forgeries = site
         .scenario

@@ -29,8 +29,8 @@ declare! {
 
 impl Cpu {
     pub(super) fn settings(&self) -> CpuSettings {
-        let needed = self.limit.or(self.request).unwrap_or(0.0).ceil() as u32;
-        let cores = self.cores.unwrap_or(needed.max(4));
+        let needed_cores = self.limit.or(self.request).unwrap_or(0.0).ceil() as u32;
+        let cores = self.cores.unwrap_or(needed_cores.max(4));
         let request = self.request.or(self.limit).unwrap_or(f64::from(cores));
         CpuSettings::new(cores, request, self.limit, self.period)
     }
@@ -61,8 +61,8 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             line: None,
             text: "CPU utilisation: the CPU time used in the measurement window, as a percentage of the CPU time available to the running replicas. A replica's available CPU is its CPU limit or its number of cores, whichever is lower. If several services have `cpu` settings, the highest CPU utilisation is reported.",
             applies: has_cpu,
-            measure: |facts| highest(facts, utilisation).map(|(_, value)| value),
-            note: |facts| name_highest(facts, utilisation),
+            measure: |facts| highest_ratio(facts, utilisation).map(|(_, value)| value),
+            note: |facts| highest_node_note(facts, utilisation),
         },
         MetricDefinition {
             id: "throttled_periods",
@@ -73,8 +73,8 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             line: None,
             text: "CPU throttling: the percentage of active CFS periods in which a replica hit its CPU limit (nr_throttled / nr_periods), in the measurement window. If several services have `cpu` settings, the highest throttling percentage is reported. A service without a CPU limit is never throttled.",
             applies: has_cpu,
-            measure: |facts| Some(highest(facts, throttling).map_or(0.0, |(_, value)| value)),
-            note: |facts| name_highest(facts, throttling),
+            measure: |facts| Some(highest_ratio(facts, throttling).map_or(0.0, |(_, value)| value)),
+            note: |facts| highest_node_note(facts, throttling),
         },
     ],
     charts: &[
@@ -96,7 +96,7 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
     ..Observer::NONE
 };
 
-/// The numerator and denominator of a ratio.
+/// A function that extracts the numerator and denominator of a ratio from CPU usage.
 type Ratio = fn(&CpuUsage) -> (u64, u64);
 
 fn utilisation(usage: &CpuUsage) -> (u64, u64) {
@@ -116,28 +116,31 @@ fn has_limit(plan: &Plan) -> bool {
     nodes.any(|node| node.cpu.is_some_and(|cpu| cpu.quota.is_some()))
 }
 
-/// The node with the highest ratio in the measured window. The edges of the window may split a period, hence the cap.
-fn highest(facts: &Facts<'_>, of: Ratio) -> Option<(u16, f64)> {
+/// The node with the highest ratio in the measurement window. The ratio is capped at 1, because the window's edges may split a CFS period.
+fn highest_ratio(facts: &Facts<'_>, ratio_of: Ratio) -> Option<(u16, f64)> {
     let values = facts.recording.cpus.iter().filter_map(|(node, series)| {
-        let (part, whole) = of(&series.window);
-        Some((*node, share(part.min(whole), whole)?))
+        let (numerator, denominator) = ratio_of(&series.window);
+        Some((*node, share(numerator.min(denominator), denominator)?))
     });
     values.max_by(|a, b| a.1.total_cmp(&b.1))
 }
 
-fn name_highest(facts: &Facts<'_>, of: Ratio) -> Option<String> {
-    let (node, _) = highest(facts, of).filter(|_| facts.recording.cpus.len() > 1)?;
+fn highest_node_note(facts: &Facts<'_>, ratio_of: Ratio) -> Option<String> {
+    let (node, _) = highest_ratio(facts, ratio_of).filter(|_| facts.recording.cpus.len() > 1)?;
     let label = &facts.plan.shape.topology.nodes[node as usize].label;
     Some(format!("Highest at {label}."))
 }
 
-fn lines(facts: &Facts<'_>, of: Ratio) -> Vec<Line> {
+fn lines(facts: &Facts<'_>, ratio_of: Ratio) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let lines = facts.recording.cpus.iter().map(|(node, series)| {
-        let bin = |index: usize| series.bins.get(index).map_or((0, 0), of);
+        let bin = |index: usize| series.bins.get(index).map_or((0, 0), ratio_of);
         let values = course.moments().map(|moment| {
-            let whole = course.sum(moment, |index| bin(index).1);
-            ratio(course.sum(moment, |index| bin(index).0).min(whole), whole)
+            let denominator = course.sum(moment, |index| bin(index).1);
+            ratio(
+                course.sum(moment, |index| bin(index).0).min(denominator),
+                denominator,
+            )
         });
         let label = &facts.plan.shape.topology.nodes[*node as usize].label;
         Line::new(label, values.collect::<Vec<_>>())

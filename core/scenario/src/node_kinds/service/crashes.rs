@@ -52,7 +52,7 @@ fn nodes(plan: &Plan) -> impl Iterator<Item = &NodeSettings> {
     plan.settings.iter().flat_map(|settings| &settings.nodes)
 }
 
-/// A sampled run keeps no observations.
+/// Counts the crashes with this cause. Returns `None` for a sampled run, which keeps no observations.
 fn count(facts: &Facts<'_>, cause: CrashCause) -> Option<f64> {
     let observations = facts.recording.observations.iter();
     let crashes = observations.filter(|observation| observation.what == Observed::Killed(cause));

@@ -199,12 +199,12 @@ impl RolloutPolicy {
             ..
         } = NodeKeys::of(scenario, service);
         settings.waits_for_exit = rollout.wait_for_exit;
-        for (ratio, given) in [
+        for (ratio, percentage) in [
             (&mut settings.surge_ratio, percentages.max_surge),
             (&mut settings.unavailable_ratio, percentages.max_unavailable),
             (&mut settings.canary_ratio, percentages.canary),
         ] {
-            *ratio = given.map_or(*ratio, |given| given.0);
+            *ratio = percentage.map_or(*ratio, |value| value.0);
         }
         let is_canary = self.strategy == RolloutStrategy::Canary;
         let analysis = self.analysis.clone().or_else(|| is_canary.then(defaults));
@@ -217,7 +217,7 @@ impl RolloutPolicy {
         settings
     }
 
-    /// Checks the extension keys. Percentages follow the rules for counts.
+    /// Validates the rollout's extension keys. A percentage is checked by the same rules as the equivalent count.
     pub(super) fn check_keys(&self, keys: &NodeKeys, path: &Path, issues: &mut Issues) {
         let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
         let counts = Self {
@@ -238,20 +238,26 @@ impl RolloutPolicy {
 
     pub(super) fn check(&self, path: &Path, issues: &mut Issues) {
         let is_canary = self.strategy == RolloutStrategy::Canary;
-        let rolls = is_canary || self.strategy == RolloutStrategy::Rolling;
-        for (field, value, is_used, needed) in [
-            ("max_surge", self.max_surge, rolls, "rolling or canary"),
+        let is_incremental = is_canary || self.strategy == RolloutStrategy::Rolling;
+        for (field, value, is_used, required_strategy) in [
+            (
+                "max_surge",
+                self.max_surge,
+                is_incremental,
+                "rolling or canary",
+            ),
             (
                 "max_unavailable",
                 self.max_unavailable,
-                rolls,
+                is_incremental,
                 "rolling or canary",
             ),
             ("canary", self.canary, is_canary, "canary"),
         ] {
             if value.is_some() && !is_used {
-                let found = self.strategy.word();
-                let problem = format!("`{field}` needs the strategy {needed}; found {found}");
+                let strategy = self.strategy.word();
+                let problem =
+                    format!("`{field}` needs the strategy {required_strategy}; found {strategy}");
                 issues.add(&path.child(field), problem);
             }
         }

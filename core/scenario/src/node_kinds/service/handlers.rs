@@ -14,13 +14,13 @@ use crate::node_kinds::contract::Site;
 use crate::node_kinds::endpoints;
 use crate::scenario::Step;
 
-/// The maximum number of steps of a handler, and calls of a step.
+/// The maximum number of steps in a handler, and of calls in a step.
 const MAX_STEPS: usize = 1000;
 
 /// The maximum number of transactional publishes per handler.
 const MAX_TRANSACTIONAL_PUBLISHES: usize = 4;
 
-/// The deepest that steps may be nested.
+/// The maximum nesting depth of steps.
 const MAX_DEPTH: usize = 16;
 
 /// The maximum number of steps that one request may execute in a handler, with loops unrolled.
@@ -28,8 +28,8 @@ const MAX_EXECUTIONS: u64 = 10_000;
 
 /// True if the step itself calls `callee`, ignoring nested steps.
 pub(super) fn calls(step: &Step, callee: &str) -> bool {
-    let holds_others = matches!(step, Step::Cached(_) | Step::Locked(_));
-    !holds_others && step.own_callees().iter().any(|called| called == callee)
+    let is_wrapper = matches!(step, Step::Cached(_) | Step::Locked(_));
+    !is_wrapper && step.own_callees().iter().any(|name| name == callee)
 }
 
 /// Validates the handlers of a service.
@@ -39,11 +39,11 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
     for (operation, steps) in &service.handlers {
         let path = path.child("handlers").child(operation);
         let types = site.scenario.requests.keys().map(String::as_str);
-        // Listing the topics visits every node.
+        // The topics are listed lazily, because listing them visits every node.
         let topics = std::iter::once_with(|| site.topics()).flatten();
-        let known = OPERATIONS.into_iter().chain(types).chain(topics);
-        if !known.clone().any(|known| known == operation) && !*has_endpoints {
-            let problem = unknown("handler name", operation, known);
+        let valid_names = OPERATIONS.into_iter().chain(types).chain(topics);
+        if !valid_names.clone().any(|name| name == operation) && !*has_endpoints {
+            let problem = unknown("handler name", operation, valid_names);
             let rule =
                 "a handler is named after an operation, request type, topic or called `endpoint`";
             issues.add(&path, format!("{problem} ({rule})"));
@@ -57,23 +57,23 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
             );
             continue;
         }
-        let executed = executions(steps, false);
-        if executed > MAX_EXECUTIONS
+        let max_steps = executions(steps, false);
+        if max_steps > MAX_EXECUTIONS
             && steps
                 .iter()
                 .flat_map(Step::flat)
                 .any(|step| matches!(step, Step::Repeat(_)))
         {
             let problem = format!(
-                "expected at most {MAX_EXECUTIONS} steps per request, counting every loop iteration, found {executed}; lower `repeat`"
+                "expected at most {MAX_EXECUTIONS} steps per request, counting every loop iteration, found {max_steps}; lower `repeat`"
             );
             issues.add(&path, problem);
         }
-        let flattened = steps.iter().flat_map(Step::flat);
-        let lists = flattened
+        let all_steps = steps.iter().flat_map(Step::flat);
+        let lists = all_steps
             .clone()
             .filter(|step| is_fork(step) || matches!(step, Step::Branch(_)));
-        check_length(flattened.count(), "steps", &path, issues);
+        check_length(all_steps.count(), "steps", &path, issues);
         check_length(
             lists.map(|step| step.bodies().len()).sum(),
             "step lists",
@@ -87,27 +87,28 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
 
 /// Reports handlers that no request can reach.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
-    // Finding the endpoints walks every step of the scenario.
-    let (called, topics) = (
+    // Both lists are computed lazily, because finding the endpoints walks every step of the scenario.
+    let (called_endpoints, topics) = (
         LazyCell::new(|| endpoints::names(site.scenario)),
         LazyCell::new(|| site.topics()),
     );
-    let unused = service.handlers.keys().filter(|name| {
+    let unused_handlers = service.handlers.keys().filter(|name| {
         !(OPERATIONS.contains(&name.as_str())
             || topics.contains(&name.as_str())
             || site.scenario.requests.contains_key(*name)
-            || called.is_empty()
-            || called.contains(name))
+            || called_endpoints.is_empty()
+            || called_endpoints.contains(name))
     });
     let notice = |name: &String| {
         let problem = "no call names this endpoint, so the handler never runs".to_owned();
         let advice = "set a call's `endpoint` to this handler's name, or remove the handler";
         Notice::new(&path.child("handlers").child(name), problem, advice)
     };
-    unused.map(notice).collect()
+    unused_handlers.map(notice).collect()
 }
 
-/// Validates transactional publishes: the handler must consume an event from the same broker, and may publish only a few.
+/// Validates transactional publishes. The handler must consume an event from the same broker, and may publish at most `MAX_TRANSACTIONAL_PUBLISHES`
+/// events.
 fn check_transactional(
     site: Site<'_>,
     operation: &str,
@@ -124,39 +125,38 @@ fn check_transactional(
         });
     let events: Vec<_> = events.collect();
     if events.len() > MAX_TRANSACTIONAL_PUBLISHES {
-        let found = events.len();
+        let count = events.len();
         let problem = format!(
-            "expected at most {MAX_TRANSACTIONAL_PUBLISHES} transactional `publish` steps in one handler, found {found}"
+            "expected at most {MAX_TRANSACTIONAL_PUBLISHES} transactional `publish` steps in one handler, found {count}"
         );
         issues.add(path, problem);
     }
     for event in events {
         let topics = site.topics_of(&event.to);
         if !topics.contains(&operation) {
-            let (to, topics) = (shorten(&event.to), listed(topics));
+            let (broker, topics) = (shorten(&event.to), listed(topics));
             let problem = format!(
-                "expected a transactional publish to {to} to be in a handler for one of that broker's topics ({topics}), found it in another handler; move the `publish` step"
+                "expected a transactional publish to {broker} to be in a handler for one of that broker's topics ({topics}), found it in another handler; move the `publish` step"
             );
             issues.add(path, problem);
         }
     }
 }
 
-fn check_length(found: usize, noun: &str, path: &Path, issues: &mut Issues) {
-    if found > MAX_STEPS {
+fn check_length(count: usize, noun: &str, path: &Path, issues: &mut Issues) {
+    if count > MAX_STEPS {
         issues.add(
             path,
-            format!("expected at most {MAX_STEPS} {noun}, found {found}"),
+            format!("expected at most {MAX_STEPS} {noun}, found {count}"),
         );
     }
 }
 
-/// Reports unknown callees, reads of nodes that are not stores, and invalid compare-and-set steps. `before` is the step before the first
-/// one.
+/// Reports unknown callees, reads of nodes that are not stores, and invalid compare-and-set steps. `previous_step` is the step that precedes `steps`.
 fn check_steps<'a>(
     site: Site<'_>,
     steps: &'a [Step],
-    mut before: Option<&'a Step>,
+    mut previous_step: Option<&'a Step>,
     path: &Path,
     issues: &mut Issues,
 ) {
@@ -164,13 +164,19 @@ fn check_steps<'a>(
         let path = path.child(&index.to_string());
         for (field, steps) in step.bodies() {
             // Fallbacks and forks do not directly follow the previous step.
-            let is_apart = field == "else" || is_fork(step);
+            let is_detached = field == "else" || is_fork(step);
             let path = field
                 .split('.')
                 .fold(path.clone(), |path, part| path.child(part));
-            check_steps(site, steps, before.filter(|_| !is_apart), &path, issues);
+            check_steps(
+                site,
+                steps,
+                previous_step.filter(|_| !is_detached),
+                &path,
+                issues,
+            );
         }
-        check_step(site, step, before, &path, issues);
+        check_step(site, step, previous_step, &path, issues);
         let keeps_value = matches!(
             step,
             Step::Work(_)
@@ -181,7 +187,7 @@ fn check_steps<'a>(
                 | Step::Poison(_)
         );
         if !keeps_value {
-            before = Some(step);
+            previous_step = Some(step);
         }
     }
 }
@@ -190,7 +196,7 @@ fn check_steps<'a>(
 fn check_step(
     site: Site<'_>,
     step: &Step,
-    before: Option<&Step>,
+    previous_step: Option<&Step>,
     path: &Path,
     issues: &mut Issues,
 ) {
@@ -199,7 +205,7 @@ fn check_step(
         check_length(callees.len(), "calls", path, issues);
         site.check_calls(&callees, path, issues);
     };
-    let nested = || step.within().flat_map(Step::flat);
+    let nested_steps = || step.within().flat_map(Step::flat);
     match step {
         Step::Work(_)
         | Step::Wait(_)
@@ -213,7 +219,7 @@ fn check_step(
         Step::Cached(cached) => check_cache(site, &cached.cached, &path.child("cached"), issues),
         Step::Locked(locked) => {
             check_locks(site, &locked.locked, &path.child("locked"), issues);
-            if nested().any(|step| matches!(step, Step::Locked(_))) {
+            if nested_steps().any(|step| matches!(step, Step::Locked(_))) {
                 let problem = "nested locks are not supported; take one lock at a time";
                 issues.add(&path.child("do"), problem);
             }
@@ -223,7 +229,7 @@ fn check_step(
             site.check_transaction(database, ("transaction", &step.transaction), path, issues);
         }
         Step::Publish(publish) => site.check_event(&publish.publish, &publish.to, path, issues),
-        Step::Fail(shares) => check_failures(shares, &path.child("fail"), issues),
+        Step::Fail(rates) => check_failures(rates, &path.child("fail"), issues),
         Step::Poison(ratio) => {
             if !(0.0..=1.0).contains(&ratio.0) {
                 let problem = format!("expected 0% to 100%, found {ratio}");
@@ -237,7 +243,7 @@ fn check_step(
         Step::CompareAndSet(store) => {
             check_callees(issues);
             let path = path.child("compare_and_set");
-            check_read(before, store, &path, issues);
+            check_read(previous_step, store, &path, issues);
             check_supports_cas(site, store, &path, issues);
         }
         Step::Branch(arms) => {
@@ -247,7 +253,8 @@ fn check_step(
             }
         }
         Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_) => {
-            if nested().any(|step| matches!(step, Step::Publish(publish) if publish.transactional))
+            if nested_steps()
+                .any(|step| matches!(step, Step::Publish(publish) if publish.transactional))
             {
                 let problem = "expected no transactional publish inside `repeat`, `parallel` or `async`, found one; move the `publish` step out of that block";
                 issues.add(path, problem);
@@ -266,9 +273,9 @@ fn is_fork(step: &Step) -> bool {
 /// The maximum number of steps that one request executes. In a loop, each call of a step counts.
 fn executions(steps: &[Step], is_repeated: bool) -> u64 {
     let per_step = steps.iter().map(|step| {
-        let is_inside = is_repeated || matches!(step, Step::Repeat(_));
+        let is_in_loop = is_repeated || matches!(step, Step::Repeat(_));
         let bodies = step.bodies().into_iter();
-        let bodies = bodies.map(|(_, steps)| executions(steps, is_inside).max(1));
+        let bodies = bodies.map(|(_, steps)| executions(steps, is_in_loop).max(1));
         match step {
             Step::Repeat(repeat) => bodies
                 .sum::<u64>()
@@ -286,8 +293,8 @@ fn executions(steps: &[Step], is_repeated: bool) -> u64 {
 }
 
 /// Reports unknown statuses, and probabilities that add up to more than 100 %.
-fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
-    for status in shares.keys() {
+fn check_failures(rates: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
+    for status in rates.keys() {
         if status_outcome(status).is_none() {
             issues.add(
                 &path.child(status),
@@ -298,7 +305,7 @@ fn check_failures(shares: &BTreeMap<String, Share>, path: &Path, issues: &mut Is
             );
         }
     }
-    let total: f64 = shares.values().map(|share| share.0).sum();
+    let total: f64 = rates.values().map(|rate| rate.0).sum();
     if total > 1.0 {
         issues.add(
             path,
@@ -349,8 +356,9 @@ fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 }
 
 /// Checks that a compare-and-set directly follows a read of the same store, which supplies the expected value.
-fn check_read(before: Option<&Step>, store: &str, path: &Path, issues: &mut Issues) {
-    let is_read = before.is_some_and(|step| matches!(step, Step::Read(read) if read == store));
+fn check_read(previous_step: Option<&Step>, store: &str, path: &Path, issues: &mut Issues) {
+    let is_read =
+        previous_step.is_some_and(|step| matches!(step, Step::Read(read) if read == store));
     if !is_read {
         let store = shorten(store);
         issues.add(
@@ -365,7 +373,7 @@ fn check_read(before: Option<&Step>, store: &str, path: &Path, issues: &mut Issu
 fn check_supports_cas(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     check_store(site, name, path, issues);
     let traits = site.traits_of(name);
-    if let Some(why) = traits.and_then(|traits| traits.cannot_compare) {
-        issues.add(path, why);
+    if let Some(reason) = traits.and_then(|traits| traits.cannot_compare) {
+        issues.add(path, reason);
     }
 }

@@ -9,7 +9,7 @@ use crate::node_kinds::contract::Site;
 use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Scenario, defaults};
 
-/// Resolves the lifecycle of the service with this index, and reports the extension keys that it cannot honour.
+/// Resolves a service's lifecycle settings, and reports extension keys that do not apply to the service.
 pub(crate) fn resolve(
     service: &Service,
     keys: &NodeKeys,
@@ -18,12 +18,12 @@ pub(crate) fn resolve(
 ) -> LifecycleSettings {
     let name = |node: u16| &shape.topology.nodes[usize::from(node)].name;
     let routes = shape.routes.iter().filter(|route| route.to == node);
-    let from_brokers =
+    let caller_is_broker =
         routes.map(|route| matches!(scenario.nodes[name(route.from)].kind, Kind::Broker(_)));
     // A consumer fetches its events itself, so it has no endpoint to remove.
     let (only_consumes, consumes) = (
-        from_brokers.clone().min() == Some(true),
-        from_brokers.max() == Some(true),
+        caller_is_broker.clone().min() == Some(true),
+        caller_is_broker.max() == Some(true),
     );
     let path = Path::root().child("nodes").child(name(node));
     let delay = keys.endpoints.endpoint_delay;
@@ -65,12 +65,12 @@ pub(crate) fn resolve(
     settings
 }
 
-/// The notice of a boot that outlasts its probe. A run shows the crash loop only if a replica starts during it.
+/// Warns if booting takes longer than the probe allows. A run would reveal the crash loop only if a replica starts during the run.
 pub(super) fn slow_boot(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
     let startup = service.startup.as_ref()?;
     let path = path.child("startup");
-    let switch = NodeKeys::of(site.scenario, site.name).startup;
-    let (probe, delay, period, failures) = if switch.probe {
+    let startup_keys = NodeKeys::of(site.scenario, site.name).startup;
+    let (probe, delay, period, failures) = if startup_keys.probe {
         ("startup", startup.delay, startup.period, startup.failures)
     } else {
         let liveness = service.liveness.as_ref()?;
@@ -81,14 +81,14 @@ pub(super) fn slow_boot(service: &Service, site: Site<'_>, path: &Path) -> Optio
             liveness.failures,
         )
     };
-    let (boot, limit) = (
+    let (boot_time, limit) = (
         Span::from_secs(startup.takes.mean()?),
         delay + period * u64::from(failures),
     );
-    // A real kubelet's probes have an arbitrary phase, which can cost the last period.
-    let (relation, result) = if boot > limit {
+    // A real kubelet starts probing at an arbitrary offset, so a replica may get up to one period less.
+    let (relation, result) = if boot_time > limit {
         ("exceeds", "new replicas are killed while they boot")
-    } else if boot + period > limit {
+    } else if boot_time + period > limit {
         (
             "is within one `period` of",
             "a real kubelet may kill replicas that start here",

@@ -26,9 +26,9 @@ pub(in crate::node_kinds) const STARTS: Observer = Observer {
         unit: Unit::Count,
         applies: has_probes,
         lines: |facts| {
-            let serving =
+            let readiness_level =
                 |(observation, change)| (observation, i64::from(change == StartupChange::Done));
-            facts.levels(changes(facts).map(serving))
+            facts.levels(changes(facts).map(readiness_level))
         },
     }],
     tells: &[tell],
@@ -59,8 +59,8 @@ const METRICS: [MetricDefinition; 4] = [
         applies: has_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
-            let ready = starts.all.iter().filter(|start| start.ready.is_some());
-            Some(ready.count() as f64)
+            let completed_starts = starts.all.iter().filter(|start| start.ready.is_some());
+            Some(completed_starts.count() as f64)
         },
         note: no_note,
     },
@@ -87,8 +87,8 @@ const METRICS: [MetricDefinition; 4] = [
         applies: has_probes,
         measure: |facts| {
             let starts = facts.get::<Starts>();
-            let given_up = starts.all.iter().map(|start| start.given_up.len());
-            Some(given_up.sum::<usize>() as f64)
+            let restart_counts = starts.all.iter().map(|start| start.given_up.len());
+            Some(restart_counts.sum::<usize>() as f64)
         },
         note: no_note,
     },
@@ -110,33 +110,33 @@ pub struct Start {
 #[derive(Default)]
 pub struct Starts {
     pub all: Vec<Start>,
-    /// Processes that serve at the end.
+    /// The number of processes that are ready at the end of the run.
     pub serving: usize,
 }
 
 impl Derived for Starts {
     fn of(facts: &Facts<'_>) -> Self {
         let processes = facts.plan.shape.processes.len();
-        let noted = changes(facts)
+        let events = changes(facts)
             .map(|(observation, change)| (observation.process, observation.at, change));
-        starts(processes, noted)
+        starts(processes, events)
     }
 }
 
 /// Groups the startup observations of each process into startups.
 pub fn starts(
     processes: usize,
-    noted: impl Iterator<Item = (u32, Instant, StartupChange)>,
+    events: impl Iterator<Item = (u32, Instant, StartupChange)>,
 ) -> Starts {
     let mut startups = Starts::default();
-    let mut serves = vec![false; processes];
-    let mut present: Vec<Option<usize>> = vec![None; processes];
-    for (process, at, change) in noted {
+    let mut is_ready = vec![false; processes];
+    let mut current_start: Vec<Option<usize>> = vec![None; processes];
+    for (process, at, change) in events {
         let index = process as usize;
-        serves[index] = change == StartupChange::Done;
-        match (change, present[index]) {
+        is_ready[index] = change == StartupChange::Done;
+        match (change, current_start[index]) {
             (StartupChange::Begun, None) => {
-                present[index] = Some(startups.all.len());
+                current_start[index] = Some(startups.all.len());
                 startups.all.push(Start {
                     process,
                     begun: at,
@@ -147,7 +147,7 @@ pub fn starts(
             }
             (StartupChange::Done, Some(start_index)) => {
                 startups.all[start_index].ready = Some(at);
-                present[index] = None;
+                current_start[index] = None;
             }
             (StartupChange::GivenUp, Some(start_index)) => {
                 startups.all[start_index].given_up.push(at)
@@ -157,12 +157,12 @@ pub fn starts(
                 if startups.all[start_index].given_up.last() == Some(&at) => {}
             (StartupChange::Stopped, Some(start_index)) => {
                 startups.all[start_index].is_broken_off = true;
-                present[index] = None;
+                current_start[index] = None;
             }
             (StartupChange::Begun, Some(_)) | (_, None) => {}
         }
     }
-    startups.serving = serves.into_iter().filter(|serves| *serves).count();
+    startups.serving = is_ready.into_iter().filter(|ready| *ready).count();
     startups
 }
 
@@ -191,21 +191,22 @@ fn changes<'a>(
 
 fn longest_start(facts: &Facts<'_>) -> Option<f64> {
     let starts = facts.get::<Starts>();
-    let whole = starts.all.iter().filter(|start| !start.is_broken_off);
-    let took = whole.map(|start| start.ready.unwrap_or(facts.recording.end) - start.begun);
-    took.max().map(Span::as_secs)
+    let uninterrupted_starts = starts.all.iter().filter(|start| !start.is_broken_off);
+    let durations =
+        uninterrupted_starts.map(|start| start.ready.unwrap_or(facts.recording.end) - start.begun);
+    durations.max().map(Span::as_secs)
 }
 
-/// A process is in a crash loop once it was restarted twice without having served, or killed twice within ten minutes.
+/// Checks for crash loops. A process is in a crash loop if it was restarted twice before becoming ready, or killed twice within ten minutes.
 fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
-    if let Some(failed) = kill_loop(facts) {
-        return failed;
+    if let Some(failure) = kill_loop(facts) {
+        return failure;
     }
     let starts = facts.get::<Starts>();
-    let looping = starts.all.iter().filter(|start| start.given_up.len() > 1);
-    let looping: Vec<_> = looping.collect();
+    let crash_loops = starts.all.iter().filter(|start| start.given_up.len() > 1);
+    let crash_loops: Vec<_> = crash_loops.collect();
     let is_killable = can_be_killed(facts.plan);
-    let says = match looping.len() {
+    let summary = match crash_loops.len() {
         0 if is_killable => "No crash loop occurred: no replica was killed twice within 10 minutes or restarted more than once before it became ready.".to_owned(),
         0 => format!(
             "No replica was restarted more than once before it became ready (startups checked: {}).",
@@ -216,7 +217,7 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
             starts.all.len()
         ),
     };
-    let evidence = looping.first().map(|start| Evidence {
+    let evidence = crash_loops.first().map(|start| Evidence {
         at: start.given_up[1].as_secs(),
         requests: Vec::new(),
         processes: vec![start.process],
@@ -226,18 +227,18 @@ fn no_crash_loop(facts: &Facts<'_>) -> Judgement {
             start.given_up.len()
         ),
     });
-    let ready = starts.all.iter().filter(|start| start.ready.is_some());
-    let starting = starts
+    let completed_starts = starts.all.iter().filter(|start| start.ready.is_some());
+    let unfinished_starts = starts
         .all
         .iter()
         .filter(|start| start.ready.is_none() && !start.is_broken_off);
-    // A replica that could have been killed is a checked case even if no replica started.
-    let cases = ready.count() + usize::from(is_killable);
-    Judgement::checked(cases, "completed replica startups", says, evidence)
-        .unless_unfinished(starting.count(), "startups")
+    // If replicas can be killed, the check is conclusive even when no replica started during the run.
+    let cases = completed_starts.count() + usize::from(is_killable);
+    Judgement::checked(cases, "completed replica startups", summary, evidence)
+        .unless_unfinished(unfinished_starts.count(), "startups")
 }
 
-/// The cause of a kill, if the observation is one.
+/// The cause of the kill that an observation records, if any.
 fn kill_cause(observation: &Observation) -> Option<&'static str> {
     match observation.what {
         Observed::Health {
@@ -256,18 +257,18 @@ fn kill_loop(facts: &Facts<'_>) -> Option<Judgement> {
     let observations = facts.recording.observations.iter();
     let mut kills =
         observations.filter_map(|observation| Some((observation, kill_cause(observation)?)));
-    let (second, cause) = kills.find(|(observation, _)| {
+    let (second_kill, cause) = kills.find(|(observation, _)| {
         let previous = last_kills[observation.process as usize].replace(observation.at);
         previous.is_some_and(|at| observation.at - at < Span::from_millis(600_000))
     })?;
     let evidence = Evidence {
-        at: second.at.as_secs(),
+        at: second_kill.at.as_secs(),
         requests: Vec::new(),
-        processes: vec![second.process],
+        processes: vec![second_kill.process],
         says: format!("The replica {cause} after an earlier restart."),
     };
-    let says = "A crash loop occurred: a replica was killed twice within 10 minutes.";
-    Some(Judgement::failed(says.to_owned(), evidence))
+    let summary = "A crash loop occurred: a replica was killed twice within 10 minutes.";
+    Some(Judgement::failed(summary.to_owned(), evidence))
 }
 
 fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {

@@ -27,9 +27,9 @@ impl Service {
             }
         }
         if let Some(probe) = self.liveness.as_ref().filter(|probe| probe.successes != 1) {
-            let found = probe.successes;
+            let threshold = probe.successes;
             let problem = format!(
-                "expected a success threshold of 1 for a liveness probe, found {found}; remove `successes`"
+                "expected a success threshold of 1 for a liveness probe, found {threshold}; remove `successes`"
             );
             issues.add(&path.child("liveness").child("successes"), problem);
         }
@@ -46,12 +46,12 @@ impl Service {
 
     /// The contention and warm-up model, if either is configured.
     fn pace(&self) -> Option<Pace> {
-        let (strain, new) = (self.strain.as_ref(), self.warm_up.as_ref());
-        (strain.is_some() || new.is_some()).then(|| Pace {
-            linear: strain.map_or(0.0, |contention| contention.linear),
-            quadratic: strain.map_or(0.0, |contention| contention.quadratic),
-            warm_up: new.map_or(Span::ZERO, |warm_up| warm_up.lasts),
-            cold: new.map_or(1.0, |warm_up| warm_up.factor),
+        let (contention_params, warm_up_params) = (self.strain.as_ref(), self.warm_up.as_ref());
+        (contention_params.is_some() || warm_up_params.is_some()).then(|| Pace {
+            linear: contention_params.map_or(0.0, |contention| contention.linear),
+            quadratic: contention_params.map_or(0.0, |contention| contention.quadratic),
+            warm_up: warm_up_params.map_or(Span::ZERO, |warm_up| warm_up.lasts),
+            cold: warm_up_params.map_or(1.0, |warm_up| warm_up.factor),
         })
     }
 
@@ -65,16 +65,16 @@ impl Service {
 
     /// The steps for a request: authentication, if the service has it, then `steps`.
     fn authenticated(&self, steps: &[Step]) -> Vec<Step> {
-        let verify = self.authenticate.iter();
-        let verify = verify.map(|authentication| Step::Work(authentication.work.clone()));
-        verify.chain(steps.iter().cloned()).collect()
+        let auth_settings = self.authenticate.iter();
+        let auth_step = auth_settings.map(|authentication| Step::Work(authentication.work.clone()));
+        auth_step.chain(steps.iter().cloned()).collect()
     }
 
     /// The steps for a request type, unless it uses the handler of its operation.
     fn steps_of_type(&self, name: &str, request: &RequestType) -> Option<Vec<Step>> {
         if request.forged && self.authenticate.is_some() {
-            let reject = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));
-            return Some(self.authenticated(&[reject]));
+            let rejection = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));
+            return Some(self.authenticated(&[rejection]));
         }
         Some(self.authenticated(self.handlers.get(name)?))
     }
@@ -137,8 +137,8 @@ impl NodeKind for Service {
             cpu.check(&path.child("cpu"), issues);
         }
         self.check_probes(site, path, issues);
-        if let Some(registers) = &self.registers {
-            registration::check(registers, site, &path.child("registers"), issues);
+        if let Some(settings) = &self.registers {
+            registration::check(settings, site, &path.child("registers"), issues);
         }
     }
 
@@ -160,15 +160,20 @@ impl NodeKind for Service {
     }
 
     fn writes_to(&self, site: Site<'_>, callee: &str) -> bool {
-        let sets = self.handlers.values().flatten();
-        let mut sets = sets.flat_map(Step::flat);
+        let top_level_steps = self.handlers.values().flatten();
+        let mut all_steps = top_level_steps.flat_map(Step::flat);
         // An endpoint runs for reads and writes alike.
-        let called = endpoints::names(site.scenario);
-        let named = called.iter().filter_map(|name| self.handlers.get(name));
-        let writing = self.steps("write").iter().chain(named.flatten());
-        let mut writing = writing.flat_map(Step::flat);
-        writing.any(|step| !matches!(step, Step::Read(_)) && handlers::calls(step, callee))
-            || sets.any(|step| match step {
+        let endpoint_names = endpoints::names(site.scenario);
+        let endpoint_handlers = endpoint_names
+            .iter()
+            .filter_map(|name| self.handlers.get(name));
+        let write_steps = self
+            .steps("write")
+            .iter()
+            .chain(endpoint_handlers.flatten());
+        let mut write_steps = write_steps.flat_map(Step::flat);
+        write_steps.any(|step| !matches!(step, Step::Read(_)) && handlers::calls(step, callee))
+            || all_steps.any(|step| match step {
                 Step::CompareAndSet(store) => store == callee,
                 Step::Transaction(transaction) => transaction.at == callee,
                 _ => false,
@@ -180,7 +185,7 @@ impl NodeKind for Service {
             compile(resolver, &self.authenticated(self.steps(operation)), writes)
         };
         let (read, write) = (program("read", false), program("write", true));
-        let by_verb = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
+        let program_for = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
         let types = resolver.scenario.requests.iter();
         let types = types.filter_map(|(name, request_type)| {
             let steps = self.steps_of_type(name, request_type)?;
@@ -194,10 +199,10 @@ impl NodeKind for Service {
             let number = resolver.shape.endpoint(name)?;
             Some((number, [false, true].map(|writes| program(name, writes))))
         });
-        let rejected = resolver.scenario.requests.iter();
-        let rejected =
-            rejected.filter(|(_, request_type)| request_type.forged && self.authenticate.is_some());
-        let rejected = rejected.map(|(name, _)| resolver.kind_of(name));
+        let request_types = resolver.scenario.requests.iter();
+        let forged_types = request_types
+            .filter(|(_, request_type)| request_type.forged && self.authenticate.is_some());
+        let rejected_kinds = forged_types.map(|(name, _)| resolver.kind_of(name));
         Ok(NodeSettings {
             pool: self.pool(),
             pace: self.pace(),
@@ -212,9 +217,9 @@ impl NodeKind for Service {
                 .liveness
                 .as_ref()
                 .map(|probe| health::probe(probe, resolver.shape)),
-            handlers: Handlers::each(by_verb)
+            handlers: Handlers::each(program_for)
                 .with_types(types.chain(events).collect())
-                .with_endpoints(endpoints.collect(), rejected.collect()),
+                .with_endpoints(endpoints.collect(), rejected_kinds.collect()),
             machine: registration::machine(self.registers.as_ref(), resolver),
             ..NodeSettings::default()
         })

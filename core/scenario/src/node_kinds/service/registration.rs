@@ -31,47 +31,47 @@ struct Registration {
 }
 
 /// Reports a target that is neither a registry nor a broker with consumer groups.
-pub(super) fn check(registers: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
+pub(super) fn check(params: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
     if !site
-        .traits_of(&registers.at)
+        .traits_of(&params.at)
         .is_some_and(|traits| traits.is_registry || traits.has_groups)
     {
-        let found = shorten(&registers.at);
+        let target = shorten(&params.at);
         let problem =
-            format!("expected a registry or a broker with a consumer group, found \"{found}\"");
+            format!("expected a registry or a broker with a consumer group, found \"{target}\"");
         issues.add(&path.child("at"), problem);
     }
 }
 
-/// A notice if a healthy consumer's session expires between two heartbeats. `path` is that of the service.
-pub(super) fn notice(registers: &Registers, site: Site<'_>, path: &Path) -> Option<Notice> {
-    let Kind::Broker(broker) = &site.scenario.nodes.get(&registers.at)?.kind else {
+/// Warns if a healthy consumer's session expires between two heartbeats. `path` is the service's path.
+pub(super) fn notice(params: &Registers, site: Site<'_>, path: &Path) -> Option<Notice> {
+    let Kind::Broker(broker) = &site.scenario.nodes.get(&params.at)?.kind else {
         return None;
     };
     let topics = broker.topics.values();
     let topics = topics.filter(|topic| topic.to.iter().any(|name| name == site.name));
     let sessions = topics.filter_map(|topic| Some(topic.group.as_ref()?.session));
-    let (every, session) = (registers.every, sessions.min()?);
+    let (interval, session) = (params.every, sessions.min()?);
     let problem = format!(
-        "the heartbeat interval ({every}) is not below the consumer group's session timeout ({session}), so healthy consumers are removed from the group"
+        "the heartbeat interval ({interval}) is not below the consumer group's session timeout ({session}), so healthy consumers are removed from the group"
     );
     let (path, fix) = (
         path.child("registers").child("every"),
         "lower `every`, or raise `session`",
     );
-    (every >= session).then(|| Notice::new(&path, problem, fix))
+    (interval >= session).then(|| Notice::new(&path, problem, fix))
 }
 
 /// The settings of the heartbeat driver, if the service registers.
 pub(super) fn machine(
-    registers: Option<&Registers>,
+    params: Option<&Registers>,
     resolver: &Resolver<'_>,
 ) -> Option<Arc<dyn MachineSettings>> {
-    let registers = registers?;
+    let params = params?;
     Some(Arc::new(Registration {
-        route: resolver.shape.route(resolver.node, &registers.at)?,
-        every: registers.every,
-        joins_group: resolver.site.traits_of(&registers.at)?.has_groups,
+        route: resolver.shape.route(resolver.node, &params.at)?,
+        every: params.every,
+        joins_group: resolver.site.traits_of(&params.at)?.has_groups,
         first: resolver.shape.topology.nodes[resolver.node as usize].first,
     }))
 }
@@ -84,13 +84,13 @@ struct Registrant {
     /// The incarnation: the number of crashes so far.
     life: u32,
     beats: u32,
-    /// True from its deregistration until it stops.
+    /// True after the process has deregistered, until it stops.
     has_left: bool,
 }
 
 impl Registrant {
     /// Schedules the next heartbeat between `min` and `max` from now.
-    fn wake(&self, min: Span, max: Span, run: &mut dyn Runtime) {
+    fn schedule_heartbeat(&self, min: Span, max: Span, run: &mut dyn Runtime) {
         let key = TimerKey {
             timer: self.life,
             setting: self.beats,
@@ -101,7 +101,7 @@ impl Registrant {
     /// Sends a heartbeat or a deregistration.
     fn send(&mut self, payload: Payload, run: &mut dyn Runtime) {
         self.beats += 1;
-        let errand = Errand {
+        let call = Errand {
             number: self.beats,
             route: self.settings.route,
             task: None,
@@ -110,10 +110,10 @@ impl Registrant {
             key: self.process,
             value: 0,
         };
-        run.call_with(&errand, payload, 0);
+        run.call_with(&call, payload, 0);
     }
 
-    /// Records the process's actual state, to compare with the registry's.
+    /// Records the process's actual state, so that observers can compare it with the registry's view.
     fn observe(&self, opinion: Opinion, run: &mut dyn Runtime) {
         let of = self.process;
         run.observe(Observed::Thinks { of, opinion });
@@ -121,22 +121,22 @@ impl Registrant {
 }
 
 impl Driver for Registrant {
-    /// At the start of the run the process is already listed, and heartbeats start at a random phase. After a restart they wait for
-    /// readiness.
+    /// At the start of the run, the process is already registered, and its heartbeats begin at a random offset. After a restart, heartbeats begin only
+    /// when the process is ready.
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         self.life = incarnation;
         if incarnation == 0 {
-            self.wake(Span::ZERO, self.settings.every, run);
+            self.schedule_heartbeat(Span::ZERO, self.settings.every, run);
         }
     }
 
     /// Registers at once.
     fn ready(&mut self, run: &mut dyn Runtime) {
         self.observe(Opinion::Up, run);
-        self.wake(Span::ZERO, Span::ZERO, run);
+        self.schedule_heartbeat(Span::ZERO, Span::ZERO, run);
     }
 
-    /// Leaves a registry first, so that callers can refresh their lists while it still serves.
+    /// Leaves a registry at the start of a shutdown, so that callers can refresh their lists while the process still serves requests.
     fn deregister(&mut self, run: &mut dyn Runtime) {
         if !self.settings.joins_group {
             self.has_left = true;
@@ -144,7 +144,7 @@ impl Driver for Registrant {
         }
     }
 
-    /// Leaves a consumer group last, so that its events in progress are not delivered again.
+    /// Leaves a consumer group at the end of a shutdown, so that events in progress are not redelivered.
     fn exit(&mut self, run: &mut dyn Runtime) {
         if self.settings.joins_group {
             self.send(Payload::Leave, run);
@@ -163,7 +163,7 @@ impl Driver for Registrant {
             return;
         }
         self.send(Payload::Heartbeat(self.life), run);
-        self.wake(self.settings.every, self.settings.every, run);
+        self.schedule_heartbeat(self.settings.every, self.settings.every, run);
     }
 
     fn synced(&mut self, _: &mut dyn Runtime) {}

@@ -1,4 +1,4 @@
-//! Notices of handlers that run a transaction several times at a database that deduplicates it.
+//! Warns about handlers that run a transaction several times at a database that deduplicates it.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Path, shorten};
@@ -16,12 +16,12 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     let mut notices = Vec::new();
     for (handler, steps) in &service.handlers {
         let counts = executions(steps).into_iter();
-        let repeated =
-            counts.filter(|((at, name), count)| *count > 1 && deduplicates(site, at, name));
-        notices.extend(repeated.map(|((at, name), count)| {
-            let (at, name) = (shorten(at), shorten(name));
+        let duplicates = counts
+            .filter(|((database, name), count)| *count > 1 && deduplicates(site, database, name));
+        notices.extend(duplicates.map(|((database, name), count)| {
+            let (database, name) = (shorten(database), shorten(name));
             let problem = format!(
-                "the handler runs the transaction {name} up to {count} times, but {at} commits it only once, because all executions have the same idempotency key"
+                "the handler runs the transaction {name} up to {count} times, but {database} commits it only once, because all executions have the same idempotency key"
             );
             let fix = "give each execution its own transaction name, or remove `idempotency`";
             Notice::new(&path.child("handlers").child(handler), problem, fix)
@@ -30,8 +30,8 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     notices
 }
 
-fn deduplicates(site: Site<'_>, at: &str, transaction: &str) -> bool {
-    let database = site.kind_of(site.database_behind(at));
+fn deduplicates(site: Site<'_>, node: &str, transaction: &str) -> bool {
+    let database = site.kind_of(site.database_behind(node));
     database.is_some_and(|kind| kind.traits().remembers_requests && !kind.is_read_only(transaction))
 }
 

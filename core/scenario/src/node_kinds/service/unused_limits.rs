@@ -1,4 +1,4 @@
-//! Notices of service limits that a replica can never reach.
+//! Warns about service limits that a replica can never reach.
 
 use netsplit_base::params::Path;
 use netsplit_engine::plan::Notice;
@@ -7,7 +7,7 @@ use super::params::{Cpu, Service, Startup};
 use crate::node_kinds::contract::Site;
 use crate::scenario::{FaultKind, defaults};
 
-/// One notice per unreachable limit. There are none if a `set` fault changes the service, since a limit may then come into reach.
+/// Returns one notice per unreachable limit. Returns none if a `set` fault changes the service, because the change may make a limit reachable.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
     let prefix = format!("nodes.{}.", site.name);
     let mut faults = site.scenario.faults.iter();
@@ -17,17 +17,17 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
         return Vec::new();
     }
     let cpu = service.cpu.as_ref();
-    let quota = cpu.and_then(|cpu| quota(cpu, &path.child("cpu")));
+    let cpu_notice = cpu.and_then(|cpu| quota_notice(cpu, &path.child("cpu")));
     let notices = [
-        quota,
-        memory(service, path),
+        cpu_notice,
+        memory_notice(service, path),
         canary(service, path),
-        backoff(service, path),
+        backoff_notice(service, path),
     ];
     notices.into_iter().flatten().collect()
 }
 
-fn quota(cpu: &Cpu, path: &Path) -> Option<Notice> {
+fn quota_notice(cpu: &Cpu, path: &Path) -> Option<Notice> {
     let limit = cpu.limit?;
     let cores = cpu.cores.filter(|&cores| limit > f64::from(cores))?;
     let problem = format!("the limit ({limit}) exceeds `cores` ({cores}), so it never throttles");
@@ -35,7 +35,7 @@ fn quota(cpu: &Cpu, path: &Path) -> Option<Notice> {
     Some(Notice::new(&path.child("limit"), problem, fix))
 }
 
-fn memory(service: &Service, path: &Path) -> Option<Notice> {
+fn memory_notice(service: &Service, path: &Path) -> Option<Notice> {
     let limit = service.out_of_memory.as_ref()?.requests;
     let max = service.concurrency.saturating_add(service.queue?);
     let problem = format!(
@@ -58,7 +58,7 @@ fn canary(service: &Service, path: &Path) -> Option<Notice> {
     (canaries > max).then(|| Notice::new(&path, problem, "lower `canary`"))
 }
 
-fn backoff(service: &Service, path: &Path) -> Option<Notice> {
+fn backoff_notice(service: &Service, path: &Path) -> Option<Notice> {
     let Startup {
         back_off, longest, ..
     } = service.startup.as_ref()?;

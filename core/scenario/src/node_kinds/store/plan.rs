@@ -49,7 +49,7 @@ impl Store {
         handlers
     }
 
-    fn missing_follower(&self, path: &Path) -> Option<Notice> {
+    fn missing_follower_notice(&self, path: &Path) -> Option<Notice> {
         let Replication::LeaderFollower(mode) = &self.replication else {
             return None;
         };
@@ -63,7 +63,7 @@ impl Store {
         })
     }
 
-    fn unused_apply(&self, path: &Path) -> Option<Notice> {
+    fn unused_apply_notice(&self, path: &Path) -> Option<Notice> {
         let work = stores::of(&self.replication).replica_work();
         (self.apply.is_some() && work != ReplicaWork::Apply).then(|| {
             let problem = "`apply` has no effect, because it needs leader-follower or multi-leader replication, or follower reads";
@@ -106,8 +106,8 @@ impl NodeKind for Store {
     fn detail(&self, processes: &str) -> String {
         // A subtitle with a replica count has no room for the word "store".
         let store = if processes.is_empty() { " store" } else { "" };
-        let (mode, slots) = (self.replication.word(), slots(self.concurrency));
-        format!("{processes}{mode}{store}, {slots}")
+        let (mode, threads) = (self.replication.word(), slots(self.concurrency));
+        format!("{processes}{mode}{store}, {threads}")
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {
@@ -135,8 +135,8 @@ impl NodeKind for Store {
         lag.filter(|lag| *lag >= duration)
             .map(notice)
             .into_iter()
-            .chain(self.unused_apply(path))
-            .chain(self.missing_follower(path))
+            .chain(self.unused_apply_notice(path))
+            .chain(self.missing_follower_notice(path))
             .chain(stores::unused_read_routing(&self.replication, site, path))
             .collect()
     }

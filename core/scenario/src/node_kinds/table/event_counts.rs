@@ -1,4 +1,4 @@
-//! The events of each request, counted against its writes. A request that writes to several outboxes rightly has several events.
+//! Compares each request's event count with its write count. A request that writes to several outboxes is expected to have several events.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::internal::writer_of;
@@ -7,7 +7,7 @@ use netsplit_engine::plan::{Op, Program};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange};
 use netsplit_machines::events::EventChange;
 
-use crate::node_kinds::broker::observer::{due_events, handlers};
+use crate::node_kinds::broker::observer::{expected_events, handlers};
 use crate::node_kinds::database::outboxes;
 
 /// The requests whose number of events in some topic differs from their number of writes.
@@ -17,7 +17,7 @@ pub(super) struct EventCounts {
     pub(super) repeated: SortedSet<u32>,
     /// Requests with an event that has not left its outbox.
     pub(super) incomplete: SortedSet<u32>,
-    /// Requests with a published event whose outbox has lost all their commits.
+    /// Requests that published an event, although all their commits at the outbox were lost.
     pub(super) orphaned: SortedSet<u32>,
     /// Requests that lost some commits and have surplus events, which may be phantoms or duplicates.
     pub(super) ambiguous: SortedSet<u32>,
@@ -29,7 +29,7 @@ pub(super) struct EventCounts {
 struct Count {
     /// Commits at the topic's outboxes, without lost commits and re-executions.
     writes: i64,
-    /// The surviving commits there, with re-executions.
+    /// The surviving commits at the topic's outboxes, including re-executions.
     commits: i64,
     has_lost: bool,
     events: i64,
@@ -46,16 +46,16 @@ impl Derived for EventCounts {
             } = observation.what
             {
                 counts.entry((request, event.topic())).or_default().events += 1;
-            } else if let Some((request, writes)) = change_in_writes(observation.what)
+            } else if let Some((request, delta)) = change_in_writes(observation.what)
                 && let Some((_, topic)) = outboxes
                     .iter()
                     .find(|(node, _)| node.processes().contains(&observation.process))
             {
                 let count = counts.entry((request, *topic)).or_default();
-                count.writes += writes;
+                count.writes += delta;
                 if !matches!(observation.what, Observed::Repeated { .. }) {
-                    count.commits += writes;
-                    count.has_lost |= writes < 0;
+                    count.commits += delta;
+                    count.has_lost |= delta < 0;
                 }
             }
         }
@@ -68,8 +68,8 @@ impl Derived for EventCounts {
                     _ => totals.ambiguous.insert(request),
                 };
             }
-            let due = || i64::from(due_events(facts, request, topic) as u32);
-            if events > writes.max(1) && events > writes + due() {
+            let handler_events = || i64::from(expected_events(facts, request, topic) as u32);
+            if events > writes.max(1) && events > writes + handler_events() {
                 totals.repeated.insert(request);
             } else if events < writes {
                 totals.incomplete.insert(request);
@@ -95,27 +95,31 @@ impl EventCounts {
         let is_lacking = |topic| {
             let count = self.counts.get(&(request, topic));
             count.is_none_or(|count| count.events == 0)
-                && writers()
-                    .all(|program| certain_topics(program).any(|published| published == topic))
+                && writers().all(|program| {
+                    unconditional_topics(program).any(|candidate| candidate == topic)
+                })
         };
-        writers().take(1).flat_map(certain_topics).any(is_lacking)
+        writers()
+            .take(1)
+            .flat_map(unconditional_topics)
+            .any(is_lacking)
     }
 }
 
 /// The topics to which a program publishes before any branch, fallback or cache lookup.
-fn certain_topics(program: &Program) -> impl Iterator<Item = RequestKind> {
-    let is_certain = |op: &&Op| !matches!(op, Op::Jump(_) | Op::Branch(_));
+fn unconditional_topics(program: &Program) -> impl Iterator<Item = RequestKind> {
+    let is_unconditional = |op: &&Op| !matches!(op, Op::Jump(_) | Op::Branch(_));
     program
         .ops()
         .iter()
-        .take_while(is_certain)
+        .take_while(is_unconditional)
         .filter_map(|op| match op {
             Op::Publish { topic, .. } => Some(*topic),
             _ => None,
         })
 }
 
-/// The request whose number of writes an observation changes, and the change.
+/// If the observation changes a request's write count, returns the request and the change.
 fn change_in_writes(observed: Observed) -> Option<(u32, i64)> {
     match observed {
         Observed::Stored { value, .. } => Some((writer_of(value)?, 1)),

@@ -31,11 +31,11 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             shown: Shown::First,
             line: None,
             text: "Number of requests in the measurement window that committed a database row but never published the matching event.",
-            applies: has_both,
+            applies: has_rows_and_topics,
             measure: |facts| {
-                let pairs = facts.get::<DualWrites>();
-                let pending = pairs.1 * usize::from(is_worst_case(facts));
-                Some((pairs.count(DualWrite::is_unpublished) + pending) as f64)
+                let writes = facts.get::<DualWrites>();
+                let pending = writes.1 * usize::from(is_worst_case(facts));
+                Some((writes.count(DualWrite::is_unpublished) + pending) as f64)
             },
             note: no_note,
         },
@@ -47,7 +47,7 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             shown: Shown::First,
             line: None,
             text: "Number of write requests in the measurement window that published an event but never committed the matching database row.",
-            applies: has_both,
+            applies: has_rows_and_topics,
             measure: |facts| Some(facts.get::<DualWrites>().count(DualWrite::is_phantom) as f64),
             note: no_note,
         },
@@ -59,8 +59,8 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
             shown: Shown::Later,
             line: None,
             text: "Number of requests in the measurement window whose event was published to a broker more than once.",
-            applies: has_both,
-            measure: |facts| Some(facts.get::<DualWrites>().count(|pair| pair.is_repeated) as f64),
+            applies: has_rows_and_topics,
+            measure: |facts| Some(facts.get::<DualWrites>().count(|write| write.is_repeated) as f64),
             note: no_note,
         },
         outbox_delay::P99,
@@ -68,14 +68,14 @@ pub(in crate::node_kinds) const ROWS: Observer = Observer {
     verdicts: &[VerdictDefinition {
         id: "rows-and-events",
         name: "Atomicity of rows and events",
-        applies: has_both,
+        applies: has_rows_and_topics,
         check: |facts| unless_failing_over(facts, check(facts)),
     }],
     ..Observer::NONE
 };
 
 /// True if the scenario has both observed rows and topics.
-fn has_both(plan: &Plan) -> bool {
+fn has_rows_and_topics(plan: &Plan) -> bool {
     nodes_with_rows(plan).next().is_some() && !plan.shape.topics.is_empty()
 }
 
@@ -84,13 +84,13 @@ fn has_both(plan: &Plan) -> bool {
 struct DualWrite {
     row: Option<Instant>,
     event: Option<Instant>,
-    /// Number of its commits that no failover has lost.
+    /// The number of the request's commits that no failover has lost.
     commits: u32,
-    /// True if it has no event in a topic that belongs to one of its rows.
+    /// True if the request has no event in a topic that one of its rows requires.
     lacks_topic: bool,
-    /// True if one of its events was published more than once.
+    /// True if one of the request's events was published more than once.
     is_repeated: bool,
-    /// True if it arrived during the warm-up, which the verdict includes and metrics do not.
+    /// True if the request arrived during the warm-up. The verdict includes such requests, but metrics do not.
     is_in_warm_up: bool,
 }
 
@@ -104,14 +104,15 @@ impl DualWrite {
     }
 }
 
-/// Rows and events before the cool-down, by request, and the number of requests left out because their second half is still pending.
+/// The rows and events of the requests that arrived before the cool-down, keyed by request. The second field counts the requests that are omitted
+/// because their row or event is still pending.
 struct DualWrites(SortedMap<u32, DualWrite>, usize);
 
 impl DualWrites {
     fn count(&self, predicate: impl Fn(&DualWrite) -> bool) -> usize {
         self.0
             .values()
-            .filter(|pair| !pair.is_in_warm_up && predicate(pair))
+            .filter(|write| !write.is_in_warm_up && predicate(write))
             .count()
     }
 }
@@ -125,65 +126,65 @@ impl Derived for DualWrites {
             operation.is_some_and(|operation| operation.arrived < to)
         };
         // An event of a read, such as a page view, needs no row.
-        let may_have_row = |request: u32, pairs: &SortedMap<u32, DualWrite>| {
-            operations[request as usize].kind.mutates() || pairs.contains_key(&request)
+        let may_have_row = |request: u32, known_writes: &SortedMap<u32, DualWrite>| {
+            operations[request as usize].kind.mutates() || known_writes.contains_key(&request)
         };
         let tables: Vec<_> = nodes_with_rows(facts.plan)
             .map(NodeShape::processes)
             .collect();
         let counts = facts.get::<EventCounts>();
-        let mut pairs: SortedMap<_, DualWrite> = SortedMap::new();
+        let mut writes: SortedMap<_, DualWrite> = SortedMap::new();
         for observation in &facts.recording.observations {
-            let is_row = tables
+            let is_at_table = tables
                 .iter()
                 .any(|processes| processes.contains(&observation.process));
             match observation.what {
-                Observed::Stored { value, .. } if is_row => {
+                Observed::Stored { value, .. } if is_at_table => {
                     let Some(request) = writer_of(value) else {
                         continue;
                     };
                     if is_checked(request) {
                         let table = facts.plan.shape.processes[observation.process as usize].node;
-                        let pair = pairs.entry(request).or_default();
-                        pair.row.get_or_insert(observation.at);
-                        pair.commits += 1;
-                        pair.lacks_topic |= counts.lacks_topic(facts, request, table);
+                        let write = writes.entry(request).or_default();
+                        write.row.get_or_insert(observation.at);
+                        write.commits += 1;
+                        write.lacks_topic |= counts.lacks_topic(facts, request, table);
                     }
                 }
                 Observed::Transaction {
                     request,
                     change: TransactionChange::Lost { .. },
-                } if is_row => {
-                    if let Some(pair) = pairs.get_mut(&request) {
-                        pair.commits = pair.commits.saturating_sub(1);
-                        pair.row = pair.row.filter(|_| pair.commits > 0);
+                } if is_at_table => {
+                    if let Some(write) = writes.get_mut(&request) {
+                        write.commits = write.commits.saturating_sub(1);
+                        write.row = write.row.filter(|_| write.commits > 0);
                     }
                 }
                 Observed::Event {
                     change: EventChange::Published { request },
                     ..
-                } if is_checked(request) && may_have_row(request, &pairs) => {
-                    let pair = pairs.entry(request).or_default();
-                    pair.event.get_or_insert(observation.at);
-                    pair.is_repeated = counts.repeated.contains(&request);
+                } if is_checked(request) && may_have_row(request, &writes) => {
+                    let write = writes.entry(request).or_default();
+                    write.event.get_or_insert(observation.at);
+                    write.is_repeated = counts.repeated.contains(&request);
                 }
                 _ => {}
             }
         }
-        let (unfinished, total) = (&facts.recording.unfinished, pairs.len());
-        pairs.retain(|request, pair| {
-            pair.is_in_warm_up = operations[*request as usize].arrived < from;
+        let (unfinished, total) = (&facts.recording.unfinished, writes.len());
+        writes.retain(|request, write| {
+            write.is_in_warm_up = operations[*request as usize].arrived < from;
             // A row in another database does not make up for a lost one.
-            pair.row = pair.row.filter(|_| !counts.orphaned.contains(request));
-            // Nor does an event in another topic make up for a missing one.
-            pair.event = pair
+            write.row = write.row.filter(|_| !counts.orphaned.contains(request));
+            // An event in another topic does not make up for a missing event.
+            write.event = write
                 .event
-                .filter(|_| pair.row.is_none() || !pair.lacks_topic);
-            let has_both = pair.row.is_some() && pair.event.is_some();
-            has_both && !counts.incomplete.contains(request) || !unfinished.has(*request)
+                .filter(|_| write.row.is_none() || !write.lacks_topic);
+            let is_complete = write.row.is_some() && write.event.is_some();
+            is_complete && !counts.incomplete.contains(request) || !unfinished.has(*request)
         });
-        let pending = total - pairs.len();
-        Self(pairs, pending)
+        let pending = total - writes.len();
+        Self(writes, pending)
     }
 }
 
@@ -195,21 +196,21 @@ pub(crate) fn phantom_events(facts: &Facts<'_>) -> Vec<Part> {
     parts(facts, DualWrite::is_phantom)
 }
 
-fn parts(facts: &Facts<'_>, is_harmed: fn(&DualWrite) -> bool) -> Vec<Part> {
-    let (pairs, table) = (
+fn parts(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
+    let (writes, table) = (
         facts.get::<DualWrites>(),
         nodes_with_rows(facts.plan).next(),
     );
-    let harmed = pairs
+    let affected_writes = writes
         .0
         .iter()
-        .filter(|(_, pair)| !pair.is_in_warm_up && is_harmed(pair));
-    harmed
-        .filter_map(|(request, pair)| {
+        .filter(|(_, write)| !write.is_in_warm_up && is_affected(write));
+    affected_writes
+        .filter_map(|(request, write)| {
             Some(
                 Mechanism::Unknown
                     .at(table?.first)
-                    .hits(*request, pair.row.or(pair.event)?),
+                    .hits(*request, write.row.or(write.event)?),
             )
         })
         .collect()
@@ -217,45 +218,46 @@ fn parts(facts: &Facts<'_>, is_harmed: fn(&DualWrite) -> bool) -> Vec<Part> {
 
 /// The requests that have a row without an event (true), or an event without a row (false).
 pub fn torn_writes(facts: &Facts<'_>) -> Vec<(u32, bool)> {
-    if !has_both(facts.plan) {
+    if !has_rows_and_topics(facts.plan) {
         return Vec::new();
     }
-    let pairs = facts.get::<DualWrites>();
-    let torn = pairs
+    let writes = facts.get::<DualWrites>();
+    let anomalies = writes
         .0
         .iter()
-        .filter(|(_, pair)| pair.is_unpublished() || pair.is_phantom());
-    torn.map(|(request, pair)| (*request, pair.is_unpublished()))
+        .filter(|(_, write)| write.is_unpublished() || write.is_phantom());
+    anomalies
+        .map(|(request, write)| (*request, write.is_unpublished()))
         .collect()
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let pairs = facts.get::<DualWrites>();
-    let torn = pairs.0.iter();
-    let torn = torn.filter(|(_, pair)| pair.is_unpublished() || pair.is_phantom());
-    let torn: Vec<_> = torn.collect();
-    let says = match torn.len() {
+    let writes = facts.get::<DualWrites>();
+    let all_writes = writes.0.iter();
+    let anomalies = all_writes.filter(|(_, write)| write.is_unpublished() || write.is_phantom());
+    let anomalies: Vec<_> = anomalies.collect();
+    let summary = match anomalies.len() {
         0 => format!(
             "Every committed row has a published event, and every published event has a committed row ({} checked).",
-            pairs.0.len()
+            writes.0.len()
         ),
         count => format!(
             "Requests that committed a row without publishing its event, or published an event without committing its row: {count} of {}.",
-            pairs.0.len()
+            writes.0.len()
         ),
     };
-    let evidence = torn.first().map(|(request, pair)| {
-        let at = pair.row.or(pair.event).unwrap_or_default().as_secs();
-        let says = if pair.is_unpublished() {
+    let evidence = anomalies.first().map(|(request, write)| {
+        let at = write.row.or(write.event).unwrap_or_default().as_secs();
+        let description = if write.is_unpublished() {
             format!("Request {request} committed its row at {at:.3} s, but no event was published for it.")
         } else {
             format!("Request {request} published an event at {at:.3} s, but its row was never committed or was lost.")
         };
         Evidence {
             at,
-            requests: torn.iter().take(20).map(|(request, _)| **request).collect(),
+            requests: anomalies.iter().take(20).map(|(request, _)| **request).collect(),
             processes: Vec::new(),
-            says,
+            says: description,
         }
     });
     if let (None, Some(request)) = (&evidence, facts.get::<EventCounts>().ambiguous.first()) {
@@ -263,7 +265,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
             "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
         ));
     }
-    Judgement::checked(pairs.0.len(), "rows or events", says, evidence)
-        .unless_unfinished(pairs.1, "writes")
+    Judgement::checked(writes.0.len(), "rows or events", summary, evidence)
+        .unless_unfinished(writes.1, "writes")
         .of_final_state(facts)
 }

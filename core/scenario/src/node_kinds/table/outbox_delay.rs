@@ -30,19 +30,19 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
 
 fn p99(facts: &Facts<'_>) -> Option<f64> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let stays = facts.get::<OutboxStays>();
-    let measured = stays
+    let periods = facts.get::<OutboxPeriods>();
+    let measured_periods = periods
         .0
         .iter()
-        .filter(|&&(entered, _)| (from..to).contains(&entered));
-    let mut spans: Vec<Span> = measured
-        .map(|&(entered, left)| left.min(end) - entered)
+        .filter(|&&(entered_at, _)| (from..to).contains(&entered_at));
+    let mut delays: Vec<Span> = measured_periods
+        .map(|&(entered_at, left_at)| left_at.min(end) - entered_at)
         .collect();
-    let [delay] = quantiles(&mut spans, [0.99]);
+    let [delay] = quantiles(&mut delays, [0.99]);
     delay.map(Span::as_secs)
 }
 
-/// The note of a latency that starts when a broker stores an event.
+/// The note for latency metrics that start when a broker stores an event, and so exclude the outbox delay.
 pub(in crate::node_kinds) fn excluded_delay(facts: &Facts<'_>) -> Option<String> {
     outboxes(facts.plan).next()?;
     let delay = Unit::Seconds.print(p99(facts)?);
@@ -51,40 +51,45 @@ pub(in crate::node_kinds) fn excluded_delay(facts: &Facts<'_>) -> Option<String>
     ))
 }
 
-/// The time by which all events that were in an outbox at `at` had left it; `None` if one never did.
+/// The time by which all events that were in an outbox at time `at` had been published, or `None` if some event never was.
 pub(in crate::node_kinds) fn outboxes_flushed(facts: &Facts<'_>, at: Instant) -> Option<Instant> {
-    let stays = facts.get::<OutboxStays>();
-    let earlier = stays.0.iter().filter(|(entered, _)| *entered <= at);
-    let flushed = earlier.fold(at, |latest, (_, left)| latest.max(*left));
-    (flushed != Instant::NEVER).then_some(flushed)
+    let periods = facts.get::<OutboxPeriods>();
+    let earlier_periods = periods.0.iter().filter(|(entered_at, _)| *entered_at <= at);
+    let flushed_at = earlier_periods.fold(at, |latest, (_, left_at)| latest.max(*left_at));
+    (flushed_at != Instant::NEVER).then_some(flushed_at)
 }
 
-/// When each event entered an outbox, and when it left; [`Instant::NEVER`] if it is still there. A commit that was lost before its event
-/// was published is left out.
-struct OutboxStays(Vec<(Instant, Instant)>);
+/// The times at which each event entered and left an outbox. The second time is [`Instant::NEVER`] if the event is still there. Commits that were lost
+/// before their event was published are omitted.
+struct OutboxPeriods(Vec<(Instant, Instant)>);
 
-impl Derived for OutboxStays {
+impl Derived for OutboxPeriods {
     fn of(facts: &Facts<'_>) -> Self {
-        let periods = outboxes(facts.plan).flat_map(|(node, topic)| stays(facts, node, topic));
+        let periods =
+            outboxes(facts.plan).flat_map(|(node, topic)| outbox_periods(facts, node, topic));
         Self(periods.collect())
     }
 }
 
 /// The number of events in outboxes at each sample point; empty if there never are any.
 pub(crate) fn outbox_backlog(facts: &Facts<'_>) -> Vec<f64> {
-    let (course, stays) = (Course::of(facts.recording), facts.get::<OutboxStays>());
-    if stays.0.is_empty() {
+    let (course, periods) = (Course::of(facts.recording), facts.get::<OutboxPeriods>());
+    if periods.0.is_empty() {
         return Vec::new();
     }
     let mut changes = vec![0; course.bins()];
-    for (entered, left) in &stays.0 {
-        changes[course.bin_of(*entered)] += 1;
-        changes[course.bin_of(*left)] -= i64::from(*left != Instant::NEVER);
+    for (entered_at, left_at) in &periods.0 {
+        changes[course.bin_of(*entered_at)] += 1;
+        changes[course.bin_of(*left_at)] -= i64::from(*left_at != Instant::NEVER);
     }
     levels(0, &changes)
 }
 
-fn stays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<(Instant, Instant)> {
+fn outbox_periods(
+    facts: &Facts<'_>,
+    node: &NodeShape,
+    topic: RequestKind,
+) -> Vec<(Instant, Instant)> {
     let recording = facts.recording;
     let mut commits: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for observation in &recording.observations {
@@ -99,16 +104,16 @@ fn stays(facts: &Facts<'_>, node: &NodeShape, topic: RequestKind) -> Vec<(Instan
                 event,
                 change: EventChange::Published { request },
             } if event.topic() == topic => {
-                if let Some((_, published)) = commits.get_mut(&request) {
-                    published.get_or_insert(observation.at);
+                if let Some((_, published_at)) = commits.get_mut(&request) {
+                    published_at.get_or_insert(observation.at);
                 }
             }
             _ => {}
         }
     }
-    let stay = |(request, (committed, published)): (u32, (Instant, Option<Instant>))| {
+    let period = |(request, (committed_at, published_at)): (u32, (Instant, Option<Instant>))| {
         let pending = recording.unfinished.has(request).then_some(Instant::NEVER);
-        Some((committed, published.or(pending)?))
+        Some((committed_at, published_at.or(pending)?))
     };
-    commits.into_iter().filter_map(stay).collect()
+    commits.into_iter().filter_map(period).collect()
 }

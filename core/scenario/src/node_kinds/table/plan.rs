@@ -27,12 +27,12 @@ impl NodeKind for Table {
     }
 
     fn detail(&self, _: &str) -> String {
-        let how = match &self.outbox {
+        let variant = match &self.outbox {
             Some(outbox) if outbox.capture.is_some() => "with CDC",
             Some(_) => "with an outbox",
             None => "without an outbox",
         };
-        format!("table, {how}")
+        format!("table, {variant}")
     }
 
     fn callees(&self, _: Site<'_>) -> Vec<String> {

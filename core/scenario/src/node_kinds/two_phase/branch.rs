@@ -1,4 +1,4 @@
-//! The side of 2PC that a `participant` and a `database` share: answers to their coordinators, and the observations of a branch.
+//! The 2PC code that `participant` and `database` nodes share: responses to coordinators, and observations of a branch's state.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_engine::driver::Runtime;
@@ -10,7 +10,7 @@ use super::settings::patience;
 use crate::node_kinds::contract::Resolver;
 use crate::scenario::Kind;
 
-/// The orchestrators that send commands to a node, by route: the number of replicas and the timeouts of each.
+/// The replica count and timeouts of each orchestrator that sends commands to a node, keyed by route.
 #[derive(Clone, Debug)]
 pub(in crate::node_kinds) struct Coordinators(SortedMap<u16, (u32, Patience)>);
 
@@ -34,8 +34,10 @@ impl Coordinators {
     }
 
     /// The timeouts with which a branch asks a coordinator for its decision.
-    pub(in crate::node_kinds) fn timeouts(&self, of: Sender) -> Option<Patience> {
-        self.0.get(&of.route).map(|(_, timeouts)| *timeouts)
+    pub(in crate::node_kinds) fn timeouts(&self, coordinator: Sender) -> Option<Patience> {
+        self.0
+            .get(&coordinator.route)
+            .map(|(_, timeouts)| *timeouts)
     }
 
     /// Responds to the process that sent a command. A request for the decision goes to all replicas of the coordinator, because the
@@ -59,18 +61,25 @@ impl Coordinators {
 
 /// The observation that a branch has durably reached a state.
 pub(in crate::node_kinds) fn reached(branch: Key, turn: Turn) -> Observed {
-    let (life, part) = (branch.life as u16, branch.part as u16);
+    let (incarnation, part) = (branch.life as u16, branch.part as u16);
     Observed::Commitment {
         transaction: branch.transaction,
-        change: CommitmentChange::Part { life, part, turn },
+        change: CommitmentChange::Part {
+            life: incarnation,
+            part,
+            turn,
+        },
     }
 }
 
 /// The observation that a replicated log has lost a record of a branch.
 pub(in crate::node_kinds) fn lost(branch: Key) -> Observed {
-    let (life, part) = (branch.life as u16, branch.part as u16);
+    let (incarnation, part) = (branch.life as u16, branch.part as u16);
     Observed::Commitment {
         transaction: branch.transaction,
-        change: CommitmentChange::Lost { life, part },
+        change: CommitmentChange::Lost {
+            life: incarnation,
+            part,
+        },
     }
 }

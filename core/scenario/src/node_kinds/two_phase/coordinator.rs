@@ -21,7 +21,7 @@ use netsplit_machines::transactions::two_phase::{
 
 use super::settings::CoordinatorSettings;
 
-type Done = CoordinatorOutput<Command, TaskId>;
+type MachineOutput = CoordinatorOutput<Command, TaskId>;
 
 /// A coordinator, its disk, and its timers.
 pub(super) struct CoordinatorDriver {
@@ -29,16 +29,16 @@ pub(super) struct CoordinatorDriver {
     machine: Coordinator<Command, TaskId>,
     /// The coordinator's replica number.
     number: u32,
-    log: TransactionLog<CoordinatorRecord<Command>, Done>,
+    log: TransactionLog<CoordinatorRecord<Command>, MachineOutput>,
     archive: Archive<CoordinatorRecord<Command>>,
-    /// The incarnation or term in which it last recovered.
+    /// The incarnation or Raft term in which the coordinator last recovered.
     life: u32,
     timers: Alarms<u64>,
     /// The requests that await a response.
     requests: BTreeSet<TaskId>,
     unanswered: Unanswered<Key>,
     under_way: BTreeSet<u64>,
-    /// By the route to each router: the route to the shard of each key.
+    /// The route to each key's shard, keyed by the route to the shard router.
     directories: SortedMap<u16, Vec<u16>>,
 }
 
@@ -106,29 +106,30 @@ impl CoordinatorDriver {
         input: CoordinatorInput<Command, TaskId>,
         run: &mut dyn Runtime,
     ) {
-        let before = self.machine.phase(transaction);
+        let old_phase = self.machine.phase(transaction);
         let mut outputs = Vec::new();
-        if before.is_none()
+        if old_phase.is_none()
             && let Some(records) = self.archive.get(transaction)
         {
             // A transaction that has ended only repeats its decision.
             Coordinator::recover(self.settings.patience, self.life, &records, &mut outputs)
                 .step(input, &mut outputs);
-            return self.perform(outputs, None, run);
+            return self.execute_outputs(outputs, None, run);
         }
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut outputs);
-        let after = self.machine.phase(transaction);
-        let moved = after.filter(|_| before != after);
-        let mut news = moved.and_then(|moved| self.phase_observation(transaction, moved, run));
+        let new_phase = self.machine.phase(transaction);
+        let changed_phase = new_phase.filter(|_| old_phase != new_phase);
+        let mut observation =
+            changed_phase.and_then(|phase| self.phase_observation(transaction, phase, run));
         if !outputs
             .iter()
             .any(|output| matches!(output, Output::Persist(_)))
-            && let Some(fact) = news.take()
+            && let Some(phase_change) = observation.take()
         {
-            run.observe(fact);
+            run.observe(phase_change);
         }
-        self.perform(outputs, news, run);
+        self.execute_outputs(outputs, observation, run);
     }
 
     /// The observation for a transaction's new phase, if any.
@@ -146,10 +147,10 @@ impl CoordinatorDriver {
             Phase::Committing => CommitmentChange::Decided(Decision::Committed),
             Phase::Ended(Decision::Aborted) => CommitmentChange::Decided(Decision::Aborted),
             Phase::Ended(Decision::Committed) => {
-                let letters = run
+                let message_counts = run
                     .conversation(transaction)
                     .map(|conversation| conversation.letters);
-                let messages = letters.map_or(0, |letters| letters.iter().sum());
+                let messages = message_counts.map_or(0, |counts| counts.iter().sum());
                 CommitmentChange::Ended { messages }
             }
             Phase::PreCommitting | Phase::Asking => return None,
@@ -170,15 +171,20 @@ impl CoordinatorDriver {
         };
     }
 
-    fn perform(&mut self, outputs: Vec<Done>, news: Option<Observed>, run: &mut dyn Runtime) {
-        for output in self.log.append(outputs, news, run) {
-            self.perform_output(&output, run);
+    fn execute_outputs(
+        &mut self,
+        outputs: Vec<MachineOutput>,
+        observation: Option<Observed>,
+        run: &mut dyn Runtime,
+    ) {
+        for output in self.log.append(outputs, observation, run) {
+            self.execute_output(&output, run);
         }
         self.log.begin_sync(run);
         run.report(&[(ReportName::Transactions, self.under_way.len() as u64)]);
     }
 
-    fn perform_output(&mut self, output: &Done, run: &mut dyn Runtime) {
+    fn execute_output(&mut self, output: &MachineOutput, run: &mut dyn Runtime) {
         match *output {
             Output::Send { to, message } => self.send_command(to as u16, message, run),
             Output::SetTimer { timer, min, max } => {
@@ -198,10 +204,10 @@ impl CoordinatorDriver {
         }
     }
 
-    fn send_command(&mut self, route: u16, order: Order<Command>, run: &mut dyn Runtime) {
-        let key = order.key();
-        let again = self.unanswered.end(key, Outcome::Timeout, run);
-        let kind = match order {
+    fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
+        let key = command.key();
+        let is_retry = self.unanswered.end(key, Outcome::Timeout, run);
+        let kind = match command {
             Order::Prepare { .. } => MessageKind::Prepare,
             Order::Commit(_) => MessageKind::Commit,
             Order::Abort(_) => MessageKind::Abort,
@@ -210,18 +216,18 @@ impl CoordinatorDriver {
         };
         // Under presumed abort, participants do not acknowledge an abort.
         if kind != MessageKind::Abort {
-            self.unanswered.start(key, route, !again, run);
+            self.unanswered.start(key, route, !is_retry, run);
         }
         let address = Way {
             route,
             back: false,
             caller: self.number,
         };
-        let letter = match self.settings.transactions.get(key.part as usize) {
-            Some(&Some(transaction)) => run.letters().post(to_database(order, transaction)),
-            Some(None) | None => run.letters().post(order),
+        let payload = match self.settings.transactions.get(key.part as usize) {
+            Some(&Some(transaction)) => run.letters().post(to_database(command, transaction)),
+            Some(None) | None => run.letters().post(command),
         };
-        run.converse(key.transaction, address, kind, letter);
+        run.converse(key.transaction, address, kind, payload);
     }
 }
 
@@ -231,10 +237,10 @@ impl CoordinatorDriver {
     fn resume_from_log(
         &mut self,
         incarnation: u32,
-        new: Vec<CoordinatorRecord<Command>>,
+        new_records: Vec<CoordinatorRecord<Command>>,
         run: &mut dyn Runtime,
     ) {
-        let log = self.archive.catch_up(new, |record| match record {
+        let log = self.archive.catch_up(new_records, |record| match record {
             CoordinatorRecord::Begun { transaction, .. }
             | CoordinatorRecord::Committed { transaction, .. }
             | CoordinatorRecord::Ended { transaction } => *transaction,
@@ -256,7 +262,7 @@ impl CoordinatorDriver {
             }
         }
         self.archive.unfinished.clone_from(&self.under_way);
-        self.perform(outputs, None, run);
+        self.execute_outputs(outputs, None, run);
     }
 
     /// Acts on leadership changes, and on outputs whose records are durable.
@@ -267,8 +273,8 @@ impl CoordinatorDriver {
                     self.resume_from_log(incarnation, records, run)
                 }
                 LogEvent::Deposed => self.step_down(run),
-                LogEvent::Durable(fact) => run.observe(fact),
-                LogEvent::Ready(output) => self.perform_output(&output, run),
+                LogEvent::Durable(observation) => run.observe(observation),
+                LogEvent::Ready(output) => self.execute_output(&output, run),
             }
         }
     }
@@ -307,8 +313,8 @@ impl Driver for CoordinatorDriver {
             return run.reply(task, Outcome::NotLeader, leader);
         }
         if !request.verb.mutates() {
-            let under_way = self.under_way.len() as u32;
-            return run.reply(task, Outcome::Success, under_way);
+            let open_count = self.under_way.len() as u32;
+            return run.reply(task, Outcome::Success, open_count);
         }
         let Some(parts) = self.settings.parts_of(request, &self.directories) else {
             return run.reply(task, Outcome::NotFound, 0);

@@ -13,8 +13,8 @@
 //!
 //! In three-phase commit, participants also talk to each other to finish the transactions of a failed coordinator.
 //!
-//! These are the nodes of [`crate::node_kinds::saga`] with another protocol. Steps, accounts and ids are the same, so a lab can switch
-//! the protocol and change nothing else.
+//! Coordinators and participants are the node kinds of [`crate::node_kinds::saga`], running a different protocol. Steps, accounts and IDs are the
+//! same, so a lab can switch the protocol and change nothing else.
 
 pub(super) mod branch;
 mod coordinator;

@@ -43,22 +43,25 @@ pub(super) struct ParticipantDriver {
     loopback: VecDeque<PeerMessage>,
 }
 
-/// The records that a store has kept. Observes the branches with a lost record, and what is left of them.
-fn surviving(
-    (kept, gone): (Vec<BranchRecord>, Vec<BranchRecord>),
+/// Returns the records that a remote store has kept. Reports each branch that lost a record, followed by the branch's remaining states.
+fn surviving_records(
+    (kept_records, lost_records): (Vec<BranchRecord>, Vec<BranchRecord>),
     run: &mut dyn Runtime,
 ) -> Vec<BranchRecord> {
-    let damaged: SortedSet<_> = gone.iter().map(|record| record.branch.key).collect();
-    for branch in &damaged {
+    let damaged_branches: SortedSet<_> = lost_records
+        .iter()
+        .map(|record| record.branch.key)
+        .collect();
+    for branch in &damaged_branches {
         run.observe(lost(*branch));
     }
-    for record in kept
+    for record in kept_records
         .iter()
-        .filter(|record| damaged.contains(&record.branch.key))
+        .filter(|record| damaged_branches.contains(&record.branch.key))
     {
         run.observe(reached(record.branch.key, record.turn));
     }
-    kept
+    kept_records
 }
 
 impl ParticipantDriver {
@@ -77,17 +80,18 @@ impl ParticipantDriver {
 
     /// Rebuilds the accounts from the log, and locks the prepared branches again.
     fn replay(&mut self, run: &mut dyn Runtime) {
-        let opened = self.settings.base.opened();
+        let opening_balances = self.settings.base.opened();
         let mut outputs = Vec::new();
         let log = self.disk.durable();
-        let returned = self
+        let remote_records = self
             .stored
             .as_mut()
-            .map(|remote_log| surviving(remote_log.returned(log), run));
-        let log = returned.as_deref().unwrap_or(log);
-        self.machine = Participant::recover(self.settings.patience, &opened, log, &mut outputs);
+            .map(|remote_log| surviving_records(remote_log.returned(log), run));
+        let log = remote_records.as_deref().unwrap_or(log);
+        self.machine =
+            Participant::recover(self.settings.patience, &opening_balances, log, &mut outputs);
         self.is_reading = false;
-        self.perform(outputs, run);
+        self.execute_outputs(outputs, run);
         self.drain_loopback(run);
     }
 
@@ -95,9 +99,9 @@ impl ParticipantDriver {
     fn sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
             match &mut self.stored {
-                Some(stored) => {
+                Some(remote_log) => {
                     let request = self.disk.fresh()[0].branch.key.transaction as u32;
-                    stored.write(&self.disk, request, run);
+                    remote_log.write(&self.disk, request, run);
                 }
                 None => run.sync(),
             }
@@ -108,7 +112,7 @@ impl ParticipantDriver {
     fn finish_work(&mut self, number: u32, run: &mut dyn Runtime) {
         match (self.settings.service, self.working.get(number)) {
             (Some(route), Some((_, Order::Prepare { key, command, .. }))) => {
-                let errand = Errand {
+                let call = Errand {
                     number,
                     route,
                     task: None,
@@ -117,16 +121,16 @@ impl ParticipantDriver {
                     key: command.change().0,
                     value: written_by(key.transaction as u32),
                 };
-                run.call_with(&errand, Payload::Value(errand.value), 0);
+                run.call_with(&call, Payload::Value(call.value), 0);
             }
             _ => self.vote(number, true, run),
         }
     }
 
-    /// Votes on a finished command; `able` is false if its work failed. A command lost in a crash gets no vote.
-    fn vote(&mut self, number: u32, able: bool, run: &mut dyn Runtime) {
-        if let Some((from, order)) = self.working.finish(number, run) {
-            self.handle_command(from, order, able, run);
+    /// Votes on a command whose work has finished. A command that was lost in a crash gets no vote.
+    fn vote(&mut self, number: u32, work_succeeded: bool, run: &mut dyn Runtime) {
+        if let Some((from, command)) = self.working.finish(number, run) {
+            self.handle_command(from, command, work_succeeded, run);
         }
     }
 
@@ -134,16 +138,17 @@ impl ParticipantDriver {
         &mut self,
         from: Sender,
         order: Order<Command>,
-        able: bool,
+        work_succeeded: bool,
         run: &mut dyn Runtime,
     ) {
         let key = order.key();
-        let willing = able && accepts(key.transaction, key.part, self.settings.base.refuse, run);
+        let can_commit =
+            work_succeeded && accepts(key.transaction, key.part, self.settings.base.refuse, run);
         let from = from.address();
         let input = ParticipantInput::Received {
             from,
             order,
-            willing,
+            willing: can_commit,
         };
         self.step(input, run);
     }
@@ -152,7 +157,7 @@ impl ParticipantDriver {
         let mut outputs = Vec::new();
         self.machine.configure(self.settings.patience);
         self.machine.step(input, &mut outputs);
-        self.perform(outputs, run);
+        self.execute_outputs(outputs, run);
         self.drain_loopback(run);
     }
 
@@ -161,14 +166,14 @@ impl ParticipantDriver {
             let mut outputs = Vec::new();
             self.machine
                 .step(ParticipantInput::Heard(message), &mut outputs);
-            self.perform(outputs, run);
+            self.execute_outputs(outputs, run);
         }
     }
 
-    fn perform(&mut self, outputs: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
-        let fact = |record: &BranchRecord| Some(reached(record.branch.key, record.turn));
-        for output in part(&mut self.disk, outputs, fact) {
-            self.perform_output(&output, run);
+    fn execute_outputs(&mut self, outputs: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
+        let observation_of = |record: &BranchRecord| Some(reached(record.branch.key, record.turn));
+        for output in part(&mut self.disk, outputs, observation_of) {
+            self.execute_output(&output, run);
         }
         self.sync(run);
         run.report(&[
@@ -177,7 +182,7 @@ impl ParticipantDriver {
         ]);
     }
 
-    fn perform_output(&mut self, output: &ParticipantOutput, run: &mut dyn Runtime) {
+    fn execute_output(&mut self, output: &ParticipantOutput, run: &mut dyn Runtime) {
         match *output {
             Output::Send { to, message } => match message {
                 ParticipantMessage::Answer(answer) => {
@@ -213,8 +218,8 @@ impl ParticipantDriver {
             PeerWord::Decided(Decision::Aborted) => MessageKind::Abort,
             PeerWord::Asks => MessageKind::Inquiry,
         };
-        let letter = run.letters().post(message);
-        run.converse(message.key.transaction, *address, kind, letter);
+        let payload = run.letters().post(message);
+        run.converse(message.key.transaction, *address, kind, payload);
     }
 }
 
@@ -242,19 +247,19 @@ impl Driver for ParticipantDriver {
         if let Some(message) = run.letters().open::<PeerMessage>(payload) {
             return self.step(ParticipantInput::Heard(message), run);
         }
-        let Some(order) = run.letters().open::<Order<Command>>(payload) else {
+        let Some(command) = run.letters().open::<Order<Command>>(payload) else {
             return;
         };
         let Some(from) = Sender::of(process, packet, run) else {
             return;
         };
-        match order {
+        match command {
             Order::Commit(_) | Order::Abort(_) | Order::PreCommit(_) | Order::Inquire(_) => {
-                self.handle_command(from, order, true, run);
+                self.handle_command(from, command, true, run);
             }
             Order::Prepare { .. } => {
                 let work = &self.settings.base.work;
-                self.working.start((from, order), packet, work, run);
+                self.working.start((from, command), packet, work, run);
             }
         }
     }
@@ -265,8 +270,8 @@ impl Driver for ParticipantDriver {
             if let Some(key) = self.inquiry_timers.ran_out(key) {
                 self.step(ParticipantInput::TimedOut(key), run);
             }
-        } else if let (AGAIN, Some(stored)) = (key.timer, &mut self.stored) {
-            stored.call_again(key.setting, run);
+        } else if let (AGAIN, Some(remote_log)) = (key.timer, &mut self.stored) {
+            remote_log.call_again(key.setting, run);
         } else {
             self.finish_work(key.setting, run);
         }
@@ -277,8 +282,9 @@ impl Driver for ParticipantDriver {
         if self.working.get(number).is_some() {
             return self.vote(number, outcome.is_success(), run);
         }
-        let (stored, pause) = (self.stored.as_mut(), self.settings.patience.timeout);
-        match stored.and_then(|remote_log| remote_log.called(number, (outcome, value), pause, run))
+        let (log, retry_delay) = (self.stored.as_mut(), self.settings.patience.timeout);
+        match log
+            .and_then(|remote_log| remote_log.called(number, (outcome, value), retry_delay, run))
         {
             Some(Completed::Write) => self.synced(run),
             Some(Completed::Reading) => self.replay(run),
@@ -290,7 +296,7 @@ impl Driver for ParticipantDriver {
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.disk.end_sync();
         while let Some(output) = next_output(&mut self.disk, run) {
-            self.perform_output(&output, run);
+            self.execute_output(&output, run);
         }
         self.sync(run);
         self.drain_loopback(run);

@@ -19,7 +19,7 @@ pub(super) struct Routing {
 }
 
 impl Routing {
-    /// `None` if the node with this name is not a router.
+    /// Resolves the routing of the node `name`, or returns `None` if the node is not a router.
     pub(super) fn new(resolver: &Resolver<'_>, name: &str) -> Option<Self> {
         let Kind::Router(router) = &resolver.scenario.nodes.get(name)?.kind else {
             return None;
@@ -37,18 +37,22 @@ impl Routing {
     /// The coordinator's route to the shard of each key.
     pub(super) fn directory(&self, run: &dyn Runtime) -> Vec<u16> {
         let salt = RouterSettings::salt(|purpose, key| run.callee_draw(self.route, purpose, key));
-        let places = self.router.places(salt).into_iter();
-        places.map(|index| self.shards[index as usize]).collect()
+        let placement = self.router.places(salt).into_iter();
+        placement.map(|index| self.shards[index as usize]).collect()
     }
 }
 
-/// The route and key of a step that follows `earlier` steps at the same router; `None` if no shard has the request's key.
+/// The route and key of a step that follows `earlier_steps` other steps at the same router. Returns `None` if no shard has the request's key.
 ///
 /// The first step uses the request's key, and the others use random keys.
-pub(super) fn locate(directory: &[u16], request: &Request, earlier: u64) -> Option<(u16, u32)> {
+pub(super) fn locate(
+    directory: &[u16],
+    request: &Request,
+    earlier_steps: u64,
+) -> Option<(u16, u32)> {
     directory.get(request.key as usize)?;
-    let keys = directory.len() as u64;
-    let stride = 1 + mixed(request.fortune.as_u64()) % (keys - 1).max(1);
-    let key = (u64::from(request.key) + earlier * stride) % keys;
+    let key_count = directory.len() as u64;
+    let stride = 1 + mixed(request.fortune.as_u64()) % (key_count - 1).max(1);
+    let key = (u64::from(request.key) + earlier_steps * stride) % key_count;
     Some((directory[key as usize], key as u32))
 }

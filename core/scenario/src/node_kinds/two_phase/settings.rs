@@ -23,7 +23,7 @@ use crate::node_kinds::saga::{self, OrderPlan};
 /// The resolved settings of a coordinator.
 #[derive(Clone, Debug)]
 pub struct CoordinatorSettings {
-    /// Index of its node, which forms the upper 32 bits of its transaction ids.
+    /// The index of the coordinator's node, which forms the upper 32 bits of its transaction IDs.
     pub(super) node: u16,
     pub(super) patience: Patience,
     /// The protocol variant.
@@ -34,7 +34,7 @@ pub struct CoordinatorSettings {
     pub(super) transactions: Vec<Option<u32>>,
     /// Participants among which accounts are divided.
     pub(super) shards: Vec<OrderPlan>,
-    /// The shard routers that its steps name.
+    /// The shard routers that the transaction's steps name.
     pub(super) routers: Vec<Routing>,
     /// The amount that each branch debits or credits.
     pub(super) amount: u32,
@@ -48,12 +48,12 @@ pub(in crate::node_kinds) struct ParticipantSettings {
     pub(super) patience: Patience,
     /// Accounts, refusals and service time, as in a saga.
     pub(super) base: saga::ParticipantSettings,
-    /// The route to the service that it calls before voting.
+    /// The route to the service that the participant calls before voting.
     pub(super) service: Option<u16>,
-    /// The route to the store that has its log.
+    /// The route to the store that holds the participant's log.
     pub(super) store: Option<u16>,
     pub(super) coordinators: Coordinators,
-    /// For the termination protocol, by coordinator node: the address of each branch's participant. `None` is this participant.
+    /// The address of each branch's participant, keyed by coordinator node, for the termination protocol. `None` stands for this participant.
     pub(super) peers: SortedMap<u16, Vec<Option<Way>>>,
 }
 
@@ -96,8 +96,8 @@ impl CoordinatorSettings {
         }
     }
 
-    /// The parts of the transaction that a request asks for, each with the route to its participant; `None` if a router lacks the
-    /// request's key. `directories` has the [directory](Routing::directory) of each router, by the route to that router.
+    /// The branches of a request's transaction, each with the route to its participant. Returns `None` if a router does not have the request's key.
+    /// `directories` maps the route to each router to that router's [directory](Routing::directory).
     pub(super) fn parts_of(
         &self,
         request: &Request,
@@ -105,13 +105,15 @@ impl CoordinatorSettings {
     ) -> Option<Arc<[(u32, Command)]>> {
         let part = |(order, index): (&OrderPlan, u64)| {
             let (order, key) = if let Some(directory) = directories.get(&order.route) {
-                let earlier = self.parts[..index as usize].iter();
-                let earlier = earlier.filter(|part| part.route == order.route).count();
-                let (route, key) = locate(directory, request, earlier as u64)?;
+                let earlier_parts = self.parts[..index as usize].iter();
+                let earlier_count = earlier_parts
+                    .filter(|part| part.route == order.route)
+                    .count();
+                let (route, key) = locate(directory, request, earlier_count as u64)?;
                 (OrderPlan { route, ..*order }, key)
             } else {
-                let sharded = self.at_shard(*order, request, index);
-                sharded.unwrap_or((*order, request.key))
+                let shard_target = self.at_shard(*order, request, index);
+                shard_target.unwrap_or((*order, request.key))
             };
             Some((u32::from(order.route), order.command(key, self.amount)))
         };
@@ -133,13 +135,9 @@ impl CoordinatorSettings {
         self.shards
             .iter()
             .find(|shard| shard.route == order.route)?;
-        // Derived from the request alone, so that every coordinator replica picks the same accounts.
-        let other = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
-        let account = if index == 0 {
-            request.key
-        } else {
-            other as u32
-        };
+        // The hash depends only on the request, so every coordinator replica picks the same accounts.
+        let hash = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
+        let account = if index == 0 { request.key } else { hash as u32 };
         let count = self.shards.len() as u32;
         let (shard, moves) = (self.shards[(account % count) as usize], order.moves);
         Some((OrderPlan { moves, ..shard }, account / count))
@@ -159,7 +157,7 @@ fn peer_address(shape: &Shape, from: u16, to: &str) -> Option<Way> {
 }
 
 impl ParticipantSettings {
-    /// Resolves a participant's settings, with its coordinator's timeouts. `coordinators` lists all that send it commands.
+    /// Resolves a participant's settings, using the timeouts of `coordinator`. `coordinators` lists every node that sends commands to the participant.
     pub(in crate::node_kinds) fn new(
         resolver: &Resolver<'_>,
         node: &Participant,
@@ -172,7 +170,7 @@ impl ParticipantSettings {
             .filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
         let peers = peers.filter_map(|(name, orchestrator)| {
             let participants = orchestrator.steps.iter().map(SagaStep::participant);
-            let addresses = participants.map(|other| peer_address(shape, resolver.node, other));
+            let addresses = participants.map(|peer| peer_address(shape, resolver.node, peer));
             Some((shape.node(name)?, addresses.collect()))
         });
         let route = |name: &str| shape.route(resolver.node, name);

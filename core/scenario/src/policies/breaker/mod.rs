@@ -42,7 +42,7 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
 }
 
 fn settings(breaker: &Breaker) -> BreakerSettings {
-    let by_share = breaker
+    let has_slow_call_rate = breaker
         .rate
         .as_ref()
         .is_some_and(|rate| rate.slow.is_some());
@@ -64,9 +64,9 @@ fn settings(breaker: &Breaker) -> BreakerSettings {
             successes: breaker.successes,
             failures: breaker.failed_probes,
         },
-        slow: breaker.slow.map(|longer_than| Slow {
-            longer_than,
-            fails: !by_share,
+        slow: breaker.slow.map(|threshold| Slow {
+            longer_than: threshold,
+            fails: !has_slow_call_rate,
         }),
     }
 }

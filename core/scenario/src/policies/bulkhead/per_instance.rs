@@ -1,7 +1,7 @@
 //! A bulkhead with a limit for each instance of the callee, like HAProxy's `maxconn` and nginx's `max_conns`.
 //!
-//! The gate picks the instance, so a frozen instance holds only its own slots. An attempt waits in the shared queue until any instance
-//! has a free slot, or in the queue of the only instance that it may use.
+//! The bulkhead picks the instance itself, so a frozen instance ties up only its own permits. An attempt waits in the shared queue until any instance
+//! has a free permit. If the attempt can use only one instance, it waits in that instance's queue.
 
 use std::any::Any;
 use std::collections::VecDeque;
@@ -50,7 +50,7 @@ impl GateSettings for Limits {
     }
 }
 
-/// The ticket of an attempt without a usable instance, which fails after the gates. Other tickets are instance numbers.
+/// The ticket of an attempt that has no usable instance, and so fails after admission. All other tickets are instance numbers.
 const UNASSIGNED: Ticket = Ticket(u32::MAX - 1);
 
 struct InstanceGate {
@@ -59,7 +59,7 @@ struct InstanceGate {
     instances: Vec<Instance>,
     /// The calls that wait for any instance.
     shared: VecDeque<CallId>,
-    /// The calls that have been given a slot after waiting.
+    /// The calls that have been given a permit after waiting.
     admitted: VecDeque<(CallId, Ticket)>,
 }
 
@@ -77,19 +77,19 @@ impl InstanceGate {
     }
 
     fn assign(&self, call: CallId, run: &mut dyn Caller) -> Assignment {
-        let assigned = self
+        let loads = self
             .instances
             .iter()
             .map(|instance| instance.in_flight + instance.queue.len() as u32);
-        if assigned.sum::<u32>() >= self.total.permits {
+        if loads.sum::<u32>() >= self.total.permits {
             return Assignment::Saturated;
         }
         let is_skipped = |instance: &u32| !self.limits.sticky && self.is_saturated(*instance);
-        let skipped: Vec<_> = run.instances().filter(is_skipped).collect();
-        run.assign(call, &skipped, self.total.queue > 0)
+        let skipped_instances: Vec<_> = run.instances().filter(is_skipped).collect();
+        run.assign(call, &skipped_instances, self.total.queue > 0)
     }
 
-    /// Takes a slot, or returns the queue to wait in.
+    /// Takes a permit, or returns the queue to wait in.
     fn acquire(&mut self, assignment: Assignment) -> Result<Ticket, &mut VecDeque<CallId>> {
         match assignment {
             Assignment::Unavailable => Ok(UNASSIGNED),
@@ -161,8 +161,8 @@ impl Gate for InstanceGate {
             .map(|instance| &mut instance.queue);
         let mut queues: Vec<_> = instance_queues.chain([&mut self.shared]).collect();
         // A call that times out is nearly always first in its queue, so this search takes constant time.
-        let longest = queues.iter().map(|queue| queue.len()).max()?;
-        (0..longest).find_map(|index| {
+        let max_length = queues.iter().map(|queue| queue.len()).max()?;
+        (0..max_length).find_map(|index| {
             let queue = queues
                 .iter_mut()
                 .find(|queue| queue.get(index) == Some(&call))?;

@@ -1,10 +1,10 @@
-//! The gate that gives each attempt a connection.
+//! The admission control (gate) that gives each attempt a pooled connection.
 //!
-//! With a pool per instance, load balancing picks the instance, and the attempt waits for a connection to it. In a shared pool
-//! an attempt takes any free connection, unless it is a retry or the algorithm is not round robin: then it prefers the picked
-//! instance, and opens a connection to it if it can.
+//! With a pool per instance, load balancing picks the instance, and the attempt waits for a connection to that instance. In a shared pool, an attempt
+//! normally takes any free connection. If the attempt is a retry, or the algorithm is not round robin, it prefers the instance that load balancing
+//! picks, and opens a connection to it if possible.
 //!
-//! Behind the DNS name of a primary, only new connections look up the address. An open connection stays with its instance after a failover.
+//! If the caller finds the primary through DNS, only new connections look up the address. An open connection stays with its instance after a failover.
 
 use std::collections::VecDeque;
 
@@ -25,17 +25,17 @@ pub(super) struct PoolGate {
     pools: Vec<Pool>,
     /// The index of the pool in which a connection may have become free.
     current: usize,
-    open: SortedMap<CallId, Open>,
+    open: SortedMap<CallId, OpenConnection>,
     /// Open connections by the end of their lifetime.
     expiries: SortedSet<(Instant, CallId)>,
     /// The instances that load balancing leaves out, in ascending order.
     excluded: Vec<u32>,
-    leases: Notes<Leased>,
+    leases: Notes<AttemptLease>,
     /// Connections that are being opened for a particular call, with that call.
     reserved: SortedMap<CallId, CallId>,
-    /// Calls that may go on without passing through a pool's queue.
+    /// The calls that may proceed without passing through a pool's queue.
     granted: VecDeque<(CallId, Ticket)>,
-    /// Time of its next wake-up.
+    /// The time of the next scheduled wake-up.
     wakes_at: Option<Instant>,
     /// The generation of the wake-up timer. Earlier generations are ignored.
     wake_generation: u32,
@@ -44,19 +44,19 @@ pub(super) struct PoolGate {
 }
 
 /// An open connection.
-struct Open {
+struct OpenConnection {
     pool: usize,
     callee: u32,
-    /// The attempts in flight on it.
+    /// The number of attempts in flight on the connection.
     attempts: u32,
     opened: Instant,
-    /// True if it takes no new attempts, and is closed after the last one.
+    /// True if the connection takes no new attempts, and closes when its last attempt ends.
     is_draining: bool,
 }
 
 /// The instance of an attempt, and its connection unless that instance is unreachable.
 #[derive(Clone, Copy)]
-struct Leased {
+struct AttemptLease {
     pool: usize,
     callee: u32,
     connection: Option<CallId>,
@@ -82,18 +82,18 @@ impl PoolGate {
 
     /// The index of the pool with the connections to an instance.
     fn pool_of(&self, callee: u32) -> usize {
-        let first = self.pools.first().and_then(|pool| pool.instance);
-        first.map_or(0, |first| (callee - first) as usize)
+        let first_instance = self.pools.first().and_then(|pool| pool.instance);
+        first_instance.map_or(0, |offset| (callee - offset) as usize)
     }
 
-    /// Creates the pools if necessary, and follows the instances that load balancing excludes. Returns true if these changed.
+    /// Creates the pools if necessary, and updates the set of instances that load balancing excludes. Returns true if the set changed.
     fn update_instances(&mut self, run: &mut dyn Caller) -> bool {
         let settings = self.settings;
         if self.pools.is_empty() {
             let instances = run.instances().filter(|_| settings.per_instance).map(Some);
-            let shared = (!settings.per_instance || settings.follows_dns).then_some(None);
+            let shared_pool = (!settings.per_instance || settings.follows_dns).then_some(None);
             self.pools = instances
-                .chain(shared)
+                .chain(shared_pool)
                 .map(|instance| Pool::new(&settings, instance))
                 .collect();
         }
@@ -111,12 +111,14 @@ impl PoolGate {
             }
         }
         if !settings.per_instance {
-            let stale = self
+            let stale_connections = self
                 .open
                 .iter()
                 .filter(|(_, connection)| is_excluded(connection.callee));
-            let stale: Vec<_> = stale.map(|(connection, _)| *connection).collect();
-            for connection in stale {
+            let stale_ids: Vec<_> = stale_connections
+                .map(|(connection, _)| *connection)
+                .collect();
+            for connection in stale_ids {
                 self.drain(connection, run);
             }
         }
@@ -124,32 +126,34 @@ impl PoolGate {
         true
     }
 
-    /// The first election is an artefact of the run's start, so connections that were opened before it move to its winner.
+    /// Drains shared connections that do not lead to the first primary. The first election happens only because the run has just started, so it must
+    /// not act like a failover.
     fn find_first_primary(&mut self, run: &mut dyn Caller) {
-        let shared = self.pools.len() - 1;
+        let shared_index = self.pools.len() - 1;
         let Some(primary) = run.primary() else {
             return;
         };
-        self.knows_primary = self.pools[shared].connecting.is_empty();
-        let stale = self
-            .open
-            .iter()
-            .filter(|(_, connection)| connection.pool == shared && connection.callee != primary);
-        let stale: Vec<_> = stale.map(|(connection, _)| *connection).collect();
-        for connection in stale {
+        self.knows_primary = self.pools[shared_index].connecting.is_empty();
+        let stale_connections = self.open.iter().filter(|(_, connection)| {
+            connection.pool == shared_index && connection.callee != primary
+        });
+        let stale_ids: Vec<_> = stale_connections
+            .map(|(connection, _)| *connection)
+            .collect();
+        for connection in stale_ids {
             self.drain(connection, run);
         }
     }
 
     /// The index of the pool whose connection attempt has ended.
     fn finish_connecting(&mut self, connection: Connection) -> usize {
-        if let Some(shared) = self.pools.last_mut()
-            && let Some(index) = shared
+        if let Some(shared_pool) = self.pools.last_mut()
+            && let Some(index) = shared_pool
                 .connecting
                 .iter()
-                .position(|opening| *opening == connection.call)
+                .position(|id| *id == connection.call)
         {
-            shared.connecting.swap_remove(index);
+            shared_pool.connecting.swap_remove(index);
             return self.pools.len() - 1;
         }
         self.pool_of(connection.callee)
@@ -177,52 +181,54 @@ impl PoolGate {
         }
         self.pools[index].open_missing(run);
         let expiry = self.expiries.first().map(|(at, _)| *at);
-        let looks = self.pools[index].connections.next_look().into_iter();
-        if let Some(next) = looks.chain(expiry).min()
-            && self.wakes_at.is_none_or(|known| next < known)
+        let next_check = self.pools[index].connections.next_look().into_iter();
+        if let Some(next_wake) = next_check.chain(expiry).min()
+            && self
+                .wakes_at
+                .is_none_or(|scheduled_at| next_wake < scheduled_at)
         {
-            self.wakes_at = Some(next);
+            self.wakes_at = Some(next_wake);
             self.wake_generation += 1;
-            run.wake_after(next.max(now) - now, self.wake_generation);
+            run.wake_after(next_wake.max(now) - now, self.wake_generation);
         }
     }
 
-    fn remember(&mut self, pool: usize, connection: Connection, now: Instant) {
-        let expires = self.settings.lifetime.map(|lifetime| now + lifetime);
+    fn track_connection(&mut self, pool: usize, connection: Connection, now: Instant) {
+        let expires_at = self.settings.lifetime.map(|lifetime| now + lifetime);
         self.expiries
-            .extend(expires.map(|at| (at, connection.call)));
-        let open = Open {
+            .extend(expires_at.map(|at| (at, connection.call)));
+        let state = OpenConnection {
             pool,
             callee: connection.callee,
             attempts: 0,
             opened: now,
             is_draining: false,
         };
-        self.open.insert(connection.call, open);
+        self.open.insert(connection.call, state);
     }
 
     /// Forgets a connection, and returns its state if it was open.
-    fn forget(&mut self, connection: CallId) -> Option<Open> {
-        let open = self.open.remove(&connection)?;
+    fn untrack_connection(&mut self, connection: CallId) -> Option<OpenConnection> {
+        let state = self.open.remove(&connection)?;
         if let Some(lifetime) = self.settings.lifetime {
-            self.expiries.remove(&(open.opened + lifetime, connection));
+            self.expiries.remove(&(state.opened + lifetime, connection));
         }
-        Some(open)
+        Some(state)
     }
 
     fn close(&mut self, call: CallId, run: &mut dyn Caller) {
-        if let Some(Open { callee, .. }) = self.forget(call) {
+        if let Some(OpenConnection { callee, .. }) = self.untrack_connection(call) {
             run.disconnect(Connection { call, callee });
         }
     }
 
     /// Takes a connection out of use, and closes it as soon as it has no attempt in flight.
     fn drain(&mut self, connection: CallId, run: &mut dyn Caller) {
-        let Some(open) = self.open.get_mut(&connection) else {
+        let Some(state) = self.open.get_mut(&connection) else {
             return;
         };
-        open.is_draining = true;
-        let (index, is_idle) = (open.pool, open.attempts == 0);
+        state.is_draining = true;
+        let (index, is_idle) = (state.pool, state.attempts == 0);
         self.pools[index].connections.lose(connection);
         if is_idle {
             self.close(connection, run);
@@ -231,12 +237,12 @@ impl PoolGate {
 
     /// The ticket of an attempt that has leased a connection.
     fn ticket(&mut self, connection: CallId) -> Ticket {
-        let (pool, callee) = self.open.get_mut(&connection).map_or((0, 0), |open| {
-            open.attempts += 1;
-            (open.pool, open.callee)
+        let (pool, callee) = self.open.get_mut(&connection).map_or((0, 0), |state| {
+            state.attempts += 1;
+            (state.pool, state.callee)
         });
         let connection = Some(connection);
-        self.leases.keep(Leased {
+        self.leases.keep(AttemptLease {
             pool,
             callee,
             connection,
@@ -244,9 +250,9 @@ impl PoolGate {
     }
 
     /// The ticket of an attempt that fails, because its instance is unreachable.
-    fn unconnected(&mut self, callee: u32) -> Ticket {
+    fn unreachable_ticket(&mut self, callee: u32) -> Ticket {
         let (pool, connection) = (self.pool_of(callee), None);
-        self.leases.keep(Leased {
+        self.leases.keep(AttemptLease {
             pool,
             callee,
             connection,
@@ -264,8 +270,13 @@ impl PoolGate {
         }
     }
 
-    /// Leases or opens a connection of the shared pool to one instance. Only a retry or hedge evicts an idle connection for it.
-    fn prefer(&mut self, callee: u32, call: CallId, run: &mut dyn Caller) -> Option<Admission> {
+    /// Leases or opens a connection to `callee` in the shared pool. Only a retry or hedge may evict an idle connection to make room.
+    fn lease_to_instance(
+        &mut self,
+        callee: u32,
+        call: CallId,
+        run: &mut dyn Caller,
+    ) -> Option<Admission> {
         let (pool, open) = (&mut self.pools[0].connections, &self.open);
         let is_to_callee = |id: CallId| {
             open.get(&id)
@@ -278,9 +289,9 @@ impl PoolGate {
             return None;
         }
         if !pool.reserve() {
-            let evicted = run.is_repeat().then(|| pool.evict())??;
+            let idle_connection = run.is_repeat().then(|| pool.evict())??;
             let has_room = pool.reserve();
-            self.close(evicted, run);
+            self.close(idle_connection, run);
             has_room.then_some(())?;
         }
         self.reserved.insert(run.connect_to(callee), call);
@@ -289,15 +300,20 @@ impl PoolGate {
 
     /// Gives a new connection to a waiting call, or fails the calls that depended on it.
     fn finish_handshake(&mut self, connection: Connection, outcome: Outcome, run: &mut dyn Caller) {
-        let Connection { call: name, callee } = connection;
+        let Connection {
+            call: connection_id,
+            callee,
+        } = connection;
         let index = self.finish_connecting(connection);
-        let mut reserved = self.reserved.remove(&name);
+        let mut reserving_call = self.reserved.remove(&connection_id);
         if outcome.is_success() {
-            self.remember(index, connection, run.local_now());
+            self.track_connection(index, connection, run.local_now());
             self.pools[index].opened(connection, run);
         } else {
-            for call in self.pools[index].failed(&self.settings, (outcome, &mut reserved), run) {
-                let ticket = self.unconnected(callee);
+            for call in
+                self.pools[index].failed(&self.settings, (outcome, &mut reserving_call), run)
+            {
+                let ticket = self.unreachable_ticket(callee);
                 self.granted.push_back((call, ticket));
             }
         }
@@ -306,12 +322,12 @@ impl PoolGate {
             && !self.settings.follows_dns
             && self.excluded.binary_search(&callee).is_ok()
         {
-            self.drain(name, run);
+            self.drain(connection_id, run);
         }
-        if let Some(call) = reserved {
+        if let Some(call) = reserving_call {
             let admission = match self.pools[index]
                 .connections
-                .lease_if(|candidate| candidate == name)
+                .lease_if(|candidate| candidate == connection_id)
             {
                 Some(connection) => Admission::Passes(self.ticket(connection)),
                 None => self.lease(index, call, run),
@@ -323,8 +339,8 @@ impl PoolGate {
         self.maintain(index, run);
     }
 
-    /// True if the connection can be used again. After an abandoned attempt, an exclusive connection would deliver the late
-    /// response to the next one; a multiplexed connection only resets the stream.
+    /// True if the connection can be reused. After an abandoned attempt, an exclusive connection would deliver the late response to the next attempt,
+    /// whereas a multiplexed connection only resets the stream.
     fn is_reusable_after(&self, outcome: Outcome) -> bool {
         let is_abandoned = matches!(outcome, Outcome::Timeout | Outcome::Cancelled);
         outcome != Outcome::Refused && (!is_abandoned || self.settings.streams > 1)
@@ -350,8 +366,8 @@ impl Gate for PoolGate {
             for pool in &mut self.pools {
                 pool.configure(&settings);
             }
-            let expiries = self.open.iter().filter_map(|(connection, open)| {
-                Some((open.opened + settings.lifetime?, *connection))
+            let expiries = self.open.iter().filter_map(|(connection, state)| {
+                Some((state.opened + settings.lifetime?, *connection))
             });
             self.expiries = expiries.collect();
         }
@@ -369,7 +385,7 @@ impl Gate for PoolGate {
             };
             let index = self.pool_of(callee);
             if self.pools[index].fails_fast(&self.settings, run.local_now()) {
-                return Admission::Passes(self.unconnected(callee));
+                return Admission::Passes(self.unreachable_ticket(callee));
             }
             return self.lease(index, call, run);
         }
@@ -380,7 +396,7 @@ impl Gate for PoolGate {
             && (self.settings.balances_attempts || run.is_repeat())
             && self.pools[0].connections.waiting() == 0
             && let Some(callee) = run.choose(&[])
-            && let Some(admission) = self.prefer(callee, call, run)
+            && let Some(admission) = self.lease_to_instance(callee, call, run)
         {
             return admission;
         }
@@ -388,7 +404,7 @@ impl Gate for PoolGate {
     }
 
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
-        let Leased {
+        let AttemptLease {
             pool: index,
             connection,
             ..
@@ -400,9 +416,9 @@ impl Gate for PoolGate {
         // A `set` fault may have lowered the size.
         let has_room = self.pools[index].connections.open() <= self.settings.pool.size;
         let is_reusable_after = self.settings.reuse && has_room && self.is_reusable_after(outcome);
-        let reusable = self.open.get_mut(&connection).is_some_and(|open| {
-            open.attempts -= 1;
-            is_reusable_after && !open.is_draining
+        let reusable = self.open.get_mut(&connection).is_some_and(|state| {
+            state.attempts -= 1;
+            is_reusable_after && !state.is_draining
         });
         if !reusable {
             self.drain(connection, run);
@@ -421,16 +437,16 @@ impl Gate for PoolGate {
     }
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
-        let reserved = self.reserved.len();
+        let reservation_count = self.reserved.len();
         self.reserved.retain(|_, waiter| *waiter != call);
         let mut pools = self.pools.iter_mut();
-        let waited =
-            self.reserved.len() < reserved || pools.any(|pool| pool.connections.give_up(&call));
-        waited.then_some(Outcome::NoConnection)
+        let was_waiting = self.reserved.len() < reservation_count
+            || pools.any(|pool| pool.connections.give_up(&call));
+        was_waiting.then_some(Outcome::NoConnection)
     }
 
     fn crash(&mut self, run: &mut dyn Caller) {
-        for (call, Open { callee, .. }) in std::mem::take(&mut self.open) {
+        for (call, OpenConnection { callee, .. }) in std::mem::take(&mut self.open) {
             run.disconnect(Connection { call, callee });
         }
     }
@@ -444,21 +460,21 @@ impl Gate for PoolGate {
         self.update_instances(run);
         for index in 0..self.pools.len() {
             for connection in self.pools[index].resume(run) {
-                self.remember(index, connection, run.local_now());
+                self.track_connection(index, connection, run.local_now());
             }
         }
-        // An incomplete gate is started or restarted next.
+        // If initial connections are missing, the process is about to be started or restarted, so maintenance is skipped.
         if self.is_complete() {
             self.maintain_all(run);
         }
     }
 
-    /// One usable instance is enough, and the connection that `reconnect` keeps does not delay readiness.
+    /// True if the initial connections to at least one usable instance are open. The extra connection that `reconnect` maintains is not required.
     fn is_complete(&self) -> bool {
         let needs_none = self.settings.pool.least == 0 && self.settings.pool.initial == 0;
-        let mut usable = self.pools.iter().filter(|pool| !pool.is_excluded);
-        let none_listed = !self.pools.is_empty() && usable.clone().next().is_none();
-        needs_none || none_listed || usable.any(|pool| pool.connections.is_complete())
+        let mut usable_pools = self.pools.iter().filter(|pool| !pool.is_excluded);
+        let none_listed = !self.pools.is_empty() && usable_pools.clone().next().is_none();
+        needs_none || none_listed || usable_pools.any(|pool| pool.connections.is_complete())
     }
 
     fn bound_to(&self, ticket: Ticket) -> Option<u32> {
@@ -499,27 +515,27 @@ impl Gate for PoolGate {
                 || run.primary().is_none_or(|primary| primary == lease.callee))
     }
 
-    /// The instances that `reconnect` skips. While none is connected, attempts wait for those that have not failed yet.
+    /// The instances that `reconnect` skips. If no instance is connected, only failed instances are skipped, so attempts wait for the rest.
     fn broken(&self) -> Vec<u32> {
         if self.settings.reconnect.is_none() {
             return Vec::new();
         }
         let any_ready = self.pools.iter().any(Pool::is_ready);
         let pools = self.pools.iter();
-        let broken = pools.filter(|pool| pool.is_broken || any_ready && !pool.is_ready());
-        broken.filter_map(|pool| pool.instance).collect()
+        let skipped_pools = pools.filter(|pool| pool.is_broken || any_ready && !pool.is_ready());
+        skipped_pools.filter_map(|pool| pool.instance).collect()
     }
 
     fn disconnected(&mut self, connection: CallId, run: &mut dyn Caller) {
-        if let Some(Open { pool: index, .. }) = self.forget(connection) {
+        if let Some(OpenConnection { pool: index, .. }) = self.untrack_connection(connection) {
             self.pools[index].connections.lose(connection);
             self.refresh(run);
             self.maintain(index, run);
         }
     }
 
-    fn woken(&mut self, number: u32, run: &mut dyn Caller) {
-        if number != self.wake_generation {
+    fn woken(&mut self, generation: u32, run: &mut dyn Caller) {
+        if generation != self.wake_generation {
             return;
         }
         self.wakes_at = None;

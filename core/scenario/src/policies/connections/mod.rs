@@ -84,7 +84,7 @@ pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     }))
 }
 
-/// Gives a call that does not ask for a pool per instance one pool for the DNS name of its callee's primary. Follower reads keep theirs.
+/// Gives the route one shared pool for the DNS name of the callee's primary, if it uses DNS. Follower reads keep their per-instance pools.
 pub(crate) fn share_behind_dns(route: &mut RouteSettings) {
     if route.has_primary
         && route.dns_ttl.is_some()
@@ -149,10 +149,10 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
         );
         issues.add(&path.child("streams"), problem);
     }
-    for (name, found) in [("initial", pool.initial), ("least", pool.least)] {
-        if found > pool.size {
+    for (name, count) in [("initial", pool.initial), ("least", pool.least)] {
+        if count > pool.size {
             let problem = format!(
-                "expected a number of connections no larger than the pool size ({}), found {found}",
+                "expected a number of connections no larger than the pool size ({}), found {count}",
                 pool.size
             );
             issues.add(&path.child(name), problem);

@@ -1,4 +1,4 @@
-//! Connections: how many were tried, refused and open.
+//! Connection metrics: connection attempts, refusals and open connections.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::Better;
@@ -19,8 +19,10 @@ pub(in crate::policies) const CONNECTIONS: Observer = Observer {
         unit: Unit::Count,
         applies: has_pools,
         lines: |facts| {
-            facts
-                .levels(changes(facts).map(|(observation, open, _)| (observation, i64::from(open))))
+            facts.levels(
+                changes(facts)
+                    .map(|(observation, open_count, _)| (observation, i64::from(open_count))),
+            )
         },
     }],
     tells: &[tell],
@@ -38,8 +40,8 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Number of attempts to open a connection to a ready replica in the measurement window.",
         applies: has_pools,
         measure: |facts| {
-            let opened = count(facts, ConnectionChange::Opened);
-            Some(opened + count(facts, ConnectionChange::Refused))
+            let opened_count = count(facts, ConnectionChange::Opened);
+            Some(opened_count + count(facts, ConnectionChange::Refused))
         },
         note: no_note,
     },
@@ -108,7 +110,7 @@ fn peak(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
         .filter(|(observation, _, _)| {
             owners.contains(&processes[observation.process as usize].node) == at_pooler
         })
-        .map(|(_, open, _)| f64::from(open))
+        .map(|(_, open_count, _)| f64::from(open_count))
         .reduce(f64::max)
 }
 
@@ -128,12 +130,11 @@ fn changes<'a>(
     })
 }
 
-fn count(facts: &Facts<'_>, wanted: ConnectionChange) -> f64 {
+fn count(facts: &Facts<'_>, kind: ConnectionChange) -> f64 {
     let (from, to) = facts.window();
-    let measured = changes(facts).filter(|(observation, _, change)| {
-        *change == wanted && (from..to).contains(&observation.at)
-    });
-    measured.count() as f64
+    let matches = changes(facts)
+        .filter(|(observation, _, change)| *change == kind && (from..to).contains(&observation.at));
+    matches.count() as f64
 }
 
 /// Logs refusals, and changes in a caller's view of its callee.

@@ -12,15 +12,15 @@ use super::Settings;
 /// A pool with the state of its connection attempts.
 pub(super) struct Pool {
     pub(super) connections: ConnectionPool<CallId, CallId>,
-    /// The instance that all its connections lead to; `None` in a shared pool.
+    /// The instance that all of the pool's connections lead to, or `None` for a shared pool.
     pub(super) instance: Option<u32>,
     /// True if new connections lead to the primary that DNS names.
     follows_dns: bool,
     /// The connections that a DNS-following pool is opening.
     pub(super) connecting: Vec<CallId>,
-    /// True while load balancing leaves that instance out.
+    /// True while load balancing excludes the pool's instance.
     pub(super) is_excluded: bool,
-    /// True from a failed connection attempt that left it without connections, until one is opened.
+    /// True if a connection attempt failed while the pool had no connections, and no connection has been opened since.
     pub(super) is_broken: bool,
     /// Consecutive failed rounds of connection attempts.
     failures: u32,
@@ -44,10 +44,10 @@ impl Pool {
         pool
     }
 
-    /// Takes new settings. With `reconnect` a pool keeps a connection, and the pool of an excluded instance keeps none.
+    /// Applies new settings. With `reconnect`, the pool maintains at least one connection. The pool of an excluded instance maintains none.
     pub(super) fn configure(&mut self, settings: &Settings) {
         let pool = settings.pool;
-        let (initial, least) = if self.is_excluded {
+        let (initial, min_size) = if self.is_excluded {
             (0, 0)
         } else {
             (
@@ -57,7 +57,7 @@ impl Pool {
         };
         self.connections.configure(ConnectionSettings {
             initial,
-            least,
+            least: min_size,
             ..pool
         });
     }
@@ -109,20 +109,20 @@ impl Pool {
 
     /// Creates the connections that are already open when the run begins.
     pub(super) fn resume(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
-        let initial = (0..self.connections.least()).map_while(|_| match self.address(run) {
+        let connections = (0..self.connections.least()).map_while(|_| match self.address(run) {
             Some(instance) => run.connected_before_to(instance),
             None => run.connected_before(),
         });
-        let mut initial: Vec<_> = initial.collect();
-        sort::by_key(&mut initial, |connection| connection.call);
+        let mut connections: Vec<_> = connections.collect();
+        sort::by_key(&mut connections, |connection| connection.call);
         self.connections.resume(
-            initial.iter().map(|connection| connection.call),
+            connections.iter().map(|connection| connection.call),
             run.local_now(),
         );
-        initial
+        connections
     }
 
-    /// A connection attempt has succeeded.
+    /// Handles a successful connection attempt.
     pub(super) fn opened(&mut self, connection: Connection, run: &mut dyn Caller) {
         self.connections.opened(connection.call, run.local_now());
         self.failures = 0;
@@ -131,27 +131,27 @@ impl Pool {
         }
     }
 
-    /// A connection attempt has failed. Returns the waiting calls that fail with it.
+    /// Handles a failed connection attempt. Returns the waiting calls that fail as a result.
     ///
-    /// Without reuse, each call opens its own connection. After a timeout, the busy connections to that instance may hang, so the
-    /// call does not wait for them either. `reserved` is the call for which the connection was opened, if it is not in the queue.
+    /// One call fails if connections are not reused, because each call then opens its own. One call also fails after a timeout, because the busy
+    /// connections to that instance may hang too. `reserved` is the call for which the connection was opened, if that call is not in the queue.
     pub(super) fn failed(
         &mut self,
         settings: &Settings,
         (outcome, reserved): (Outcome, &mut Option<CallId>),
         run: &mut dyn Caller,
     ) -> Vec<CallId> {
-        let is_silent = outcome == Outcome::Timeout && self.instance.is_some();
-        let mut failed = Vec::new();
-        if settings.reconnect.is_none() && (!settings.reuse || is_silent) {
-            failed.extend(reserved.take().or_else(|| self.connections.take_oldest()));
+        let is_unresponsive = outcome == Outcome::Timeout && self.instance.is_some();
+        let mut failed_calls = Vec::new();
+        if settings.reconnect.is_none() && (!settings.reuse || is_unresponsive) {
+            failed_calls.extend(reserved.take().or_else(|| self.connections.take_oldest()));
         }
-        if failed.is_empty() || settings.reuse && self.connections.open() == 0 {
-            failed.extend(self.back_off(settings, run));
+        if failed_calls.is_empty() || settings.reuse && self.connections.open() == 0 {
+            failed_calls.extend(self.back_off(settings, run));
         } else {
             self.connections.abort_opening();
         }
-        failed
+        failed_calls
     }
 
     /// Delays the next connection attempt. Returns the waiting calls if their instance is unreachable.
@@ -162,8 +162,8 @@ impl Pool {
         };
         if let Some(backoff) = &settings.reconnect {
             self.failures += 1;
-            let next = self.connected_at + backoff.delay(self.failures, run.jitter());
-            self.connections.pause_until(next);
+            let retry_at = self.connected_at + backoff.delay(self.failures, run.jitter());
+            self.connections.pause_until(retry_at);
         }
         if self.connections.open() > 0 {
             return Vec::new();

@@ -166,9 +166,9 @@ impl Gate for LimitGate {
         let now = run.local_now();
         match self {
             Self::Rate(limiter) => admit_by_rate(limiter, now, run.time_left()),
-            Self::Adaptive(limit, began) => {
+            Self::Adaptive(limit, start_times) => {
                 if limit.enter() {
-                    Admission::Passes(began.keep(now))
+                    Admission::Passes(start_times.keep(now))
                 } else {
                     REFUSED
                 }
@@ -186,8 +186,8 @@ impl Gate for LimitGate {
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
         match self {
             Self::Rate(_) => {}
-            Self::Adaptive(limit, began) => {
-                let latency = run.local_now() - began.take(ticket);
+            Self::Adaptive(limit, start_times) => {
+                let latency = run.local_now() - start_times.take(ticket);
                 limit.leave(latency, is_accepted(outcome));
             }
             Self::Throttle(throttle) => {

@@ -10,7 +10,7 @@ use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{RateLimiter, RateSettings};
 
-/// Exceeds the number of users that a client may have.
+/// An exclusive upper bound on a client's user count, used to combine a client and a user into one key.
 const USERS_PER_CLIENT: u32 = 1 << 20;
 
 /// Applies a rate limit to each user separately.

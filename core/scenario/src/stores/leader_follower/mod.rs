@@ -78,25 +78,25 @@ impl StoreMode for LeaderFollower {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        let stale = (self.reads != Reads::Leader).then(|| {
-            let why = match self.reads {
+        let stale_reads = (self.reads != Reads::Leader).then(|| {
+            let reason = match self.reads {
                 Reads::Leader | Reads::Any => "followers serve reads, so a read can miss an acknowledged write",
                 Reads::OwnWrites | Reads::Causal => "followers serve reads with session guarantees only, so a read can miss other users' writes",
                 Reads::Bounded => "followers serve reads that may be stale, up to the staleness bound",
             };
             let fix = [("replication.reads", json!("leader"))];
-            Weakness::new(Promise::Fresh, why, &fix)
+            Weakness::new(Promise::Fresh, reason, &fix)
         });
-        let lossy = self.acknowledge == Acknowledge::Async || !self.fencing;
-        let lost = lossy.then(|| {
-            let why = "a failover can lose acknowledged writes that no follower had received, or that the old leader accepted during a split brain";
+        let can_lose_writes = self.acknowledge == Acknowledge::Async || !self.fencing;
+        let lost_writes = can_lose_writes.then(|| {
+            let reason = "a failover can lose acknowledged writes that no follower had received, or that the old leader accepted during a split brain";
             let fix = [
                 ("replication.acknowledge", json!("semi-sync")),
                 ("replication.fencing", json!(true)),
             ];
-            Weakness::new(Promise::Kept, why, &fix)
+            Weakness::new(Promise::Kept, reason, &fix)
         });
-        stale.into_iter().chain(lost).collect()
+        stale_reads.into_iter().chain(lost_writes).collect()
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {

@@ -27,7 +27,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         applies: has_leader_follower_store,
         measure: |facts| {
             let (from, to) = facts.window();
-            let measured = |lag: &&Lag| (from..to).contains(&lag.leader_applied);
+            let is_measured = |lag: &&Lag| (from..to).contains(&lag.leader_applied);
             let lags = facts.get::<Lags>();
             let (end, cut_off) = (facts.recording.end, cut_off(facts));
             let span = |lag: &Lag| {
@@ -37,7 +37,7 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
                     lag.span()
                 }
             };
-            let mut spans: Vec<_> = lags.0.iter().filter(measured).map(span).collect();
+            let mut spans: Vec<_> = lags.0.iter().filter(is_measured).map(span).collect();
             let [p99] = quantiles(&mut spans, [0.99]);
             p99.map(Span::as_secs)
         },
@@ -67,7 +67,7 @@ fn has_leader_follower_store(plan: &Plan) -> bool {
 struct Lag {
     /// When the leader applied the entry.
     leader_applied: Instant,
-    /// When the follower applied it, or the end of the run.
+    /// When the follower applied the entry, or the end of the run if it never did.
     follower_applied: Instant,
 }
 
@@ -84,20 +84,20 @@ impl Derived for Lags {
     fn of(facts: &Facts<'_>) -> Self {
         let mut lags = Vec::new();
         for store in stores(facts.plan) {
-            let mut group = Group::new(store);
+            let mut tracker = LagTracker::new(store);
             for observation in facts.observations_of(store) {
-                group.take(observation, &mut lags);
+                tracker.take(observation, &mut lags);
             }
-            group.end(facts.recording.end, &mut lags);
+            tracker.end(facts.recording.end, &mut lags);
         }
         Self(lags)
     }
 }
 
 /// The state of a store's replicas, updated with each observation.
-struct Group {
+struct LagTracker {
     first: u32,
-    /// The present leader.
+    /// The current leader.
     leader: Option<usize>,
     /// The time at which the leader applied each entry, by index from 1.
     leader_applied: Vec<Instant>,
@@ -109,13 +109,13 @@ struct Group {
 struct Follower {
     /// The last applied index.
     applied: u32,
-    /// The term that it follows or leads.
+    /// The replica's current term.
     term: u32,
     /// When the replica started; `NEVER` while it is down.
     since: Instant,
 }
 
-impl Group {
+impl LagTracker {
     fn new(store: &NodeShape) -> Self {
         Self {
             first: store.first,
@@ -142,21 +142,26 @@ impl Group {
                 }
             }
             Observed::Applied { index } => {
-                let before = std::mem::replace(&mut state.applied, index);
+                let previous_index = std::mem::replace(&mut state.applied, index);
                 if self.leader == Some(replica) {
                     self.apply_at_leader(replica, index, observation.at, lags);
                 } else {
-                    let since = state.since;
-                    lags.extend(self.lags_between(before, index, since, observation.at));
+                    let started_at = state.since;
+                    lags.extend(self.lags_between(
+                        previous_index,
+                        index,
+                        started_at,
+                        observation.at,
+                    ));
                 }
             }
             Observed::Crashed { .. } => {
-                let down = Follower {
+                let crashed_state = Follower {
                     since: Instant::NEVER,
                     ..Follower::default()
                 };
-                let Follower { applied, since, .. } = std::mem::replace(state, down);
-                // The entries that it has not applied have lagged until now.
+                let Follower { applied, since, .. } = std::mem::replace(state, crashed_state);
+                // For entries that the follower had not applied, the lag is measured up to the crash.
                 if self.leader != Some(replica) {
                     lags.extend(self.lags_between(applied, u32::MAX, since, observation.at));
                 }
@@ -165,31 +170,37 @@ impl Group {
         }
     }
 
-    /// The leader applies its log up to an index. Followers that have already applied these entries have no lag.
+    /// Records that the leader applied its log up to `index`. Followers that have already applied these entries have zero lag.
     fn apply_at_leader(&mut self, leader: usize, index: u32, now: Instant, lags: &mut Vec<Lag>) {
-        let before = self.leader_applied.len() as u32;
+        let previous_index = self.leader_applied.len() as u32;
         self.leader_applied.resize(index as usize, now);
         let term = self.followers[leader].term;
         for (replica, follower) in self.followers.iter().enumerate() {
             if replica != leader && follower.term == term {
-                lags.extend(self.lags_between(before, follower.applied, follower.since, now));
+                lags.extend(self.lags_between(
+                    previous_index,
+                    follower.applied,
+                    follower.since,
+                    now,
+                ));
             }
         }
     }
 
-    /// The lags of the entries after `from` up to `to` that a follower applies now, if the leader applied them after `since`.
+    /// The lags of entries `from + 1..=to`, which a follower applies at `now`. Entries that the leader applied before `since` are skipped.
     fn lags_between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
         let to = self.leader_applied.len().min(to as usize);
         let entries = self
             .leader_applied
             .get(from as usize..to)
             .unwrap_or_default();
-        let recent = entries[entries.partition_point(|led| *led < since)..].iter();
-        let lag = |led: &Instant| Lag {
-            leader_applied: *led,
+        let recent_entries =
+            entries[entries.partition_point(|applied_at| *applied_at < since)..].iter();
+        let lag = |applied_at: &Instant| Lag {
+            leader_applied: *applied_at,
             follower_applied: now,
         };
-        recent.map(lag).collect()
+        recent_entries.map(lag).collect()
     }
 
     /// Adds the entries that followers have not applied when the run ends.
@@ -204,14 +215,20 @@ impl Group {
 /// The maximum lag of the entries that followers applied in each window.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let (course, lags) = (Course::of(facts.recording), facts.get::<Lags>());
-    let mut longest = vec![None; course.bins()];
+    let mut max_lag_by_bin = vec![None; course.bins()];
     for lag in &lags.0 {
-        let bin = &mut longest[course.bin_of(lag.follower_applied)];
+        let bin = &mut max_lag_by_bin[course.bin_of(lag.follower_applied)];
         *bin = (*bin).max(Some(lag.span()));
     }
-    let at = |moment| {
-        let window = longest[course.bins_before(moment)].iter().flatten().max();
+    let max_lag_at = |moment| {
+        let window = max_lag_by_bin[course.bins_before(moment)]
+            .iter()
+            .flatten()
+            .max();
         window.map_or(f64::NAN, |lag| lag.as_secs())
     };
-    vec![Line::new("longest", course.moments().map(at).collect())]
+    vec![Line::new(
+        "longest",
+        course.moments().map(max_lag_at).collect(),
+    )]
 }

@@ -26,7 +26,7 @@ pub(crate) fn with_min_in_sync(
     ))
 }
 
-/// Reports the keys of a node that its replication cannot honour.
+/// Reports extension keys that conflict with the node's replication settings.
 pub(crate) fn check_followers(
     keys: &NodeKeys,
     node: &NodeSettings,

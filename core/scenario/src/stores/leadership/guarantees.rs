@@ -7,7 +7,7 @@
 //! log-matching          an entry of one term at one index is the same in every log, and so is all before it: Raft alone
 //! ```
 //!
-//! Each is checked over the whole run in one pass. An entry counts as committed once any replica has applied it. In Multi-Paxos a term is a
+//! Each property is checked over the whole run in one pass. An entry counts as committed once any replica has applied it. In Multi-Paxos a term is a
 //! ballot. Source: Ongaro and Ousterhout 2014, "In search of an understandable consensus algorithm", figure 3.
 
 use netsplit_base::summary::Evidence;
@@ -42,15 +42,15 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 /// The stores whose replicas elect a leader.
 fn groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     let stores = plan.led_stores();
-    let elected = stores.filter(|(_, leadership)| *leadership != Leadership::Appointed);
-    elected.map(|(store, _)| store)
+    let consensus_stores = stores.filter(|(_, leadership)| *leadership != Leadership::Appointed);
+    consensus_stores.map(|(store, _)| store)
 }
 
 fn has_groups(plan: &Plan) -> bool {
     groups(plan).next().is_some()
 }
 
-/// The final checker of every group, with its first process and its label.
+/// The first process, label and final checker state of every consensus group.
 struct Groups(Vec<(u32, String, InvariantChecker)>);
 
 impl Derived for Groups {
@@ -64,46 +64,47 @@ impl Derived for Groups {
     }
 }
 
-/// Checks a safety property in every group that `gives` selects by its first process. A violation takes precedence.
+/// Checks a safety property in every group for whose first process `applies` is true. Returns a violation if any group has one.
 pub(in crate::stores) fn judge(
     facts: &Facts<'_>,
-    gives: fn(&Plan, u32) -> bool,
-    promise: fn(&InvariantChecker) -> Finding,
+    applies: fn(&Plan, u32) -> bool,
+    property: fn(&InvariantChecker) -> Finding,
 ) -> Judgement {
     let groups = facts.get::<Groups>();
-    let wanted = groups.0.iter();
-    let wanted = wanted.filter(|(first, ..)| gives(facts.plan, *first));
-    let findings = wanted.map(|(_, label, checker)| (label, promise(checker)));
-    let worst =
+    let all_groups = groups.0.iter();
+    let selected_groups =
+        all_groups.filter(|(first_process, ..)| applies(facts.plan, *first_process));
+    let findings = selected_groups.map(|(_, label, checker)| (label, property(checker)));
+    let worst_finding =
         findings.min_by_key(|(_, finding)| (finding.broken.is_none(), finding.cases.0 == 0));
-    match worst {
+    match worst_finding {
         Some((label, finding)) => judgement(facts.plan, label, finding),
         None => Judgement::empty("consensus groups"),
     }
 }
 
 fn judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
-    let evidence = finding.broken.map(|broken| {
-        let names: Vec<_> = broken
+    let evidence = finding.broken.map(|violation| {
+        let names: Vec<_> = violation
             .processes
             .iter()
             .map(|process| plan.process_label(*process))
             .collect();
         Evidence {
-            at: broken.at.as_secs(),
+            at: violation.at.as_secs(),
             requests: Vec::new(),
             says: format!(
                 "At {:.3} s, {}.",
-                broken.at.as_secs(),
-                broken.how.says(&names)
+                violation.at.as_secs(),
+                violation.how.says(&names)
             ),
-            processes: broken.processes,
+            processes: violation.processes,
         }
     });
-    let says = match &evidence {
+    let summary = match &evidence {
         Some(evidence) => format!("{label}: {}", evidence.says),
         None => format!("{label}: {}", finding.says),
     };
     let (count, cases) = finding.cases;
-    Judgement::checked(count, cases, says, evidence)
+    Judgement::checked(count, cases, summary, evidence)
 }

@@ -15,7 +15,7 @@ use super::log_lines::term_of;
 /// The latest observed state of a replica.
 #[derive(Clone, Copy)]
 struct Replica {
-    /// Its role and term; `None` while it is down.
+    /// The replica's role and term, or `None` while it is down.
     role: Option<(ReplicaRole, u32)>,
     since: Instant,
 }
@@ -37,11 +37,11 @@ impl Leaderless {
 
     /// Time from the beginning of the window to the first leader that could act.
     pub(super) fn until_first_leader(&self) -> Span {
-        let at_once = self
+        let initial_gap = self
             .time_ranges
             .first()
             .filter(|(from, _)| *from == self.from);
-        at_once.map_or(Span::ZERO, |(from, to)| *to - *from)
+        initial_gap.map_or(Span::ZERO, |(from, to)| *to - *from)
     }
 }
 
@@ -50,11 +50,11 @@ struct AllLeaderless(Vec<Leaderless>);
 
 impl Derived for AllLeaderless {
     fn of(facts: &Facts<'_>) -> Self {
-        let of = |(group, leadership)| Leaderless {
+        let leaderless_periods = |(group, leadership)| Leaderless {
             from: facts.plan.window.0,
             time_ranges: without_leader(facts, group, leadership),
         };
-        Self(facts.plan.led_stores().map(of).collect())
+        Self(facts.plan.led_stores().map(leaderless_periods).collect())
     }
 }
 
@@ -66,7 +66,7 @@ pub(super) fn longest(facts: &Facts<'_>, time: fn(&Leaderless) -> Span) -> Optio
 
 /// The number of terms that the stores began.
 pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
-    let begun = |(group, leadership)| {
+    let term_count = |(group, leadership)| {
         let replicas = facts.observations_of(group).filter_map(Replica::after);
         let terms = replicas.filter_map(|replica| replica.role.map(|(_, term)| term));
         match leadership {
@@ -79,7 +79,7 @@ pub(super) fn terms(facts: &Facts<'_>) -> Option<f64> {
         }
     };
     let groups = facts.plan.led_stores();
-    groups.map(begun).reduce(|sum, more| sum + more)
+    groups.map(term_count).reduce(|sum, count| sum + count)
 }
 
 /// The roles and connectivity of a replica group during a run.
@@ -92,7 +92,7 @@ pub(super) struct GroupState<'a> {
     pub(super) roles: Vec<Option<(ReplicaRole, u32)>>,
     /// Each replica's view of the membership.
     members: Vec<GroupMembers>,
-    /// For each ordered pair of replicas, true if messages pass from the first to the second.
+    /// For each (sender, receiver) pair of replicas, true if messages get through.
     passes: Vec<bool>,
     /// For each replica, true if no fault stops it.
     works: Vec<bool>,
@@ -141,9 +141,13 @@ impl<'a> GroupState<'a> {
                 self.passes[from * self.roles.len() + to] = !condition.cut;
             }
         }
-        let first = self.group.first as usize;
-        for (works, condition) in self.works.iter_mut().zip(&conditions.processes[first..]) {
-            *works = condition.is_running() && !condition.stands_still();
+        let first_process = self.group.first as usize;
+        for (is_working, condition) in self
+            .works
+            .iter_mut()
+            .zip(&conditions.processes[first_process..])
+        {
+            *is_working = condition.is_running() && !condition.stands_still();
         }
     }
 
@@ -151,8 +155,8 @@ impl<'a> GroupState<'a> {
         let Some(replica) = self.replica(observation.process) else {
             return;
         };
-        if let Some(after) = Replica::after(observation) {
-            self.roles[replica] = after.role;
+        if let Some(new_state) = Replica::after(observation) {
+            self.roles[replica] = new_state.role;
         }
         if let Observed::Configured(members) = observation.what {
             self.members[replica] = members;
@@ -167,8 +171,8 @@ impl<'a> GroupState<'a> {
     pub(super) fn is_quorum(&self, leader: usize, replicas: impl Iterator<Item = usize>) -> bool {
         match self.leadership {
             Leadership::ByMajority => self.members[leader]
-                .is_decided_by(replicas.fold(0, |side, other| side | 1 << other)),
-            Leadership::ByQuorum(needed) => replicas.count() >= needed as usize,
+                .is_decided_by(replicas.fold(0, |mask, replica| mask | 1 << replica)),
+            Leadership::ByQuorum(quorum_size) => replicas.count() >= quorum_size as usize,
             Leadership::Appointed => true,
         }
     }
@@ -176,11 +180,11 @@ impl<'a> GroupState<'a> {
     /// True if a replica can exchange messages with a quorum of running replicas.
     pub(super) fn reaches_quorum(&self, replica: usize) -> bool {
         let replicas = self.roles.len();
-        let passes = |from: usize, to: usize| from == to || self.passes[from * replicas + to];
-        let reached = (0..replicas).filter(|other| {
-            self.is_running(*other) && passes(replica, *other) && passes(*other, replica)
+        let can_send = |from: usize, to: usize| from == to || self.passes[from * replicas + to];
+        let reachable_replicas = (0..replicas).filter(|other| {
+            self.is_running(*other) && can_send(replica, *other) && can_send(*other, replica)
         });
-        self.is_quorum(replica, reached)
+        self.is_quorum(replica, reachable_replicas)
     }
 
     /// True if a running replica leads and reaches a quorum.
@@ -203,10 +207,14 @@ fn without_leader(
         facts.plan.window.0,
         facts.plan.window.1.min(facts.recording.end),
     );
-    let within = |moment: Instant| moment.clamp(from, to.max(from));
+    let clamp_to_window = |moment: Instant| moment.clamp(from, to.max(from));
     let mut time_ranges = Vec::new();
     walk(facts, group, leadership, &mut |_, since, until| {
-        extend(&mut time_ranges, within(since), within(until));
+        extend(
+            &mut time_ranges,
+            clamp_to_window(since),
+            clamp_to_window(until),
+        );
     });
     time_ranges
 }
@@ -221,28 +229,28 @@ pub(super) fn walk(
     let mut group_state = GroupState::new(facts, group, leadership);
     let (mut changes, end) = (facts.plan.changes.iter().peekable(), facts.recording.end);
     let mut since = Instant::ZERO;
-    let mut pass = |group_state: &GroupState<'_>, at: Instant| {
+    let mut advance_to = |group_state: &GroupState<'_>, at: Instant| {
         if since < at && !group_state.has_working_leader() {
             visit(group_state, since, at);
         }
         since = at;
     };
-    let concerns = |observation: &&Observation| {
+    let is_relevant = |observation: &&Observation| {
         Replica::after(observation).is_some() || matches!(observation.what, Observed::Configured(_))
     };
-    for observation in facts.observations_of(group).filter(concerns) {
+    for observation in facts.observations_of(group).filter(is_relevant) {
         while let Some((at, change)) = changes.next_if(|(at, _)| *at <= observation.at) {
-            pass(&group_state, *at);
+            advance_to(&group_state, *at);
             group_state.change(*change);
         }
-        pass(&group_state, observation.at);
+        advance_to(&group_state, observation.at);
         group_state.observe(observation);
     }
     for (at, change) in changes.filter(|(at, _)| *at <= end) {
-        pass(&group_state, *at);
+        advance_to(&group_state, *at);
         group_state.change(*change);
     }
-    pass(&group_state, end);
+    advance_to(&group_state, end);
 }
 
 /// Appends a time range, merging it with the previous one if they are adjacent.
@@ -257,15 +265,15 @@ fn extend(time_ranges: &mut Vec<(Instant, Instant)>, from: Instant, to: Instant)
 /// State timelines of the leaders and candidates of each store.
 pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let groups: Vec<_> = facts.plan.led_stores().map(|(group, _)| group).collect();
-    let several = groups.len() > 1;
-    let of = |group: &&NodeShape| {
+    let has_several_groups = groups.len() > 1;
+    let group_timeline = |group: &&NodeShape| {
         StateTimeline {
-        id: if several {
+        id: if has_several_groups {
             format!("leaders-{}", group.name)
         } else {
             "leaders".to_owned()
         },
-        title: if several {
+        title: if has_several_groups {
             format!("Leaders of {}", group.label)
         } else {
             "Leaders".to_owned()
@@ -275,7 +283,7 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         rows: rows(facts, group),
     }
     };
-    groups.iter().map(of).collect()
+    groups.iter().map(group_timeline).collect()
 }
 
 fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
@@ -294,13 +302,13 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let mut replicas = vec![start; rows.len()];
     for observation in facts.observations_of(group) {
         let index = (observation.process - group.first) as usize;
-        let Some(after) = Replica::after(observation) else {
+        let Some(new_state) = Replica::after(observation) else {
             continue;
         };
         rows[index]
             .spans
             .extend(replicas[index].span(observation.at, term));
-        replicas[index] = after;
+        replicas[index] = new_state;
     }
     for (row, replica) in rows.iter_mut().zip(&replicas) {
         row.spans.extend(replica.span(facts.recording.end, term));
@@ -323,22 +331,24 @@ impl Replica {
     }
 
     /// The timeline span of the current role; `None` for a follower.
-    fn span(&self, now: Instant, word: &str) -> Option<StateTimelineSpan> {
-        let (says, tone) = match self.role {
+    fn span(&self, now: Instant, term_name: &str) -> Option<StateTimelineSpan> {
+        let (label, tone) = match self.role {
             Some((ReplicaRole::Follower, _)) => return None,
-            Some((ReplicaRole::Leader, term)) => (format!("leader of {word} {term}"), Tone::Good),
+            Some((ReplicaRole::Leader, term)) => {
+                (format!("leader of {term_name} {term}"), Tone::Good)
+            }
             Some((ReplicaRole::PreCandidate, term)) => {
-                (format!("pre-candidate in {word} {term}"), Tone::Busy)
+                (format!("pre-candidate in {term_name} {term}"), Tone::Busy)
             }
             Some((ReplicaRole::Candidate, term)) => {
-                (format!("candidate in {word} {term}"), Tone::Busy)
+                (format!("candidate in {term_name} {term}"), Tone::Busy)
             }
             None => ("down".to_owned(), Tone::Bad),
         };
         (self.since < now).then(|| StateTimelineSpan {
             from: self.since.as_secs(),
             to: now.as_secs(),
-            says,
+            says: label,
             tone,
         })
     }

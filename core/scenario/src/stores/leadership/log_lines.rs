@@ -28,8 +28,8 @@ pub(super) fn term_of(plan: &Plan, process: u32) -> &'static str {
 pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Became { role, term } => {
-            let word = term_of(facts.plan, observation.process);
-            let term = format!("{word} {term}");
+            let term_name = term_of(facts.plan, observation.process);
+            let term = format!("{term_name} {term}");
             Some(describe_role(facts.recording, observation, role, &term))
         }
         Observed::Truncated { after } => {
@@ -60,13 +60,13 @@ fn describe_role(
 /// True if the observed process was the leader just before the observation.
 fn was_leader(recording: &Recording, observation: &Observation) -> bool {
     let observations = &recording.observations;
-    let until = observations.partition_point(|other| other.at < observation.at);
-    let earlier = observations[..until].iter().rev();
+    let past_count = observations.partition_point(|other| other.at < observation.at);
+    let earlier = observations[..past_count].iter().rev();
     let mut same_process = earlier.filter(|other| other.process == observation.process);
-    let last = same_process.find_map(|other| match other.what {
+    let last_role_was_leader = same_process.find_map(|other| match other.what {
         Observed::Became { role, .. } => Some(role == ReplicaRole::Leader),
         Observed::Crashed { .. } => Some(false),
         _ => None,
     });
-    last == Some(true)
+    last_role_was_leader == Some(true)
 }

@@ -28,12 +28,12 @@ pub struct Group {
     term: &'static str,
     /// For each replica, the indices of its observations.
     places: Vec<Vec<u32>>,
-    /// Committed entries, by index from 1: the first that any replica applied there.
-    committed: Vec<Committed>,
+    /// The committed entries, starting at index 1. Each is the first entry that any replica applied at its index.
+    committed: Vec<CommittedEntry>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Committed {
+struct CommittedEntry {
     at: Instant,
     entry: LogEntry,
 }
@@ -48,7 +48,7 @@ struct Tail {
 /// A summary of a replica's state at an instant.
 #[derive(Clone, Copy)]
 struct Head {
-    /// The last index of its log.
+    /// The last index of the replica's log.
     last: u32,
     /// The last applied index.
     applied: u32,
@@ -90,75 +90,75 @@ impl Group {
             let Some(entry) = log.get(self.committed.len() as u32 + 1) else {
                 return;
             };
-            self.committed.push(Committed { at, entry });
+            self.committed.push(CommittedEntry { at, entry });
         }
     }
 
-    /// The entry that was committed at an index by a moment.
+    /// The entry at `index`, if it was committed by time `at`.
     fn committed(&self, at: Instant, index: u32) -> Option<LogEntry> {
         let committed = self.committed.get(index as usize - 1)?;
         (committed.at <= at).then_some(committed.entry)
     }
 
-    /// Observations of a replica up to a moment, the latest first.
-    fn backwards<'a>(
+    /// A replica's observations up to time `at`, newest first.
+    fn newest_first<'a>(
         &'a self,
         recording: &'a Recording,
         replica: usize,
         at: Instant,
     ) -> impl Iterator<Item = &'a Observed> {
-        let observed =
+        let observation_at =
             |index: &u32| -> &'a Observation { &recording.observations[*index as usize] };
-        let places = &self.places[replica];
-        let until = places.partition_point(|index| observed(index).at <= at);
-        places[..until]
+        let positions = &self.places[replica];
+        let past_count = positions.partition_point(|index| observation_at(index).at <= at);
+        positions[..past_count]
             .iter()
             .rev()
-            .map(move |index| &observed(index).what)
+            .map(move |index| &observation_at(index).what)
     }
 
     fn head(&self, recording: &Recording, replica: usize, at: Instant) -> Head {
-        let (mut last, mut applied) = (None, None);
-        for observed in self.backwards(recording, replica, at) {
+        let (mut last_index, mut applied_index) = (None, None);
+        for observed in self.newest_first(recording, replica, at) {
             match *observed {
                 Observed::Appended { index, .. } | Observed::Installed { index, .. } => {
-                    last = last.or(Some(index));
+                    last_index = last_index.or(Some(index));
                 }
-                Observed::Truncated { after } => last = last.or(Some(after)),
-                Observed::Applied { index } => applied = applied.or(Some(index)),
+                Observed::Truncated { after } => last_index = last_index.or(Some(after)),
+                Observed::Applied { index } => applied_index = applied_index.or(Some(index)),
                 Observed::Crashed { after } => {
-                    last = last.or(Some(after));
-                    applied = applied.or(Some(0));
+                    last_index = last_index.or(Some(after));
+                    applied_index = applied_index.or(Some(0));
                 }
                 _ => {}
             }
-            if last.is_some() && applied.is_some() {
+            if last_index.is_some() && applied_index.is_some() {
                 break;
             }
         }
         Head {
-            last: last.unwrap_or(0),
-            applied: applied.unwrap_or(0),
+            last: last_index.unwrap_or(0),
+            applied: applied_index.unwrap_or(0),
         }
     }
 
-    /// The entries of a replica after an index, up to the last one that it has.
+    /// The entries of a replica's log after index `before`.
     fn tail(&self, recording: &Recording, replica: usize, at: Instant, before: u32) -> Tail {
-        let last = self.head(recording, replica, at).last;
-        let mut missing = last;
+        let last_index = self.head(recording, replica, at).last;
+        let mut next_needed = last_index;
         let mut entries = Vec::new();
-        for observed in self.backwards(recording, replica, at) {
-            if missing <= before {
+        for observed in self.newest_first(recording, replica, at) {
+            if next_needed <= before {
                 break;
             }
             // A snapshot covers this entry and all earlier entries, which are committed.
             if let Observed::Installed { index, .. } = *observed
-                && index == missing
+                && index == next_needed
             {
-                let committed = |index| Some(self.committed.get(index as usize)?.entry);
-                let rest = (before..missing).rev().map(committed);
-                entries.extend(rest.map(Option::unwrap_or_default));
-                missing = before;
+                let committed_entry = |index| Some(self.committed.get(index as usize)?.entry);
+                let snapshot_entries = (before..next_needed).rev().map(committed_entry);
+                entries.extend(snapshot_entries.map(Option::unwrap_or_default));
+                next_needed = before;
             }
             // An entry that was later truncated has a higher index, or an index that is already filled.
             if let Observed::Appended {
@@ -167,10 +167,10 @@ impl Group {
                 key,
                 value,
             } = *observed
-                && index == missing
+                && index == next_needed
             {
                 entries.push(LogEntry { term, key, value });
-                missing -= 1;
+                next_needed -= 1;
             }
         }
         entries.reverse();
@@ -194,15 +194,18 @@ impl Group {
 
     /// The first index to show, so that the first conflict, or else the end of the log, is in view.
     fn first_column(&self, recording: &Recording, heads: &[Head], at: Instant) -> u32 {
-        let applied = heads.iter().map(|head| head.applied).max().unwrap_or(0);
-        let last = heads.iter().map(|head| head.last).max().unwrap_or(0);
-        let first = (last.min(applied + MAX_UNCOMMITTED_COLUMNS) + 1).saturating_sub(MAX_COLUMNS);
+        let max_applied = heads.iter().map(|head| head.applied).max().unwrap_or(0);
+        let max_index = heads.iter().map(|head| head.last).max().unwrap_or(0);
+        let default_start =
+            (max_index.min(max_applied + MAX_UNCOMMITTED_COLUMNS) + 1).saturating_sub(MAX_COLUMNS);
         let conflicts = heads.iter().enumerate();
         let conflict = conflicts
             .filter_map(|(replica, head)| self.first_conflict(recording, replica, *head, at))
             .min();
         conflict
-            .map_or(first, |index| first.min(index.saturating_sub(2)))
+            .map_or(default_start, |index| {
+                default_start.min(index.saturating_sub(2))
+            })
             .max(1)
     }
 }
@@ -240,14 +243,17 @@ impl Group {
         let (recording, at) = (moment.recording, moment.at);
         let head = |replica| self.head(recording, replica, at);
         let heads: Vec<_> = (0..self.places.len()).map(head).collect();
-        let first = self.first_column(recording, &heads, at);
+        let first_index = self.first_column(recording, &heads, at);
         let mut focus = heads.iter().map(|head| head.applied).max().unwrap_or(0);
         let mut replicas = Vec::new();
         for (replica, head) in heads.into_iter().enumerate() {
-            let runs = moment.status(self.first + replica as u32) == Status::Up;
-            let (tail, mut entries) = (self.tail(recording, replica, at, first - 1), Vec::new());
-            for (index, entry) in (first..first + MAX_COLUMNS).zip(tail.entries) {
-                let tone = cell(self, at, index, entry, (head, runs)).tone;
+            let is_up = moment.status(self.first + replica as u32) == Status::Up;
+            let (tail, mut entries) = (
+                self.tail(recording, replica, at, first_index - 1),
+                Vec::new(),
+            );
+            for (index, entry) in (first_index..first_index + MAX_COLUMNS).zip(tail.entries) {
+                let tone = cell(self, at, index, entry, (head, is_up)).tone;
                 if tone == Tone::Bad {
                     focus = focus.min(index);
                 }
@@ -261,7 +267,7 @@ impl Group {
             });
         }
         VisibleLogs {
-            first,
+            first: first_index,
             focus,
             replicas,
         }
@@ -281,16 +287,16 @@ impl NodeTable for Group {
         let replicas = 0..self.places.len();
         let head = |replica| self.head(recording, replica, at);
         let heads: Vec<_> = replicas.map(head).collect();
-        let first = self.first_column(recording, &heads, at);
-        let last = heads.iter().map(|head| head.last).max().unwrap_or(0);
-        let columns = first..=last.min(first + MAX_COLUMNS - 1);
+        let first_index = self.first_column(recording, &heads, at);
+        let max_index = heads.iter().map(|head| head.last).max().unwrap_or(0);
+        let columns = first_index..=max_index.min(first_index + MAX_COLUMNS - 1);
         let mut rows = vec![indices(columns.clone())];
         for (replica, head) in heads.iter().enumerate() {
             let process = self.first + replica as u32;
-            let runs = moment.status(process) == Status::Up;
-            let tail = self.tail(recording, replica, at, first - 1);
+            let is_up = moment.status(process) == Status::Up;
+            let tail = self.tail(recording, replica, at, first_index - 1);
             let cell = |index| match tail.get(index) {
-                Some(entry) => cell(self, at, index, entry, (*head, runs)),
+                Some(entry) => cell(self, at, index, entry, (*head, is_up)),
                 None => Cell::default(),
             };
             rows.push(StateTableRow {
@@ -325,23 +331,23 @@ fn cell(
     at: Instant,
     index: u32,
     entry: LogEntry,
-    (head, runs): (Head, bool),
+    (head, is_up): (Head, bool),
 ) -> Cell {
-    let other = group
+    let conflict = group
         .committed(at, index)
         .filter(|committed| *committed != entry);
-    let (tone, known) = match other {
-        Some(other) => {
-            let says = format!(
+    let (tone, status) = match conflict {
+        Some(committed_entry) => {
+            let description = format!(
                 "but conflicts with committed entry {index} of {} {}: {}",
                 group.term,
-                other.term,
-                other.says()
+                committed_entry.term,
+                committed_entry.says()
             );
-            (Tone::Bad, says)
+            (Tone::Bad, description)
         }
         None if index <= head.applied => (Tone::Good, "committed".to_owned()),
-        None if runs => (Tone::Busy, "not known to be committed".to_owned()),
+        None if is_up => (Tone::Busy, "not known to be committed".to_owned()),
         None => (Tone::Plain, "stored on disk".to_owned()),
     };
     Cell {
@@ -350,7 +356,7 @@ fn cell(
             value => value.to_string(),
         },
         says: format!(
-            "entry {index} of {} {}: {}, {known}",
+            "entry {index} of {} {}: {}, {status}",
             group.term,
             entry.term,
             entry.says()

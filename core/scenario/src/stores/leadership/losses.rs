@@ -52,8 +52,8 @@ pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogE
 }
 
 fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Option<FinalLog> {
-    let begins = facts.observations_of(store).filter_map(LeadershipStart::of);
-    let last = begins.max_by_key(|begin| begin.term)?;
+    let leadership_starts = facts.observations_of(store).filter_map(LeadershipStart::of);
+    let last_leader = leadership_starts.max_by_key(|start| start.term)?;
     let mut replicas = ReplicaLogs::of(store);
     for observation in facts.observations_of(store) {
         replicas.take(observation);
@@ -61,74 +61,78 @@ fn replay(facts: &Facts<'_>, store: &NodeShape, leadership: Leadership) -> Optio
     let log = |process: u32| &replicas.all()[(process - store.first) as usize].entries;
     let is_lossy = leadership == Leadership::Appointed;
     // A quorum of followers can commit an entry before the leader's fsync, so a crashed leader may lack its own last entries.
-    let mut longest = log(last.process);
+    let mut longest_log = log(last_leader.process);
     for other in replicas.all().iter().filter(|_| !is_lossy) {
         let is_newer = other
             .entries
             .last()
-            .is_some_and(|entry| entry.term == last.term);
-        if is_newer && other.entries.len() > longest.len() && other.entries.starts_with(longest) {
-            longest = &other.entries;
+            .is_some_and(|entry| entry.term == last_leader.term);
+        if is_newer
+            && other.entries.len() > longest_log.len()
+            && other.entries.starts_with(longest_log)
+        {
+            longest_log = &other.entries;
         }
     }
-    let mut entries = longest.clone();
+    let mut entries = longest_log.clone();
     let mut candidates = candidates(facts, store, is_lossy);
-    if is_lossy && candidates.contains(&last.process) {
-        candidates = vec![last.process];
+    if is_lossy && candidates.contains(&last_leader.process) {
+        candidates = vec![last_leader.process];
     }
-    let shared = |process| {
+    let common_prefix = |process| {
         let pairs = log(process).iter().zip(&entries);
         pairs.take_while(|(entry, other)| entry == other).count()
     };
-    let safe = candidates.into_iter().map(shared).max().unwrap_or(0);
+    let safe_length = candidates.into_iter().map(common_prefix).max().unwrap_or(0);
     erase_superseded(facts, store, &mut entries);
     Some(FinalLog {
         entries: entries.into(),
-        safe,
+        safe: safe_length,
         is_lossy,
     })
 }
 
-/// The replicas that are running at the end of the run. A failover monitor also passes over those that it cannot reach.
+/// The replicas that could lead at the end of the run. They must be running, and a failover monitor prefers replicas that it can reach.
 fn candidates(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> Vec<u32> {
     let (plan, recording) = (facts.plan, facts.recording);
     let monitor = store.first + store.members();
     let is_up = |process: &u32| !recording.unfinished.is_unready(*process);
-    let running: Vec<_> = (store.first..monitor).filter(is_up).collect();
+    let running_replicas: Vec<_> = (store.first..monitor).filter(is_up).collect();
     if !has_monitor {
-        return running;
+        return running_replicas;
     }
     let is_active = |fault: usize| {
         let fault = &plan.faults[fault];
         (fault.from..fault.to).contains(&recording.end)
     };
     let conditions = plan.conditions(is_active, &recording.resolved_targets);
-    let mut reachable = running.clone();
-    reachable.retain(|process| !conditions.processes[*process as usize].stands_still());
+    let mut reachable_replicas = running_replicas.clone();
+    reachable_replicas.retain(|process| !conditions.processes[*process as usize].stands_still());
     for (link, condition) in plan.shape.topology.links.iter().zip(&conditions.links) {
         let ends = [link.from, link.to];
         if condition.cut && ends.contains(&monitor) {
-            reachable.retain(|process| !ends.contains(process));
+            reachable_replicas.retain(|process| !ends.contains(process));
         }
     }
-    if reachable.is_empty() {
-        running
+    if reachable_replicas.is_empty() {
+        running_replicas
     } else {
-        reachable
+        reachable_replicas
     }
 }
 
-/// A database's log entry only points to a WAL record. It stands for no write if the primary's WAL lacks that record.
+/// Clears the entries whose commit is not in the primary's WAL. A database's log entry only points to a WAL record, so it represents no write without
+/// that record.
 fn erase_superseded(facts: &Facts<'_>, store: &NodeShape, entries: &mut [LogEntry]) {
     let Some(commits) = stored_commits(facts.recording, node_of(facts, store)) else {
         return;
     };
-    let mut left: SortedMap<_, i64> = SortedMap::new();
+    let mut unmatched_commits: SortedMap<_, i64> = SortedMap::new();
     for (key, value, _) in commits {
-        *left.entry((*key, *value)).or_default() += 1;
+        *unmatched_commits.entry((*key, *value)).or_default() += 1;
     }
     for entry in entries {
-        match left.get_mut(&(entry.key, entry.value)) {
+        match unmatched_commits.get_mut(&(entry.key, entry.value)) {
             Some(count) if *count > 0 => *count -= 1,
             Some(_) | None => (entry.key, entry.value) = (0, 0),
         }
@@ -139,7 +143,7 @@ fn node_of(facts: &Facts<'_>, store: &NodeShape) -> u16 {
     facts.plan.shape.processes[store.first as usize].node
 }
 
-fn confirmed<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
+fn acknowledged_writes<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
     let mut calls = facts.calls_of(node_of(facts, store).into());
     calls.retain(|call| is_acknowledged_write(call));
     calls
@@ -155,14 +159,14 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
                 .get(log.safe..)
                 .filter(|tail| !tail.is_empty())?,
         );
-        let calls = confirmed(facts, store).into_iter();
-        let stranded = calls.filter(|call| tail.contains(&(call.key, call.value)));
-        Some(stranded.count())
+        let calls = acknowledged_writes(facts, store).into_iter();
+        let stranded_calls = calls.filter(|call| tail.contains(&(call.key, call.value)));
+        Some(stranded_calls.count())
     };
     facts.plan.led_stores().filter_map(count).sum()
 }
 
-/// Withholds the pass of a check of the final data if a failover that is still to come may discard commits.
+/// Makes a passing check of the final data inconclusive if a pending failover may still discard commits.
 pub(crate) fn unless_failing_over(facts: &Facts<'_>, result: Judgement) -> Judgement {
     let is_at_risk = |log: &FinalLog| log.is_lossy && log.safe < log.entries.len();
     if result.holds != Holds::Yes || !facts.get::<FinalLogs>().0.values().any(is_at_risk) {
@@ -179,52 +183,54 @@ fn of(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     let Some(log) = final_log(facts, store) else {
         return Vec::new();
     };
-    let kept = values(&log);
-    let confirmed = confirmed(facts, store).into_iter();
-    let (surviving, lost): (Vec<_>, Vec<_>) =
-        confirmed.partition(|call| kept.contains(&(call.key, call.value)));
-    let mut losses = date_losses(facts, store, lost);
-    losses.extend(masked(facts, store, &surviving, &log));
+    let logged_values = values(&log);
+    let writes = acknowledged_writes(facts, store).into_iter();
+    let (surviving_writes, lost_writes): (Vec<_>, Vec<_>) =
+        writes.partition(|call| logged_values.contains(&(call.key, call.value)));
+    let mut losses = date_losses(facts, store, lost_writes);
+    losses.extend(masked_losses(facts, store, &surviving_writes, &log));
     losses
 }
 
-/// Lost commits of requests that have another commit in the log. All transactions of a request log the same value, so they are counted.
-fn masked(
+/// Finds lost commits that are hidden by another commit of the same request. All transactions of a request log the same value, so the number of
+/// occurrences is compared.
+fn masked_losses(
     facts: &Facts<'_>,
     store: &NodeShape,
-    confirmed: &[&StoreCall],
+    writes: &[&StoreCall],
     log: &[LogEntry],
 ) -> Vec<Loss> {
-    let lost = facts
-        .observations_of(store)
-        .filter_map(|observation| match observation.what {
-            Observed::Transaction {
-                request,
-                change: TransactionChange::Lost { .. },
-            } => Some((request, observation)),
-            _ => None,
-        });
+    let lost_commits =
+        facts
+            .observations_of(store)
+            .filter_map(|observation| match observation.what {
+                Observed::Transaction {
+                    request,
+                    change: TransactionChange::Lost { .. },
+                } => Some((request, observation)),
+                _ => None,
+            });
     let mut by_request: SortedMap<u32, Vec<&Observation>> = SortedMap::new();
-    for (request, observation) in lost {
+    for (request, observation) in lost_commits {
         by_request.entry(request).or_default().push(observation);
     }
     if by_request.is_empty() {
         return Vec::new();
     }
-    let mut kept: SortedMap<_, i64> = SortedMap::new();
+    let mut entry_counts: SortedMap<_, i64> = SortedMap::new();
     for entry in log {
-        *kept.entry((entry.key, entry.value)).or_default() += 1;
+        *entry_counts.entry((entry.key, entry.value)).or_default() += 1;
     }
-    let losses = confirmed.iter().filter_map(|call| {
-        let left = kept.get_mut(&(call.key, call.value))?;
-        *left -= 1;
-        let lost = by_request
+    let losses = writes.iter().filter_map(|call| {
+        let remaining = entry_counts.get_mut(&(call.key, call.value))?;
+        *remaining -= 1;
+        let loss_observation = by_request
             .get_mut(&call.request)
-            .filter(|_| *left < 0)?
+            .filter(|_| *remaining < 0)?
             .pop()?;
         Some(Loss {
-            at: lost.at,
-            process: lost.process,
+            at: loss_observation.at,
+            process: loss_observation.process,
             key: call.key,
             value: call.value,
         })
@@ -232,17 +238,21 @@ fn masked(
     losses.collect()
 }
 
-/// Dates each loss by the first leader that lacks the write.
-fn date_losses(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) -> Vec<Loss> {
+/// Assigns each loss the time at which the first leader without the write took over.
+fn date_losses(
+    facts: &Facts<'_>,
+    store: &NodeShape,
+    mut lost_writes: Vec<&StoreCall>,
+) -> Vec<Loss> {
     let mut replicas = ReplicaLogs::of(store);
     let mut losses = Vec::new();
     // Every index at which a lost value was appended, so that an election needs no scan of the log.
     let mut indices: SortedMap<u32, Vec<u32>> = SortedMap::new();
-    for call in &lost {
+    for call in &lost_writes {
         indices.entry(call.value).or_default();
     }
     for observation in facts.observations_of(store) {
-        if lost.is_empty() {
+        if lost_writes.is_empty() {
             break;
         }
         replicas.take(observation);
@@ -251,32 +261,36 @@ fn date_losses(facts: &Facts<'_>, store: &NodeShape, mut lost: Vec<&StoreCall>) 
         {
             appended_at.push(index);
         }
-        let Some(begin) = LeadershipStart::of(observation) else {
+        let Some(new_leader) = LeadershipStart::of(observation) else {
             continue;
         };
-        let log = &replicas.all()[(begin.process - store.first) as usize];
+        let log = &replicas.all()[(new_leader.process - store.first) as usize];
         let has_write = |call: &StoreCall| {
             let mut entries = indices[&call.value]
                 .iter()
                 .filter_map(|index| log.get(*index));
             entries.any(|entry| (entry.key, entry.value) == (call.key, call.value))
         };
-        let is_gone = |call: &&StoreCall| call.completed <= observation.at && !has_write(call);
-        losses.extend(lost.extract_if(.., |call| is_gone(call)).map(|call| Loss {
-            at: observation.at,
-            process: begin.process,
-            key: call.key,
-            value: call.value,
-        }));
+        let is_lost = |call: &&StoreCall| call.completed <= observation.at && !has_write(call);
+        losses.extend(
+            lost_writes
+                .extract_if(.., |call| is_lost(call))
+                .map(|call| Loss {
+                    at: observation.at,
+                    process: new_leader.process,
+                    key: call.key,
+                    value: call.value,
+                }),
+        );
     }
     // A deposed leader acknowledged the remaining writes, so they were lost immediately.
-    let last = |call: &StoreCall| Loss {
+    let immediate_loss = |call: &StoreCall| Loss {
         at: call.completed,
         process: store.first,
         key: call.key,
         value: call.value,
     };
-    losses.extend(lost.into_iter().map(last));
+    losses.extend(lost_writes.into_iter().map(immediate_loss));
     losses
 }
 

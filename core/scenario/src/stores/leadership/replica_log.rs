@@ -85,13 +85,15 @@ impl ReplicaLogs {
 
     /// Fills in the entries that a snapshot covers from another replica's log. If no replica has them, they stay unknown.
     fn install(&mut self, replica: usize, index: u32, term: u32) {
-        let known = self.logs[replica].entries.len();
-        let leads_there = |log: &&ReplicaLog| log.get(index).is_some_and(|last| last.term == term);
-        let other = self.logs.iter().find(leads_there);
-        let missing = other.and_then(|other| other.entries.get(known..index as usize));
-        let missing = missing.map(<[_]>::to_vec).unwrap_or_default();
+        let known_length = self.logs[replica].entries.len();
+        let matches_snapshot =
+            |log: &&ReplicaLog| log.get(index).is_some_and(|last| last.term == term);
+        let source_log = self.logs.iter().find(matches_snapshot);
+        let missing_entries =
+            source_log.and_then(|log| log.entries.get(known_length..index as usize));
+        let missing_entries = missing_entries.map(<[_]>::to_vec).unwrap_or_default();
         let entries = &mut self.logs[replica].entries;
-        entries.extend(missing);
+        entries.extend(missing_entries);
         entries.resize(index as usize, LogEntry::default());
     }
 }

@@ -24,9 +24,9 @@ pub struct VacantPeriod {
     pub reason: Vacancy,
 }
 
-/// The periods of each store over the whole run, in time order, by the store's first process.
+/// Each store's first process and its leaderless periods over the whole run, in time order.
 pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
-    let of = |(group, leadership): (&NodeShape, Leadership)| {
+    let store_periods = |(group, leadership): (&NodeShape, Leadership)| {
         let (elections, mut periods) = (Elections::of(facts, group), Vec::<VacantPeriod>::new());
         let mut trigger = None;
         walk(facts, group, leadership, &mut |group_state, from, to| {
@@ -36,7 +36,7 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
                     .contains(&from)
                     .then(|| disruption(facts, group, from));
             }
-            // An election that was not needed is blamed on its trigger, unless it cannot be won.
+            // If a working leader was deposed, the period is attributed to the cause of that, unless the new election cannot be won.
             let reason = match elections.reason(group_state) {
                 reason @ (Vacancy::NoMajority
                 | Vacancy::Partitioned
@@ -51,14 +51,14 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
         });
         (group.first, periods)
     };
-    facts.plan.led_stores().map(of).collect()
+    facts.plan.led_stores().map(store_periods).collect()
 }
 
-/// The measured periods of the store that lacks a leader for longest.
+/// The leaderless periods in the measurement window, for the store that is without a leader the longest.
 pub(crate) fn parts(facts: &Facts<'_>) -> Vec<Part> {
     let (start, end) = facts.window();
-    let of = |(store, periods): (u32, Vec<VacantPeriod>)| -> Vec<Part> {
-        let measured = periods
+    let store_parts = |(store, periods): (u32, Vec<VacantPeriod>)| -> Vec<Part> {
+        let measured_periods = periods
             .iter()
             .filter(|period| period.from < end && start < period.to);
         let part = |period: &VacantPeriod| {
@@ -71,20 +71,20 @@ pub(crate) fn parts(facts: &Facts<'_>) -> Vec<Part> {
                 ..cause.hits(NO_REQUEST, from)
             }
         };
-        measured.map(part).collect()
+        measured_periods.map(part).collect()
     };
     let total = |parts: &[Part]| parts.iter().map(|part| part.amount).sum::<f64>();
-    let stores = vacancies(facts).into_iter().map(of);
+    let stores = vacancies(facts).into_iter().map(store_parts);
     stores
         .max_by(|left, right| total(left).total_cmp(&total(right)))
         .unwrap_or_default()
 }
 
-/// Each term of each store, with the state of that store just before it.
+/// Attributes each term of each store to the reason for its election.
 pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     for ((group, leadership), (_, periods)) in facts.plan.led_stores().zip(vacancies(facts)) {
-        let mut previous = 0;
+        let mut previous_term = 0;
         for (term, election) in Elections::of(facts, group)
             .terms
             .iter()
@@ -96,11 +96,11 @@ pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
                 .filter(|period| period.from <= at);
             let reason =
                 period.map_or_else(|| disruption(facts, group, at), |period| period.reason);
-            // Ballot numbers have gaps, which are not elections; every skipped term counts.
+            // A gap in ballot numbers is normal, whereas every skipped term stands for an election.
             let count = if matches!(leadership, Leadership::ByQuorum(_)) {
                 1
             } else {
-                term - previous
+                term - previous_term
             };
             parts.push(
                 Mechanism::NoLeader(reason)
@@ -108,7 +108,7 @@ pub(crate) fn elections(facts: &Facts<'_>) -> Vec<Part> {
                     .hits(NO_REQUEST, at)
                     .weighing(count.into()),
             );
-            previous = *term;
+            previous_term = *term;
         }
     }
     parts
@@ -131,7 +131,7 @@ struct Election {
     start: Instant,
     candidates: u32,
     is_won: bool,
-    /// True if a candidate stood again in less than a round trip.
+    /// True if a candidate started another election in less than a round trip.
     is_cut_short: bool,
 }
 
@@ -140,31 +140,31 @@ struct Elections {
     terms: SortedMap<u32, Election>,
     /// The times at which a leader stepped down for a higher term.
     depositions: SortedSet<Instant>,
-    /// The number of replicas that elect a leader, if that differs from those that commit.
+    /// The election quorum size in Multi-Paxos, where it can differ from the commit quorum. It is 0 for other modes.
     quorum: usize,
 }
 
 impl Elections {
     fn of(facts: &Facts<'_>, group: &NodeShape) -> Self {
         let mut by_term = SortedMap::<u32, Election>::new();
-        let mut standing = vec![None; group.replicas as usize];
-        let (mut leading, mut depositions) = (vec![None; standing.len()], SortedSet::new());
+        let mut candidacies = vec![None; group.replicas as usize];
+        let (mut leader_terms, mut depositions) = (vec![None; candidacies.len()], SortedSet::new());
         for observation in facts.observations_of(group) {
             let Observed::Became { role, term } = observation.what else {
                 continue;
             };
             let replica = observation.process - group.first;
-            if let Some((earlier, since)) = standing[replica as usize].take()
+            if let Some((earlier_term, since)) = candidacies[replica as usize].take()
                 && matches!(role, ReplicaRole::Candidate | ReplicaRole::PreCandidate)
                 && observation.at.since(since).as_secs() < round_trip(facts, group, replica, since)
             {
-                by_term.entry(earlier).or_default().is_cut_short = true;
+                by_term.entry(earlier_term).or_default().is_cut_short = true;
             }
-            let led = std::mem::replace(
-                &mut leading[replica as usize],
+            let previous_leader_term = std::mem::replace(
+                &mut leader_terms[replica as usize],
                 (role == ReplicaRole::Leader).then_some(term),
             );
-            if led.is_some_and(|led| led < term) {
+            if previous_leader_term.is_some_and(|old_term| old_term < term) {
                 depositions.insert(observation.at);
             }
             let election = by_term.entry(term).or_insert(Election {
@@ -174,46 +174,48 @@ impl Elections {
             election.is_won |= role == ReplicaRole::Leader;
             if role == ReplicaRole::Candidate {
                 election.candidates += 1;
-                standing[replica as usize] = Some((term, observation.at));
+                candidacies[replica as usize] = Some((term, observation.at));
             }
         }
         let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
-        let flexible = facts.plan.settings[0].nodes[node].machine_as::<multi_paxos::Parameters>();
+        let paxos_parameters =
+            facts.plan.settings[0].nodes[node].machine_as::<multi_paxos::Parameters>();
         Self {
             terms: by_term,
             depositions,
-            quorum: flexible.map_or(0, |parameters| parameters.election_quorum as usize),
+            quorum: paxos_parameters.map_or(0, |parameters| parameters.election_quorum as usize),
         }
     }
 
     fn reason(&self, group_state: &GroupState<'_>) -> Vacancy {
         let replicas = 0..group_state.roles.len();
-        let running = || {
+        let running_replicas = || {
             replicas
                 .clone()
                 .filter(|replica| group_state.is_running(*replica))
         };
         if group_state.leadership == Leadership::Appointed {
             return Vacancy::Failover;
-        } else if running().count() < self.quorum
-            || !running().any(|replica| group_state.is_quorum(replica, running()))
+        } else if running_replicas().count() < self.quorum
+            || !running_replicas().any(|replica| group_state.is_quorum(replica, running_replicas()))
         {
             return Vacancy::NoMajority;
         }
-        let eligible = running().filter(|replica| group_state.reaches_quorum(*replica));
-        let roles: Vec<_> = eligible
+        let eligible_replicas =
+            running_replicas().filter(|replica| group_state.reaches_quorum(*replica));
+        let roles: Vec<_> = eligible_replicas
             .filter_map(|replica| group_state.roles[replica])
             .collect();
-        let latest = |wanted| {
+        let highest_term = |target_role| {
             roles
                 .iter()
-                .filter(|(role, _)| *role == wanted)
+                .filter(|(role, _)| *role == target_role)
                 .map(|(_, term)| *term)
                 .max()
         };
-        match latest(ReplicaRole::Candidate).and_then(|term| self.terms.get(&term)) {
+        match highest_term(ReplicaRole::Candidate).and_then(|term| self.terms.get(&term)) {
             None if roles.is_empty() => Vacancy::Partitioned,
-            None if latest(ReplicaRole::PreCandidate).is_none() => Vacancy::Unnoticed,
+            None if highest_term(ReplicaRole::PreCandidate).is_none() => Vacancy::Unnoticed,
             None | Some(Election { is_won: true, .. }) => Vacancy::Voting,
             Some(Election {
                 is_cut_short: true, ..
@@ -246,9 +248,9 @@ fn round_trip(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at: Instant)
         mean.unwrap_or(0.0) + links[link].extra.as_secs()
     };
     let peers = (0..group.members()).filter(|peer| *peer != candidate);
-    let nearest = peers
+    let min_round_trip = peers
         .map(|peer| latency(candidate, peer) + latency(peer, candidate))
         .reduce(f64::min);
     let sync = settings.nodes[node].fsync.iter().filter_map(Sampler::mean);
-    nearest.unwrap_or(0.0) + sync.sum::<f64>()
+    min_round_trip.unwrap_or(0.0) + sync.sum::<f64>()
 }

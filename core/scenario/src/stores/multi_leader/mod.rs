@@ -41,32 +41,35 @@ impl StoreMode for MultiLeader {
     }
 
     fn check(&self, path: &Path, issues: &mut Issues) {
-        let allowed = self.data.resolutions();
-        if !allowed.contains(&self.conflicts) {
-            let (found, data) = (self.conflicts.word(), self.data.word());
-            let allowed = listed(allowed.map(Conflicts::word));
-            let problem = format!("expected one of {allowed} for a {data}, found {found}");
+        let strategies = self.data.resolutions();
+        if !strategies.contains(&self.conflicts) {
+            let (strategy, data) = (self.conflicts.word(), self.data.word());
+            let strategy_list = listed(strategies.map(Conflicts::word));
+            let problem = format!("expected one of {strategy_list} for a {data}, found {strategy}");
             issues.add(&path.child("conflicts"), problem);
         }
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
         // Stale reads are inherent in this mode, so the fix switches to Raft.
-        let odd = (self.replicas | 1).max(3);
-        let other = [("replication", json!({ "mode": "raft", "replicas": odd }))];
-        let why = "each replica serves reads locally, so a read can miss recent writes from other replicas";
-        let late = Weakness::new(Promise::Fresh, why, &other);
-        let loses = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);
-        let lost = loses.then(|| {
-            let why = "conflict resolution can silently discard one of two concurrent writes";
-            let keeps = match self.data {
+        let odd_replicas = (self.replicas | 1).max(3);
+        let raft_fix = [(
+            "replication",
+            json!({ "mode": "raft", "replicas": odd_replicas }),
+        )];
+        let reason = "each replica serves reads locally, so a read can miss recent writes from other replicas";
+        let stale_reads = Weakness::new(Promise::Fresh, reason, &raft_fix);
+        let can_lose_writes = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);
+        let lost_writes = can_lose_writes.then(|| {
+            let reason = "conflict resolution can silently discard one of two concurrent writes";
+            let safe_strategy = match self.data {
                 Data::Register => Conflicts::Siblings,
                 Data::Counter | Data::Set => Conflicts::Crdt,
             };
-            let fix = [("replication.conflicts", json!(keeps.word()))];
-            Weakness::new(Promise::Kept, why, &fix)
+            let fix = [("replication.conflicts", json!(safe_strategy.word()))];
+            Weakness::new(Promise::Kept, reason, &fix)
         });
-        [late].into_iter().chain(lost).collect()
+        [stale_reads].into_iter().chain(lost_writes).collect()
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {

@@ -12,7 +12,7 @@ use netsplit_machines::consensus::quorum::majority;
 use serde_json::json;
 
 use crate::node_kinds::contract::{Promise, Weakness};
-use crate::stores::{StoreMode, even_replicas};
+use crate::stores::{StoreMode, even_replica_weakness};
 use params::{MultiPaxos, Reads};
 
 impl MultiPaxos {
@@ -20,8 +20,8 @@ impl MultiPaxos {
     fn quorums(&self) -> (u32, u32) {
         let majority = majority(self.replicas.into()) as u32;
         let commit = self.commit_quorum.unwrap_or(majority);
-        let smallest = (self.replicas + 1).saturating_sub(commit).max(1);
-        (self.election_quorum.unwrap_or(smallest), commit)
+        let min_election_quorum = (self.replicas + 1).saturating_sub(commit).max(1);
+        (self.election_quorum.unwrap_or(min_election_quorum), commit)
     }
 }
 
@@ -53,25 +53,25 @@ impl StoreMode for MultiPaxos {
 
     /// An even replica count is not a weakness with flexible quorums.
     fn weaknesses(&self) -> Vec<Weakness> {
-        let stale = (self.reads == Reads::Causal).then(|| {
-            let why = "causal reads reflect a client's own session, but can miss recent writes by other clients";
+        let stale_reads = (self.reads == Reads::Causal).then(|| {
+            let reason = "causal reads reflect a client's own session, but can miss recent writes by other clients";
             let fix = [("replication.reads", json!("leader"))];
-            Weakness::new(Promise::Fresh, why, &fix)
+            Weakness::new(Promise::Fresh, reason, &fix)
         });
-        let majorities = self.commit_quorum.is_none() && self.election_quorum.is_none();
-        let even = even_replicas(self.replicas).filter(|_| majorities);
-        stale.into_iter().chain(even).collect()
+        let uses_majorities = self.commit_quorum.is_none() && self.election_quorum.is_none();
+        let wasted_replica = even_replica_weakness(self.replicas).filter(|_| uses_majorities);
+        stale_reads.into_iter().chain(wasted_replica).collect()
     }
 
     /// Reports quorums that exceed the replica count or do not intersect.
     fn check(&self, path: &Path, issues: &mut Issues) {
         let replicas = self.replicas;
         let (election, commit) = self.quorums();
-        for (name, found) in [("commit_quorum", commit), ("election_quorum", election)] {
-            if found > replicas {
-                let allowed =
+        for (name, size) in [("commit_quorum", commit), ("election_quorum", election)] {
+            if size > replicas {
+                let expectation =
                     format!("expected a quorum size of 1 to {replicas} (the number of replicas)");
-                issues.add(&path.child(name), format!("{allowed}, found {found}"));
+                issues.add(&path.child(name), format!("{expectation}, found {size}"));
             }
         }
         if election + commit <= replicas {

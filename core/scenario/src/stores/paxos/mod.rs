@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::consensus::paxos::Parameters;
 
 use crate::node_kinds::contract::Weakness;
-use crate::stores::{StoreMode, even_replicas};
+use crate::stores::{StoreMode, even_replica_weakness};
 use params::Paxos;
 
 impl StoreMode for Paxos {
@@ -45,7 +45,7 @@ impl StoreMode for Paxos {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        even_replicas(self.replicas).into_iter().collect()
+        even_replica_weakness(self.replicas).into_iter().collect()
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {

@@ -7,10 +7,10 @@ use netsplit_engine::plan::{Capacity, Plan, PlannedFault};
 use netsplit_engine::recording::{Recording, StoreCall};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
-/// From this utilisation on, queueing dominates the latency.
-const BUSY: f64 = 0.8;
+/// Above this utilisation, queueing dominates the latency.
+const BUSY_UTILISATION: f64 = 0.8;
 
-/// The settings of a quorum store, unless it belongs to a lab, which teaches the paper's protocol.
+/// The settings of a quorum store. Returns `None` in a lab, because labs deliberately use the protocol as published.
 fn store(plan: &Plan, node: usize) -> Option<QuorumStore> {
     QuorumStore::of(plan, node).filter(|_| !PlanOptions::of(&plan.settings[0]).is_lab)
 }
@@ -29,7 +29,7 @@ fn disruptions<'a>(
     let topology = &plan.shape.topology;
     let (shape, end) = (&topology.nodes[node], recording.end);
     let is_replica = |process: &u32| shape.member_processes().contains(process);
-    let is_inside = |link: &u32| {
+    let is_internal_link = |link: &u32| {
         let link = &topology.links[*link as usize];
         shape.processes().contains(&link.from) && shape.processes().contains(&link.to)
     };
@@ -37,7 +37,7 @@ fn disruptions<'a>(
         fault.from < end
             && fault.does_something()
             && !matches!(fault.effect, Some(Effect::Clock { .. } | Effect::Errors(_)))
-            && (fault.processes.iter().any(is_replica) || fault.links.iter().any(is_inside))
+            && (fault.processes.iter().any(is_replica) || fault.links.iter().any(is_internal_link))
     })
 }
 
@@ -45,11 +45,12 @@ fn disruptions<'a>(
 fn is_busy(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let replicas = plan.shape.topology.nodes[node].members() as usize;
     let range = (plan.window.0, plan.window.1.min(recording.end));
-    let both = Capacity::of(plan, node).zip(recording.windows.get(node));
-    both.and_then(|(capacity, window)| {
-        capacity.utilisation(window.slot_area as f64, replicas, range)
-    })
-    .is_some_and(|utilisation| utilisation > BUSY)
+    let capacity_and_window = Capacity::of(plan, node).zip(recording.windows.get(node));
+    capacity_and_window
+        .and_then(|(capacity, window)| {
+            capacity.utilisation(window.slot_area as f64, replicas, range)
+        })
+        .is_some_and(|utilisation| utilisation > BUSY_UTILISATION)
 }
 
 /// True if reads that go to more than R replicas hide a fault or use scarce capacity.
@@ -60,7 +61,7 @@ pub(crate) fn reads_every_replica(plan: &Plan, recording: &Recording, node: usiz
         && calls(recording, node).any(|call| call.kind == Verb::Read)
 }
 
-/// True if a store without a ring is busy, or has a fault that would take the quorum of only some keys of a ring.
+/// True if a store without a hash ring is busy, or suffers a fault that, with a ring, would cost only some keys their quorum.
 pub(crate) fn stores_every_key(plan: &Plan, recording: &Recording, node: usize) -> bool {
     if store(plan, node).is_none_or(|store| store.variants.nodes.is_some()) {
         return false;
@@ -72,7 +73,7 @@ pub(crate) fn stores_every_key(plan: &Plan, recording: &Recording, node: usize) 
         .map(|process| topology.processes[process as usize].zone.as_str())
         .collect();
     let is_uneven = !replicas.len().is_multiple_of(zones.len());
-    let takes_zone = |fault: &PlannedFault| {
+    let disables_zone = |fault: &PlannedFault| {
         let covers = |zone: &&str| {
             topology.nodes[node].processes().all(|process| {
                 topology.processes[process as usize].zone != *zone
@@ -85,7 +86,7 @@ pub(crate) fn stores_every_key(plan: &Plan, recording: &Recording, node: usize) 
         || calls(recording, node).any(|call| matches!(call.outcome, Some(Outcome::Unavailable)));
     is_busy(plan, recording, node)
         || disruptions(plan, recording, node).next().is_some() && lost_quorum()
-        || is_uneven && disruptions(plan, recording, node).any(takes_zone)
+        || is_uneven && disruptions(plan, recording, node).any(disables_zone)
 }
 
 /// True if a replica returns from an outage, and no background task sends it the writes that it missed.

@@ -20,7 +20,7 @@ use crate::stores::ReplicaWork;
 use crate::stores::{StoreMode, even_majority, majority};
 use params::Quorum;
 
-/// The most processes whose regions the protocol can tell apart.
+/// The maximum number of processes whose regions the protocol can track.
 const MAX_PROCESSES: u32 = 18;
 
 impl StoreMode for Quorum {
@@ -67,11 +67,11 @@ impl StoreMode for Quorum {
     /// Reports quorums that exceed the replica count.
     fn check(&self, path: &Path, issues: &mut Issues) {
         let replicas = self.replicas;
-        for (name, found) in [("write", self.write), ("read", self.read)] {
-            if found > replicas {
+        for (name, quorum) in [("write", self.write), ("read", self.read)] {
+            if quorum > replicas {
                 issues.add(
                     &path.child(name),
-                    format!("expected a value from 1 to {replicas} (the number of replicas), found {found}"),
+                    format!("expected a value from 1 to {replicas} (the number of replicas), found {quorum}"),
                 );
             }
         }
@@ -85,10 +85,14 @@ impl StoreMode for Quorum {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        [self.missed_writes(), self.races(), self.without_spare()]
-            .into_iter()
-            .flatten()
-            .collect()
+        [
+            self.missed_writes(),
+            self.ordering_weakness(),
+            self.redundancy_weakness(),
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
     }
 
     fn check_zones(&self, zones: &[String], path: &Path, issues: &mut Issues) {
@@ -132,7 +136,7 @@ fn region_of(zones: &[String], process: u32) -> &str {
 }
 
 impl Quorum {
-    /// With local quorums, each region needs a quorum of every key.
+    /// If quorums are local, checks that each region has enough replicas of every key to form a quorum.
     fn check_regions(&self, ring: Ring, zones: &[String], path: &Path, issues: &mut Issues) {
         let processes = 0..ring.nodes() + self.coordinators;
         let regions: SortedSet<_> = processes.map(|process| region_of(zones, process)).collect();
@@ -146,10 +150,10 @@ impl Quorum {
             let counts = (0..ring.nodes())
                 .map(|owner| ring.replicas_of_range(owner).filter(is_local).count());
             let count = counts.min().unwrap_or(0) as u32;
-            for (name, found) in [("write", self.write), ("read", self.read)] {
-                if found > count {
+            for (name, quorum) in [("write", self.write), ("read", self.read)] {
+                if quorum > count {
                     let problem = format!(
-                        "expected a local quorum of 1 to {count} (the number of replicas{scope} in {}), found {found}",
+                        "expected a local quorum of 1 to {count} (the number of replicas{scope} in {}), found {quorum}",
                         shorten(region)
                     );
                     issues.add(&path.child(name), problem);
@@ -161,17 +165,17 @@ impl Quorum {
     fn missed_writes(&self) -> Option<Weakness> {
         let (n, w, r) = (self.replicas, self.write, self.read);
         if self.spares > 0 && w + r > n {
-            let why = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
+            let reason = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
             let fix = [("replication.spares", json!(0))];
-            return Some(Weakness::new(Promise::Fresh, why, &fix));
+            return Some(Weakness::new(Promise::Fresh, reason, &fix));
         }
         if self.local {
-            let why = "a local quorum can miss writes that another region has just acknowledged";
+            let reason = "a local quorum can miss writes that another region has just acknowledged";
             let fix = [("replication.local", json!(false))];
-            return Some(Weakness::new(Promise::Fresh, why, &fix));
+            return Some(Weakness::new(Promise::Fresh, reason, &fix));
         }
         (w + r <= n).then(|| {
-            let why = format!(
+            let reason = format!(
                 "W + R = {} does not exceed N = {n}, so a read quorum of {r} can miss the latest write",
                 w + r
             );
@@ -181,39 +185,39 @@ impl Quorum {
                 ("replication.write", json!(write)),
                 ("replication.read", json!(n + 1 - write)),
             ];
-            Weakness::new(Promise::Fresh, why, &fix)
+            Weakness::new(Promise::Fresh, reason, &fix)
         })
     }
 
-    /// Overlap is not enough while a write is in flight, or where clocks differ (Attiya, Bar-Noy and Dolev 1995).
-    fn races(&self) -> Option<Weakness> {
+    /// Overlapping quorums alone are not linearizable while a write is in flight, or if clocks are skewed (Attiya, Bar-Noy and Dolev 1995).
+    fn ordering_weakness(&self) -> Option<Weakness> {
         (!self.write_back || !self.read_before_write).then(|| {
-            let why = "during a write, one read can return the new value and a later read the old value; clock skew can also reorder writes";
+            let reason = "during a write, one read can return the new value and a later read the old value; clock skew can also reorder writes";
             let fix = [
                 ("replication.write_back", json!(true)),
                 ("replication.read_before_write", json!(true)),
             ];
-            Weakness::new(Promise::InOrder, why, &fix)
+            Weakness::new(Promise::InOrder, reason, &fix)
         })
     }
 
-    fn without_spare(&self) -> Option<Weakness> {
-        let (n, needed) = (self.replicas, self.write.max(self.read));
-        let why = if n > 1 && needed == n {
+    fn redundancy_weakness(&self) -> Option<Weakness> {
+        let (n, largest_quorum) = (self.replicas, self.write.max(self.read));
+        let problem = if n > 1 && largest_quorum == n {
             Some(format!(
-                "a quorum needs {needed} of {n} replicas, so a single failure makes it unavailable"
+                "a quorum needs {largest_quorum} of {n} replicas, so a single failure makes it unavailable"
             ))
         } else {
-            even_majority(n).filter(|_| needed == majority(n))
+            even_majority(n).filter(|_| largest_quorum == majority(n))
         };
-        why.map(|why| {
-            let odd = n + 1 - n % 2;
+        problem.map(|reason| {
+            let odd_replicas = n + 1 - n % 2;
             let fix = [
-                ("replication.replicas", json!(odd)),
-                ("replication.write", json!(majority(odd))),
-                ("replication.read", json!(majority(odd))),
+                ("replication.replicas", json!(odd_replicas)),
+                ("replication.write", json!(majority(odd_replicas))),
+                ("replication.read", json!(majority(odd_replicas))),
             ];
-            Weakness::new(Promise::Spare, why, &fix)
+            Weakness::new(Promise::Spare, reason, &fix)
         })
     }
 }

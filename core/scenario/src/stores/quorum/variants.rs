@@ -14,7 +14,7 @@ use crate::scenario::Replication;
 use crate::scenario::extension::NodeKeys;
 use crate::scenario::needs::is_variable;
 
-/// Adds a node's variants to the settings of its store, if that uses quorums.
+/// Adds a node's quorum variants to its store's settings, if the store uses quorums.
 pub(crate) fn with_quorum_variants(
     machine: Arc<dyn MachineSettings>,
     site: Site<'_>,
@@ -73,7 +73,7 @@ pub(crate) fn check_quorum_variants(
     }
 }
 
-/// Reports read routing that the quorum size or the timeout leaves without effect. `path` is that of the node.
+/// Warns about read routing settings that have no effect because of the quorum size or the timeout. `path` is the node's path.
 pub(crate) fn unused_read_routing(
     replication: &Replication,
     site: Site<'_>,

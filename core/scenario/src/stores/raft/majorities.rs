@@ -20,8 +20,8 @@ use netsplit_machines::consensus::raft::Parameters;
 use super::groups;
 use crate::cause::{Mechanism, Part};
 
-/// The groups whose membership is not all replicas throughout the run.
-pub(super) fn changing(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
+/// The Raft groups in which, at some point, not every replica is a member.
+pub(super) fn reconfigured_groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
     groups(plan).filter(|group| {
         let node = plan.shape.processes[group.first as usize].node as usize;
         let all_members = u64::from(GroupMembers::first(group.members()).members);
@@ -36,7 +36,7 @@ pub(super) fn changing(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
 
 /// True if any group has a partial or changing membership.
 pub(super) fn has_changing_membership(plan: &Plan) -> bool {
-    changing(plan).next().is_some()
+    reconfigured_groups(plan).next().is_some()
 }
 
 /// A period with two disjoint quorums.
@@ -55,7 +55,7 @@ struct Splits(Vec<Split>);
 
 impl Derived for Splits {
     fn of(facts: &Facts<'_>) -> Self {
-        let splits = changing(facts.plan).flat_map(|group| splits(facts, group));
+        let splits = reconfigured_groups(facts.plan).flat_map(|group| splits(facts, group));
         Self(splits.collect())
     }
 }
@@ -74,8 +74,8 @@ impl MembershipViews {
         let Observed::Configured(members) = observation.what else {
             return false;
         };
-        let known = &mut self.0[(observation.process - group.first) as usize];
-        std::mem::replace(known, members).voters() != members.voters()
+        let view = &mut self.0[(observation.process - group.first) as usize];
+        std::mem::replace(view, members).voters() != members.voters()
     }
 
     /// Each view of the membership that a quorum shares, with the replicas that hold it.
@@ -94,19 +94,19 @@ impl MembershipViews {
 }
 
 fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
-    let mut known = MembershipViews::initial(group);
+    let mut views = MembershipViews::initial(group);
     let mut splits: Vec<Split> = Vec::new();
-    let mut open = false;
+    let mut is_split = false;
     for observation in facts.observations_of(group) {
-        if !known.take(group, observation) {
+        if !views.take(group, observation) {
             continue;
         }
-        if let Some(last) = splits.last_mut().filter(|_| open) {
-            last.to = observation.at;
+        if let Some(current_split) = splits.last_mut().filter(|_| is_split) {
+            current_split.to = observation.at;
         }
-        let sides = known.quorum_views();
-        open = sides.len() > 1;
-        if open {
+        let sides = views.quorum_views();
+        is_split = sides.len() > 1;
+        if is_split {
             splits.push(Split {
                 from: observation.at,
                 to: facts.recording.end,
@@ -120,7 +120,7 @@ fn splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<Split> {
     splits
 }
 
-/// Time of the run in which two majorities could decide without each other, in seconds.
+/// The total time during which two majorities could commit independently, in seconds.
 pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
     let splits = facts.get::<Splits>();
     let lengths = splits.0.iter().map(|split| split.to - split.from);
@@ -142,45 +142,51 @@ pub(crate) fn split_majorities(facts: &Facts<'_>) -> Vec<Part> {
 pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
     let splits = facts.get::<Splits>();
     let Some(split) = splits.0.first() else {
-        let says = "Throughout the run, any two Raft quorums (majorities) overlapped in at least one replica.";
-        let seen = changing(facts.plan).flat_map(|group| facts.observations_of(group));
-        let changes = seen.filter(|observation| {
+        let summary = "Throughout the run, any two Raft quorums (majorities) overlapped in at least one replica.";
+        let observations =
+            reconfigured_groups(facts.plan).flat_map(|group| facts.observations_of(group));
+        let changes = observations.filter(|observation| {
             observation.at > Instant::ZERO && matches!(observation.what, Observed::Configured(_))
         });
-        return Judgement::checked(changes.count(), "membership changes", says.to_owned(), None);
+        return Judgement::checked(
+            changes.count(),
+            "membership changes",
+            summary.to_owned(),
+            None,
+        );
     };
-    let names = |side: u16| {
-        let inside = move |replica: &u32| side >> replica & 1 == 1;
-        let replicas = (0..u16::BITS).filter(inside);
+    let processes_of = |side: u16| {
+        let is_on_side = move |replica: &u32| side >> replica & 1 == 1;
+        let replicas = (0..u16::BITS).filter(is_on_side);
         replicas.map(|replica| split.first + replica)
     };
     let descriptions = split.sides.map(|(members, side)| {
         let topology = &facts.plan.shape.topology;
-        let names = names(side).map(|process| &*topology.processes[process as usize].label);
+        let names = processes_of(side).map(|process| &*topology.processes[process as usize].label);
         let names = names.collect::<Vec<_>>().join(", ");
         format!("{names} with members {}", members.says())
     });
     let [first_side, second_side] = descriptions;
-    let says = format!(
+    let description = format!(
         "At {:.3} s, two majorities with no replica in common could each commit writes: {first_side}; {second_side}.",
         split.from.as_secs()
     );
     let evidence = Evidence {
         at: split.from.as_secs(),
         requests: Vec::new(),
-        says: says.clone(),
+        says: description.clone(),
         processes: split
             .sides
             .iter()
-            .flat_map(|(_, side)| names(*side))
+            .flat_map(|(_, side)| processes_of(*side))
             .collect(),
     };
-    Judgement::failed(says, evidence)
+    Judgement::failed(description, evidence)
 }
 
-/// State timelines of the members, as each replica knew them: one for each group.
+/// Builds one timeline per group, which shows each replica's view of the membership.
 pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
-    let of = |group: &NodeShape| {
+    let group_timeline = |group: &NodeShape| {
         StateTimeline {
         id: format!("members-{}", group.name),
         title: format!("Members of {}", group.label),
@@ -189,13 +195,15 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         rows: rows(facts, group),
     }
     };
-    changing(facts.plan).map(of).collect()
+    reconfigured_groups(facts.plan)
+        .map(group_timeline)
+        .collect()
 }
 
 fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let processes = &facts.plan.shape.topology.processes;
-    let mut known = MembershipViews::initial(group);
-    let mut since = vec![Instant::ZERO; known.0.len()];
+    let mut views = MembershipViews::initial(group);
+    let mut since = vec![Instant::ZERO; views.0.len()];
     let mut rows: Vec<_> = group
         .member_processes()
         .map(|process| StateTimelineRow {
@@ -206,15 +214,15 @@ fn rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     for observation in facts.observations_of(group) {
         if matches!(observation.what, Observed::Configured(_)) {
             let index = (observation.process - group.first) as usize;
-            let before = span(known.0[index], index, since[index], observation.at);
-            rows[index].spans.extend(before);
+            let previous_span = span(views.0[index], index, since[index], observation.at);
+            rows[index].spans.extend(previous_span);
             since[index] = observation.at;
-            known.take(group, observation);
+            views.take(group, observation);
         }
     }
     for (index, row) in rows.iter_mut().enumerate() {
-        let last = span(known.0[index], index, since[index], facts.recording.end);
-        row.spans.extend(last);
+        let final_span = span(views.0[index], index, since[index], facts.recording.end);
+        row.spans.extend(final_span);
     }
     rows
 }

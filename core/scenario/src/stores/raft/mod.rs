@@ -17,7 +17,7 @@ use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Transiti
 use serde_json::json;
 
 use crate::node_kinds::contract::{Promise, Weakness};
-use crate::stores::{StoreMode, even_replicas};
+use crate::stores::{StoreMode, even_replica_weakness};
 use params::{Change, Raft, Reads};
 
 impl Raft {
@@ -59,7 +59,7 @@ impl StoreMode for Raft {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        let why = match self.reads {
+        let stale_reason = match self.reads {
             Reads::LeaderLocal => {
                 Some("the leader serves reads locally, so a deposed leader can return stale values")
             }
@@ -71,29 +71,29 @@ impl StoreMode for Raft {
                 "causal reads reflect a client's own session, but can miss recent writes by other clients",
             ),
         };
-        let local = why.map(|why| {
+        let stale_reads = stale_reason.map(|reason| {
             let fix = [("replication.reads", json!("read-index"))];
-            Weakness::new(Promise::Fresh, why, &fix)
+            Weakness::new(Promise::Fresh, reason, &fix)
         });
         // With an explicit member list, adding a replica adds no voter.
         let all_vote = self.members.is_empty();
-        let even = even_replicas(self.replicas).filter(|_| all_vote);
-        local.into_iter().chain(even).collect()
+        let wasted_replica = even_replica_weakness(self.replicas).filter(|_| all_vote);
+        stale_reads.into_iter().chain(wasted_replica).collect()
     }
 
     fn check(&self, path: &Path, issues: &mut Issues) {
-        let mut before = Members::default();
+        let mut seen_members = Members::default();
         for number in &self.members {
             let replica = *number as u32;
-            let allowed = if replica >= self.replicas {
+            let expectation = if replica >= self.replicas {
                 format!("a replica number from 1 to {}", self.replicas)
-            } else if before.contains(replica) {
+            } else if seen_members.contains(replica) {
                 "each replica number only once".to_owned()
             } else {
-                before = before.with(replica);
+                seen_members = seen_members.with(replica);
                 continue;
             };
-            let problem = format!("expected {allowed}, found {}", number.word());
+            let problem = format!("expected {expectation}, found {}", number.word());
             issues.add(&path.child("members"), problem);
         }
     }

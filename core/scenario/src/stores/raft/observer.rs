@@ -73,7 +73,7 @@ fn snapshots_installed(facts: &Facts<'_>) -> usize {
         .count()
 }
 
-/// True if a Raft group begins with that process.
-fn is_group(plan: &Plan, first: u32) -> bool {
-    groups(plan).any(|group| group.first == first)
+/// True if `process` is the first process of a Raft group.
+fn is_group(plan: &Plan, process: u32) -> bool {
+    groups(plan).any(|group| group.first == process)
 }

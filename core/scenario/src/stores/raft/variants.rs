@@ -1,4 +1,4 @@
-//! The extension keys of the mode `raft`: validation, settings, and the results that depend on their absence.
+//! Validates and resolves the extension keys of the mode `raft`, and detects runs whose results depend on a variant that is not enabled.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use netsplit_machines::consensus::raft::{Parameters, ReadMode};
 use crate::node_kinds::contract::Site;
 use crate::scenario::extension::NodeKeys;
 
-/// From this election timeout on, sticky followers add about a second or more to a failover.
+/// With an election timeout of at least this length, sticky followers add about a second or more to a failover.
 const LONG_TIMEOUT: Span = Span::from_millis(500);
 
 /// Adds a node's Raft variants to the settings of its store, if Raft replicates it.
@@ -48,14 +48,14 @@ pub(crate) fn check_first_leader(keys: &NodeKeys, replicas: u32, path: &Path, is
     }
 }
 
-/// The settings of a Raft store, unless it belongs to a lab, which teaches the paper's protocol.
+/// The settings of a Raft store. Returns `None` in a lab, because labs deliberately use the protocol as published.
 fn group(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
     let settings: &NodeSettings = &plan.settings[0].nodes[node];
     let options = RaftOptions::of(settings.machine.as_deref()?)?;
     (!PlanOptions::of(&plan.settings[0]).is_lab).then_some((settings.machine_as()?, options))
 }
 
-/// True if a store without any product's variant has elected a second leader.
+/// True if a store with a long election timeout has failed over without sticky followers or commit announcements.
 pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let processes = plan.shape.topology.nodes[node].processes();
     let mut elections = recording.observations.iter().filter(|observation| {

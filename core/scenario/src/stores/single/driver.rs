@@ -66,18 +66,18 @@ impl SingleDriver {
         };
         let mut outputs = std::mem::take(&mut self.outputs);
         self.machine.step(self.durable, input, &mut outputs);
-        let mut waits = false;
+        let mut needs_sync = false;
         for output in outputs.drain(..) {
             match output {
                 Output::Persist(record) => self.disk.append(record),
-                Output::Sync => waits = true,
+                Output::Sync => needs_sync = true,
                 Output::Reply { request, answer } => {
                     let reply = PendingReply {
                         task: request,
                         reply: answer,
                         write,
                     };
-                    self.answer(reply, waits, run);
+                    self.send_reply(reply, needs_sync, run);
                 }
             }
         }
@@ -86,13 +86,13 @@ impl SingleDriver {
         self.report(run);
     }
 
-    fn answer(&mut self, reply: PendingReply, waits: bool, run: &mut dyn Runtime) {
-        let now = if waits {
+    fn send_reply(&mut self, reply: PendingReply, needs_sync: bool, run: &mut dyn Runtime) {
+        let ready_reply = if needs_sync {
             self.disk.wait(reply)
         } else {
             Some(reply)
         };
-        if let Some(reply) = now {
+        if let Some(reply) = ready_reply {
             reply.send(self.keys.as_mut(), run);
         }
     }
@@ -149,8 +149,8 @@ impl Driver for SingleDriver {
     fn synced(&mut self, run: &mut dyn Runtime) {
         let records = self.disk.end_sync();
         self.step(Input::Synced { records }, run);
-        while let Some(ready) = self.disk.next_ready() {
-            ready.send(self.keys.as_mut(), run);
+        while let Some(reply) = self.disk.next_ready() {
+            reply.send(self.keys.as_mut(), run);
         }
     }
 

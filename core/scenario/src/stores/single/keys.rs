@@ -53,14 +53,14 @@ impl<K: Ord + Copy> Keys<K> {
         if outcome.is_success() && !self.confirmed.insert(key) {
             run.observe(Observed::Repeated { request });
         }
-        let kept = self.response(outcome);
+        let retry_response = self.response(outcome);
         // A failed compare-and-set may be retried with another expected value.
-        let until = outcome
+        let expires_at = outcome
             .is_success()
             .then(|| run.local_now() + self.settings.lasts);
-        for task in self.known.finish(key, kept, until) {
+        for task in self.known.finish(key, retry_response, expires_at) {
             run.note_seen(task, position);
-            run.reply(task, kept, 0);
+            run.reply(task, retry_response, 0);
         }
     }
 
@@ -73,7 +73,8 @@ impl<K: Ord + Copy> Keys<K> {
         }
     }
 
-    /// Checks the retry of a write that committed at the local time `at`, before recovery. Responds and returns false if its key is valid.
+    /// Checks the retry of a write that committed at local time `at`, before the last recovery. If its idempotency key is still valid, responds and
+    /// returns false.
     pub(crate) fn admits_recovered(
         &mut self,
         task: TaskId,

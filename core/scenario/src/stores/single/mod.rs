@@ -34,10 +34,11 @@ impl StoreMode for Single {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        let lost = self.durability == Durability::Memory;
-        let why = "writes are acknowledged before they reach the disk, so a crash can lose them";
+        let can_lose_writes = self.durability == Durability::Memory;
+        let reason = "writes are acknowledged before they reach the disk, so a crash can lose them";
         let fix = [("replication.durability", json!("fsync"))];
-        lost.then(|| Weakness::new(Promise::Kept, why, &fix))
+        can_lose_writes
+            .then(|| Weakness::new(Promise::Kept, reason, &fix))
             .into_iter()
             .collect()
     }

@@ -21,11 +21,11 @@ impl BrokerDriver {
 
     pub(super) fn dispatch(&mut self, event: &Request, run: &mut dyn Runtime) {
         let id = event.event_id();
-        for _ in self.subscribed(id.topic()) {
+        for _ in self.subscription_indices(id.topic()) {
             self.retain_event(event, run);
         }
         self.track_retention(id, run.local_now(), run);
-        for index in self.subscribed(id.topic()) {
+        for index in self.subscription_indices(id.topic()) {
             let input = Input::Published {
                 event: id.number(),
                 key: event.key,
@@ -34,17 +34,17 @@ impl BrokerDriver {
         }
     }
 
-    /// Retains an event for one subscription. It counts as load until it is finished.
+    /// Retains an event for one subscription. The event counts as load until the subscription has finished with it.
     pub(super) fn retain_event(&mut self, event: &Request, run: &mut dyn Runtime) {
         let id = event.event_id();
         run.sequences().accept(id.topic().0, event.request, id.0);
-        let kept = self.events.entry(id.number());
-        let fresh = RetainedEvent {
+        let entry = self.events.entry(id.number());
+        let new_event = RetainedEvent {
             request: *event,
             references: 0,
             since: run.now(),
         };
-        kept.or_insert(fresh).references += 1;
+        entry.or_insert(new_event).references += 1;
         self.backlog += 1;
         run.entered();
     }
@@ -65,19 +65,19 @@ impl BrokerDriver {
             self.subscriptions[index].step(input, &mut outputs);
         }
         for output in outputs {
-            self.perform(index, output, run);
+            self.execute_output(index, output, run);
         }
         self.log.begin_sync(run);
         self.report(run);
     }
 
-    fn perform(&mut self, index: usize, output: Output, run: &mut dyn Runtime) {
+    fn execute_output(&mut self, index: usize, output: Output, run: &mut dyn Runtime) {
         let to = self.settings.subscriptions[index].route;
         match output {
             Output::Deliver { event, delivery } => self.deliver(index, event, delivery, run),
             Output::Pause { event, pause } => {
-                let setting = self.register_timer(TimerPurpose::Redelivery(index, event));
-                run.wake_after(pause, driver_timer(setting));
+                let generation = self.register_timer(TimerPurpose::Redelivery(index, event));
+                run.wake_after(pause, driver_timer(generation));
             }
             Output::Commit(event) => self.log.forget(index, event, run),
             Output::Done(event) => self.release_event(event, EventChange::Acknowledged { to }, run),
@@ -88,36 +88,40 @@ impl BrokerDriver {
     }
 
     fn deliver(&mut self, index: usize, event: u32, delivery: u32, run: &mut dyn Runtime) {
-        let Some(event) = self.events.get(&event).map(|kept| kept.request) else {
+        let Some(event) = self
+            .events
+            .get(&event)
+            .map(|retained_event| retained_event.request)
+        else {
             return;
         };
         let to = self.settings.subscriptions[index].route;
         observe(&event, EventChange::Delivered { to }, run);
-        let delivered = Request {
+        let request = Request {
             attempt: delivery.min(u32::from(u16::MAX)) as u16,
             original: event.original && delivery == 1,
             ..event
         };
-        run.start(index as u16, &delivered);
-        let id = (event.event_id().number(), delivered.attempt);
+        run.start(index as u16, &request);
+        let id = (event.event_id().number(), request.attempt);
         if let Some(group) = self.groups.get_mut(&index)
             && let Some(interval) = group.delivered(id, self.subscriptions[index].lane(event.key))
         {
-            let setting = self.register_timer(TimerPurpose::PollDue(index, id));
-            run.set_timer(driver_timer(setting), interval, interval);
+            let generation = self.register_timer(TimerPurpose::PollDue(index, id));
+            run.set_timer(driver_timer(generation), interval, interval);
         }
     }
 
     /// Releases one subscription's reference to an event.
     pub(super) fn release_event(&mut self, event: u32, change: EventChange, run: &mut dyn Runtime) {
-        let Some(kept) = self.events.get_mut(&event) else {
+        let Some(retained_event) = self.events.get_mut(&event) else {
             return;
         };
-        observe(&kept.request, change, run);
-        run.left(kept.since);
+        observe(&retained_event.request, change, run);
+        run.left(retained_event.since);
         self.backlog -= 1;
-        kept.references -= 1;
-        if kept.references == 0 {
+        retained_event.references -= 1;
+        if retained_event.references == 0 {
             self.events.remove(&event);
         }
     }
@@ -126,30 +130,30 @@ impl BrokerDriver {
     pub(super) fn track_retention(
         &mut self,
         event: EventId,
-        since: Instant,
+        arrived_at: Instant,
         run: &mut dyn Runtime,
     ) {
         let (events, now) = (&self.events, run.local_now());
         let is_open = |event| events.contains_key(&event);
-        if let Some(left) = self.ages.add(event, (since, now), is_open) {
-            self.schedule_retention_check(event.topic(), left, run);
+        if let Some(delay) = self.ages.add(event, (arrived_at, now), is_open) {
+            self.schedule_retention_check(event.topic(), delay, run);
         }
     }
 
-    fn schedule_retention_check(&mut self, topic: RequestKind, left: Span, run: &mut dyn Runtime) {
-        let setting = self.register_timer(TimerPurpose::Retention(topic));
-        run.set_timer(driver_timer(setting), left, left);
+    fn schedule_retention_check(&mut self, topic: RequestKind, delay: Span, run: &mut dyn Runtime) {
+        let generation = self.register_timer(TimerPurpose::Retention(topic));
+        run.set_timer(driver_timer(generation), delay, delay);
     }
 
     /// Drops the events of a topic that are too old.
     pub(super) fn drop_expired(&mut self, topic: RequestKind, run: &mut dyn Runtime) {
-        let (old, next) = self.ages.take_expired(topic, run.local_now());
-        for index in self.subscribed(topic) {
-            let inputs: Vec<_> = old.iter().copied().map(Input::Expired).collect();
+        let (expired_events, next_check) = self.ages.take_expired(topic, run.local_now());
+        for index in self.subscription_indices(topic) {
+            let inputs: Vec<_> = expired_events.iter().copied().map(Input::Expired).collect();
             self.steps(index, inputs, run);
         }
-        if let Some(left) = next {
-            self.schedule_retention_check(topic, left, run);
+        if let Some(delay) = next_check {
+            self.schedule_retention_check(topic, delay, run);
         }
     }
 }
@@ -157,43 +161,52 @@ impl BrokerDriver {
 /// Consumer groups.
 impl BrokerDriver {
     /// Handles a heartbeat, a timeout or another input of a consumer group.
-    pub(super) fn step_group(&mut self, index: usize, sign: GroupInput, run: &mut dyn Runtime) {
+    pub(super) fn step_group(&mut self, index: usize, input: GroupInput, run: &mut dyn Runtime) {
         let Some(group) = self.groups.get_mut(&index) else {
             return;
         };
-        let follows = group.step(run.monotonic_now(), sign);
+        let outputs = group.step(run.monotonic_now(), input);
         let SubscriptionPlan { topic, route, .. } = self.settings.subscriptions[index];
-        if let Some(of) = follows.stalled {
+        if let Some(process) = outputs.stalled {
             let change = HealthChange::MissedPoll;
-            run.observe(Observed::Health { of, change });
+            run.observe(Observed::Health {
+                of: process,
+                change,
+            });
         }
-        for change in follows.changes.iter().copied() {
+        for change in outputs.changes.iter().copied() {
             run.observe(Observed::Group {
                 topic,
                 route,
                 change,
             });
         }
-        let inputs = follows.changes.iter();
+        let inputs = outputs.changes.iter();
         let mut inputs: Vec<_> = inputs.filter_map(|change| group.input(*change)).collect();
-        if let GroupInput::Heard { process, .. } = sign {
+        if let GroupInput::Heard { process, .. } = input {
             inputs.extend(group.heartbeat_inputs(process));
         }
-        for (wake, after) in follows.wakes {
-            let setting = self.register_timer(TimerPurpose::SessionTimeout(index, wake));
-            run.set_timer(driver_timer(setting), after, after);
+        for (wake, delay) in outputs.wakes {
+            let generation = self.register_timer(TimerPurpose::SessionTimeout(index, wake));
+            run.set_timer(driver_timer(generation), delay, delay);
         }
         self.steps(index, inputs, run);
     }
 
     /// Starts the consumer groups. Only assigned partitions may deliver.
-    pub(super) fn start_groups(&mut self, first: bool, run: &mut dyn Runtime) {
-        let places: Vec<_> = self.groups.keys().copied().collect();
-        for index in places {
+    pub(super) fn start_groups(&mut self, is_first_start: bool, run: &mut dyn Runtime) {
+        let indices: Vec<_> = self.groups.keys().copied().collect();
+        for index in indices {
             let partitions = self.settings.subscriptions[index].settings.parallel;
-            let closed = self.groups[&index].closed(partitions);
-            self.steps(index, closed, run);
-            self.step_group(index, GroupInput::Up { first }, run);
+            let close_inputs = self.groups[&index].closed(partitions);
+            self.steps(index, close_inputs, run);
+            self.step_group(
+                index,
+                GroupInput::Up {
+                    first: is_first_start,
+                },
+                run,
+            );
         }
     }
 
@@ -214,9 +227,9 @@ impl BrokerDriver {
         if matches!(&self.log, Log::Replicated(log) if !log.delivers()) {
             return;
         }
-        let places: Vec<_> = self.groups.keys().copied().collect();
+        let indices: Vec<_> = self.groups.keys().copied().collect();
         let process = request.key;
-        let sign = match request.payload() {
+        let input = match request.payload() {
             Payload::Heartbeat(restarts) => GroupInput::Heard { process, restarts },
             Payload::Leave => GroupInput::Left(process),
             _ => GroupInput::Heard {
@@ -224,17 +237,17 @@ impl BrokerDriver {
                 restarts: 0,
             },
         };
-        for index in places {
-            self.step_group(index, sign, run);
+        for index in indices {
+            self.step_group(index, input, run);
         }
-        self.follow_log(run);
+        self.drain_log_events(run);
     }
 }
 
 /// Transactional consume-and-produce.
 impl BrokerDriver {
-    /// Stores the events that a subscriber published with an acknowledgement, atomically: in one sync on a local disk, or in one entry of a
-    /// replicated log.
+    /// Atomically stores the events that a subscriber published together with an acknowledgement. They go into one fsync on a local disk, or one entry
+    /// of a replicated log.
     pub(super) fn store_transactional_events(
         &mut self,
         subscription: usize,

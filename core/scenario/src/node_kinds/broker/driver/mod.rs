@@ -19,7 +19,7 @@ use super::log::{self, Log, Published};
 use super::members::{DeliveryId, GroupInput, Members};
 use super::plan::{Settings, SubscriptionPlan};
 
-/// The subscriptions of a broker, and the events that some of them still need.
+/// A broker's subscriptions and the events that they still need.
 pub(super) struct BrokerDriver {
     settings: Settings,
     subscriptions: Vec<Subscription>,
@@ -43,7 +43,7 @@ pub(super) struct BrokerDriver {
     backlog: u64,
 }
 
-/// The driver's own timer number, after those of a replicated log.
+/// The number of the driver's own timer. Lower numbers belong to the replicated log.
 const DRIVER_TIMER: u32 = 3;
 
 /// The purpose of a timer. A `usize` is the index of a subscription.
@@ -116,11 +116,11 @@ impl BrokerDriver {
 
     /// Acknowledges a duplicate publish once the original is durable.
     fn acknowledge_duplicate(&mut self, task: TaskId, run: &mut dyn Runtime) {
-        let is_kept = match &mut self.log {
+        let is_durable = match &mut self.log {
             Log::Disk(log) => log.disk.wait((task, None)).is_some(),
             Log::Memory | Log::Replicated(_) => true,
         };
-        if is_kept {
+        if is_durable {
             run.reply(task, Outcome::Success, 0);
         }
     }
@@ -131,8 +131,8 @@ impl BrokerDriver {
             return;
         };
         log.disk.end_sync();
-        let ready: Vec<_> = std::iter::from_fn(|| log.disk.next_ready()).collect();
-        for (task, event) in ready {
+        let durable_publishes: Vec<_> = std::iter::from_fn(|| log.disk.next_ready()).collect();
+        for (task, event) in durable_publishes {
             run.reply(task, Outcome::Success, 0);
             if let Some(event) = event {
                 self.announce(&event, run);
@@ -146,20 +146,20 @@ impl BrokerDriver {
         }
     }
 
-    fn subscribed(&self, topic: RequestKind) -> Range<usize> {
+    fn subscription_indices(&self, topic: RequestKind) -> Range<usize> {
         self.topics.get(&topic).cloned().unwrap_or_default()
     }
 
     /// The subscription that delivers an event on a route.
     fn subscription_on(&self, route: u16, event: EventId) -> Option<usize> {
-        let mut places = self.subscribed(event.topic());
-        places.find(|index| self.settings.subscriptions[*index].route == route)
+        let mut indices = self.subscription_indices(event.topic());
+        indices.find(|index| self.settings.subscriptions[*index].route == route)
     }
 
     /// Registers the purpose of a timer and returns its generation.
-    fn register_timer(&mut self, alarm: TimerPurpose) -> u32 {
+    fn register_timer(&mut self, purpose: TimerPurpose) -> u32 {
         self.timers += 1;
-        self.timer_purposes.insert(self.timers, alarm);
+        self.timer_purposes.insert(self.timers, purpose);
         self.timers
     }
 
@@ -170,10 +170,10 @@ impl BrokerDriver {
 }
 
 /// The key of one of the driver's own timers.
-fn driver_timer(setting: u32) -> TimerKey {
+fn driver_timer(generation: u32) -> TimerKey {
     TimerKey {
         timer: DRIVER_TIMER,
-        setting,
+        setting: generation,
     }
 }
 
@@ -187,10 +187,10 @@ fn subscriptions(plans: &[SubscriptionPlan]) -> Vec<Subscription> {
     settings.map(Subscription::new).collect()
 }
 
-/// The groups of those subscriptions that have one.
+/// Creates the consumer groups, keyed by subscription index.
 fn groups(plans: &[SubscriptionPlan]) -> SortedMap<usize, Members> {
-    let indexed = plans.iter().enumerate();
-    let groups = indexed.filter_map(|(index, plan)| {
+    let indexed_plans = plans.iter().enumerate();
+    let groups = indexed_plans.filter_map(|(index, plan)| {
         let members = Members::new(plan.group?, plan.settings.parallel);
         Some((index, members))
     });
@@ -212,7 +212,7 @@ impl Driver for BrokerDriver {
             }
             Log::Replicated(log) => {
                 log.replica.recover(incarnation, run);
-                self.follow_log(run);
+                self.drain_log_events(run);
             }
         }
     }
@@ -224,7 +224,7 @@ impl Driver for BrokerDriver {
         }
         if let Log::Replicated(log) = &mut self.log {
             log.replica.act(task, request, run);
-            return self.follow_log(run);
+            return self.drain_log_events(run);
         }
         self.handle_publish(task, request, run);
     }
@@ -235,7 +235,7 @@ impl Driver for BrokerDriver {
         program: u16,
         event: &Request,
         outcome: Outcome,
-        enclosed: u32,
+        output_topics: u32,
         run: &mut dyn Runtime,
     ) {
         let index = program as usize;
@@ -251,7 +251,7 @@ impl Driver for BrokerDriver {
         }
         // Discard the output events of a delivery that the broker has abandoned.
         if end == End::Acknowledged && self.subscriptions[index].awaits(number, delivery) {
-            self.store_transactional_events(index, event, enclosed, run);
+            self.store_transactional_events(index, event, output_topics, run);
         }
         let input = Input::Ended {
             event: number,
@@ -259,13 +259,13 @@ impl Driver for BrokerDriver {
             end,
         };
         self.step(index, input, run);
-        self.follow_log(run);
+        self.drain_log_events(run);
     }
 
     fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
         if let Log::Replicated(log) = &mut self.log {
             log.replica.receive(from, packet, payload, run);
-            self.follow_log(run);
+            self.drain_log_events(run);
         }
     }
 
@@ -274,7 +274,7 @@ impl Driver for BrokerDriver {
             if let Log::Replicated(log) = &mut self.log {
                 log.replica.timer(key, run);
             }
-            return self.follow_log(run);
+            return self.drain_log_events(run);
         }
         match self.timer_purposes.remove(&key.setting) {
             Some(TimerPurpose::Redelivery(index, event)) => {
@@ -297,7 +297,7 @@ impl Driver for BrokerDriver {
             Log::Disk(_) => self.end_sync(run),
             Log::Replicated(log) => {
                 log.replica.synced(run);
-                self.follow_log(run);
+                self.drain_log_events(run);
             }
         }
     }
@@ -322,7 +322,7 @@ impl Driver for BrokerDriver {
     }
 
     fn stored_events(&self) -> Vec<(u16, u32)> {
-        let open: Vec<_> = match &self.log {
+        let unfinished_events: Vec<_> = match &self.log {
             Log::Memory => {
                 let subscriptions = self.subscriptions.iter().enumerate();
                 subscriptions
@@ -335,7 +335,8 @@ impl Driver for BrokerDriver {
             Log::Replicated(log) => self.open(&log.records()).into_keys().collect(),
         };
         let plans = &self.settings.subscriptions;
-        open.into_iter()
+        unfinished_events
+            .into_iter()
             .map(|(event, index)| (plans[index].route, event))
             .collect()
     }
@@ -386,8 +387,9 @@ impl Driver for BrokerDriver {
 
     fn under_way(&self) -> Vec<Instant> {
         let events = self.events.values();
-        let needs = events.map(|kept| std::iter::repeat_n(kept.since, kept.references as usize));
-        needs.flatten().collect()
+        let arrival_times =
+            events.map(|event| std::iter::repeat_n(event.since, event.references as usize));
+        arrival_times.flatten().collect()
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {

@@ -13,32 +13,32 @@ use crate::node_kinds::broker::members::Members;
 use crate::node_kinds::broker::replicated::LogEvent;
 
 impl BrokerDriver {
-    /// Resumes from a log: delivers every event whose consumption is not committed, possibly again.
+    /// Resumes from a log by delivering every event whose consumption is not committed. Some events may be delivered a second time.
     pub(super) fn resume_from_log(
         &mut self,
         records: &[Record],
-        first: bool,
+        is_first_start: bool,
         run: &mut dyn Runtime,
     ) {
-        self.start_groups(first, run);
+        self.start_groups(is_first_start, run);
         if self.settings.idempotent {
             self.known = records.iter().filter_map(Record::call).collect();
         }
-        let open = self.open(records);
-        for (event, _) in open.values() {
+        let unfinished_events = self.open(records);
+        for (event, _) in unfinished_events.values() {
             self.retain_event(event, run);
         }
-        let mut last = None;
-        for ((event, index), (request, since)) in open {
+        let mut previous_event = None;
+        for ((event, index), (request, arrived_at)) in unfinished_events {
             let id = request.event_id();
-            if self.ages.is_expired(id, since, run.local_now()) {
+            if self.ages.is_expired(id, arrived_at, run.local_now()) {
                 self.log.forget(index, event, run);
                 let to = self.settings.subscriptions[index].route;
                 self.release_event(event, EventChange::Expired { to }, run);
                 continue;
             }
-            if last.replace(event) != Some(event) {
-                self.track_retention(id, since, run);
+            if previous_event.replace(event) != Some(event) {
+                self.track_retention(id, arrived_at, run);
             }
             let key = request.key;
             self.step(index, Input::Published { event, key }, run);
@@ -49,24 +49,24 @@ impl BrokerDriver {
 
     /// The unfinished events of a log by subscription, each with its arrival time.
     pub(super) fn open(&self, records: &[Record]) -> SortedMap<(u32, usize), (Request, Instant)> {
-        let mut open = SortedMap::new();
+        let mut unfinished_events = SortedMap::new();
         for record in records {
             for event in record.published() {
                 let id = event.event_id();
-                let since = record.since().unwrap_or_default();
-                for index in self.subscribed(id.topic()) {
-                    open.insert((id.number(), index), (event, since));
+                let arrived_at = record.since().unwrap_or_default();
+                for index in self.subscription_indices(id.topic()) {
+                    unfinished_events.insert((id.number(), index), (event, arrived_at));
                 }
             }
             if let Some((index, event)) = record.committed() {
-                open.remove(&(event, index));
+                unfinished_events.remove(&(event, index));
             }
         }
-        open
+        unfinished_events
     }
 
     /// Handles the changes of the replicated log until there are no more.
-    pub(super) fn follow_log(&mut self, run: &mut dyn Runtime) {
+    pub(super) fn drain_log_events(&mut self, run: &mut dyn Runtime) {
         while let Log::Replicated(log) = &mut self.log {
             let log_events = log.log_events();
             if log_events.is_empty() {
@@ -78,8 +78,8 @@ impl BrokerDriver {
         }
     }
 
-    fn handle_log_event(&mut self, log_events: LogEvent, run: &mut dyn Runtime) {
-        match log_events {
+    fn handle_log_event(&mut self, log_event: LogEvent, run: &mut dyn Runtime) {
+        match log_event {
             LogEvent::Deposed => self.clear(run),
             LogEvent::Elected { last, open } => {
                 let change = EventChange::Led;
@@ -114,16 +114,16 @@ impl BrokerDriver {
             let committed = records.iter().filter_map(Record::committed);
             committed.collect::<SortedSet<_>>()
         });
-        let is_gone = |index, event| {
+        let is_lost = |index, event| {
             let committed = committed.as_ref();
             committed.is_none_or(|committed| committed.contains(&(index, event)))
         };
         let plans = self.settings.subscriptions.iter();
         for (index, (plan, subscription)) in plans.zip(&self.subscriptions).enumerate() {
-            let gone = subscription.open().filter(|event| is_gone(index, *event));
-            for kept in gone.filter_map(|event| self.events.get(&event)) {
+            let lost_events = subscription.open().filter(|event| is_lost(index, *event));
+            for retained_event in lost_events.filter_map(|event| self.events.get(&event)) {
                 let to = plan.route;
-                observe(&kept.request, EventChange::Dropped { to }, run);
+                observe(&retained_event.request, EventChange::Dropped { to }, run);
             }
         }
     }
@@ -131,8 +131,8 @@ impl BrokerDriver {
     /// Drops all volatile delivery state.
     pub(super) fn clear(&mut self, run: &mut dyn Runtime) {
         self.subscriptions = subscriptions(&self.settings.subscriptions);
-        for since in self.under_way() {
-            run.left(since);
+        for arrived_at in self.under_way() {
+            run.left(arrived_at);
         }
         self.events.clear();
         self.timer_purposes.clear();

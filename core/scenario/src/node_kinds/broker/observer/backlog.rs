@@ -72,16 +72,17 @@ pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> Pending 
     if has_work(route.to) || has_work(route.from) && is_in_transit {
         return Pending::Safe;
     }
-    let stores = |process| unfinished.stores_event(process, history.to, history.event.number());
+    let stores_event =
+        |process| unfinished.stores_event(process, history.to, history.event.number());
     // If the leader is down, any running replica may succeed it.
     let replicas = broker.first..broker.first + broker.members();
     let mut successors = replicas
         .filter(|process| unfinished.is_unready(leader) && !unfinished.is_unready(*process));
-    if successors.any(|process| stores(process) != stores(leader)) {
+    if successors.any(|process| stores_event(process) != stores_event(leader)) {
         Pending::AtRisk
-    } else if stores(leader) && (is_durable || is_recent(history.published)) {
+    } else if stores_event(leader) && (is_durable || is_recent(history.published)) {
         Pending::Safe
-    } else if stores(leader) || has_work(route.from) || is_in_transit {
+    } else if stores_event(leader) || has_work(route.from) || is_in_transit {
         Pending::AtRisk
     } else {
         Pending::Lost
@@ -91,7 +92,7 @@ pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> Pending 
 /// Describes the events that [`at_risk`] counts.
 pub(super) const AT_RISK: &str = "events that may not be durable";
 
-/// The number of pending deliveries that prevent a pass.
+/// The number of pending deliveries that are not safe, and so keep an objective from passing.
 pub(super) fn at_risk(facts: &Facts<'_>) -> usize {
     let histories = facts.get::<DeliveryHistories>();
     let pending = histories

@@ -10,27 +10,28 @@ use super::longest_backlog;
 use crate::cause::{Cause, Mechanism, Part};
 
 /// Events are a burst if they are published this many times as fast as their requests arrived.
-const BURST: u64 = 3;
+const BURST_FACTOR: u64 = 3;
 
-/// The events that wait at the peak of the backlog, each on the route to its subscriber.
+/// The events that are waiting when the backlog peaks, each attributed to the route to its subscriber.
 pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
     let histories = &facts.get::<DeliveryHistories>().0;
-    let (_, last) = longest_backlog(histories);
+    let (_, peak_index) = longest_backlog(histories);
     let waiting: Vec<_> = histories
         .iter()
-        .take(last + 1)
+        .take(peak_index + 1)
         .filter(|history| {
             history
                 .finished_at()
-                .is_none_or(|at| at > histories[last].published)
+                .is_none_or(|at| at > histories[peak_index].published)
         })
         .collect();
-    let extent = |time: &dyn Fn(&DeliveryHistory) -> Instant| {
+    let time_span = |time: &dyn Fn(&DeliveryHistory) -> Instant| {
         let times = waiting.iter().map(|history| time(history));
         times.clone().max().unwrap_or_default() - times.min().unwrap_or_default()
     };
-    let requested = extent(&|history| facts.recording.operations[history.request as usize].arrived);
-    let mechanism = if requested > extent(&|history| history.published) * BURST {
+    let arrival_span =
+        time_span(&|history| facts.recording.operations[history.request as usize].arrived);
+    let mechanism = if arrival_span > time_span(&|history| history.published) * BURST_FACTOR {
         Mechanism::Burst
     } else {
         Mechanism::Unknown
@@ -46,7 +47,7 @@ pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The reason why a broker finished with an event that was never handled.
-fn loss(history: &DeliveryHistory) -> Cause {
+fn loss_cause(history: &DeliveryHistory) -> Cause {
     let mechanism = match history.end {
         Some((EventChange::Expired { .. }, _)) => Mechanism::Expired,
         Some((EventChange::Dead { .. }, _)) => Mechanism::DeadLetter,
@@ -61,7 +62,7 @@ pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
         let Fate::Lost(at) = history.fate() else {
             return None;
         };
-        Some(loss(history).hits(history.request, at))
+        Some(loss_cause(history).hits(history.request, at))
     };
     facts
         .get::<DeliveryHistories>()
@@ -92,22 +93,22 @@ pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
         .collect()
 }
 
-/// By request: an event that was never handled, or else one that was overtaken by a later event.
+/// The delivery problem of each affected request: an event that was never handled or, failing that, an event that was handled out of order.
 pub(crate) fn misdeliveries(facts: &Facts<'_>) -> SortedMap<u32, Cause> {
-    let (mut causes, mut latest) = (SortedMap::new(), SortedMap::new());
+    let (mut causes, mut last_handled) = (SortedMap::new(), SortedMap::new());
     for history in &facts.get::<DeliveryHistories>().0 {
-        if let Some(handled) = history.handled[0] {
-            let earlier = latest
+        if let Some(handled_at) = history.handled[0] {
+            let previous_at = last_handled
                 .entry((history.request, history.to))
-                .or_insert(handled);
-            if handled < *earlier {
+                .or_insert(handled_at);
+            if handled_at < *previous_at {
                 causes
                     .entry(history.request)
                     .or_insert(Mechanism::Reordered.on(history.to));
             }
-            *earlier = handled.max(*earlier);
+            *previous_at = handled_at.max(*previous_at);
         } else if history.end.is_some() {
-            causes.insert(history.request, loss(history));
+            causes.insert(history.request, loss_cause(history));
         }
     }
     causes

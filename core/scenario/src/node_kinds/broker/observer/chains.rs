@@ -1,4 +1,4 @@
-//! Event chains: the total duration of the events that a request causes, and whether it causes too many.
+//! Event chain metrics: the time to process all events that a request causes, and the number of duplicate publishes.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
@@ -64,7 +64,7 @@ fn has_several_deliveries(plan: &Plan) -> bool {
     subscriptions.sum::<usize>() > 1
 }
 
-/// Time from the first event of each request of the measured window until all of its events were handled.
+/// For each request in the measurement window, the time from its first event until all of its events were handled.
 fn chains(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
     let finished_at = |history: &DeliveryHistory| match history.fate() {
@@ -72,27 +72,28 @@ fn chains(facts: &Facts<'_>) -> Vec<Span> {
         Fate::Pending => Some(end),
         Fate::DeadLettered | Fate::Lost(_) => None,
     };
-    // By request: when its first event was published and its last event finished; `None` if an event fails.
+    // Maps a request to the times when its first event was published and its last event finished. The end time is `None` if an event failed.
     let mut chains: SortedMap<u32, (Instant, Option<Instant>)> = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {
-        let (_, last) = chains
+        let (_, chain_end) = chains
             .entry(history.request)
             .or_insert((history.published, Some(history.published)));
-        *last = last
+        *chain_end = chain_end
             .zip(finished_at(history))
-            .map(|(last, finished)| last.max(finished));
+            .map(|(chain_end, finished_at)| chain_end.max(finished_at));
     }
-    let measured = chains.values();
-    let measured = measured.filter(|(first, _)| (from..to).contains(first));
-    let spans = measured.filter_map(|(first, last)| Some((*last)? - *first));
-    spans.collect()
+    let time_ranges = chains.values();
+    let measured_ranges = time_ranges.filter(|(start, _)| (from..to).contains(start));
+    let durations = measured_ranges.filter_map(|(start, end)| Some((*end)? - *start));
+    durations.collect()
 }
 
-/// Counts the requests with more events in a topic than their handlers publish. Derived topics have their own verdict.
+/// Counts the requests that have more events in a topic than their handlers should publish. Topics that event handlers publish to are left to the
+/// exactly-once check.
 fn published_twice(facts: &Facts<'_>) -> Option<f64> {
     let (plan, histories) = (facts.plan, facts.get::<DeliveryHistories>());
     let ((from, to), operations) = (facts.window(), &facts.recording.operations);
-    let (derived, uncounted) = (transforms(plan), uncounted_topics(plan));
+    let (all_transforms, excluded_topics) = (transforms(plan), uncounted_topics(plan));
     let brokers = plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
     let mut topics: Vec<_> = subscriptions
@@ -100,23 +101,27 @@ fn published_twice(facts: &Facts<'_>) -> Option<f64> {
         .collect();
     topics.dedup();
     topics.retain(|topic| {
-        !uncounted.contains(topic) && derived.iter().all(|transform| transform.to != *topic)
+        !excluded_topics.contains(topic)
+            && all_transforms
+                .iter()
+                .all(|transform| transform.to != *topic)
     });
-    let mut repeated: Vec<u32> = Vec::new();
+    let mut duplicated_requests: Vec<u32> = Vec::new();
     for topic in topics {
         for (request, events) in published(&histories, topic) {
             if events > 1
                 && (from..to).contains(&operations[request as usize].arrived)
-                && events > due_events(facts, request, topic)
+                && events > expected_events(facts, request, topic)
             {
-                repeated.push(request);
+                duplicated_requests.push(request);
             }
         }
     }
-    sort::ascending(&mut repeated);
-    repeated.dedup();
+    sort::ascending(&mut duplicated_requests);
+    duplicated_requests.dedup();
     // A result of zero would wrongly claim that the uncounted topics have no duplicates.
-    (!repeated.is_empty() || uncounted.is_empty()).then_some(repeated.len() as f64)
+    (!duplicated_requests.is_empty() || excluded_topics.is_empty())
+        .then_some(duplicated_requests.len() as f64)
 }
 
 /// The topics of outboxes and endpoints, in which a request may rightly have any number of events.
@@ -131,11 +136,11 @@ fn uncounted_topics(plan: &Plan) -> Vec<RequestKind> {
 
 /// The topic of each publish instruction in a program.
 fn topics_of(program: &Program) -> impl Iterator<Item = RequestKind> {
-    let published = program.used_ops().filter_map(|(op, usage)| match op {
+    let topics = program.used_ops().filter_map(|(op, usage)| match op {
         Op::Publish { topic, .. } => Some(std::iter::repeat_n(*topic, usage.max as usize)),
         _ => None,
     });
-    published.flatten()
+    topics.flatten()
 }
 
 /// Every node's handler for a client request.
@@ -154,11 +159,11 @@ pub(in crate::node_kinds) fn handlers<'a>(
 }
 
 /// The number of events that all handlers together should publish to a topic for a request.
-pub(in crate::node_kinds) fn due_events(
+pub(in crate::node_kinds) fn expected_events(
     facts: &Facts<'_>,
     request: u32,
     topic: RequestKind,
 ) -> usize {
     let topics = handlers(facts, request).flat_map(topics_of);
-    topics.filter(|published| *published == topic).count()
+    topics.filter(|candidate| *candidate == topic).count()
 }

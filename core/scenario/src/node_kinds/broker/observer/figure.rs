@@ -16,7 +16,7 @@ use crate::node_kinds::log_history::{
 
 /// The delivery histories and observations of one subscription.
 #[derive(Clone, Default)]
-struct Records<'a> {
+struct SubscriptionRecords<'a> {
     histories: Vec<&'a DeliveryHistory>,
     /// The event number and time of every delivery.
     deliveries: Vec<(u32, Instant)>,
@@ -29,13 +29,13 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
         return;
     };
     let (plans, histories) = (&settings.subscriptions, facts.get::<DeliveryHistories>());
-    let place = |topic, route| {
+    let subscription_index = |topic, route| {
         let mut subscriptions = plans.iter();
         subscriptions.position(|plan| (plan.topic, plan.route) == (topic, route))
     };
-    let mut records = vec![Records::default(); plans.len()];
+    let mut records = vec![SubscriptionRecords::default(); plans.len()];
     for history in &histories.0 {
-        if let Some(index) = place(history.event.topic(), history.to) {
+        if let Some(index) = subscription_index(history.event.topic(), history.to) {
             records[index].histories.push(history);
         }
     }
@@ -49,7 +49,7 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                 event,
                 change: EventChange::Delivered { to },
             } => {
-                if let Some(index) = place(event.topic(), to) {
+                if let Some(index) = subscription_index(event.topic(), to) {
                     records[index].deliveries.push((event.number(), at));
                 }
             }
@@ -62,7 +62,7 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                 route,
                 change,
             } => {
-                if let Some(index) = place(topic, route) {
+                if let Some(index) = subscription_index(topic, route) {
                     records[index].group.push((at, change));
                 }
             }
@@ -76,26 +76,30 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
 
 /// The changes to the series of a partition.
 #[derive(Clone, Default)]
-struct Changes {
+struct PartitionDeltas {
     lag: Vec<(Instant, i64)>,
     in_flight: Vec<(Instant, i64)>,
     redelivered: Vec<(Instant, i64)>,
     consumed: Vec<(Instant, i64)>,
-    /// True once an event never finishes: the committed offset stays there.
+    /// True after an event that never finishes, because the committed offset cannot advance past that event.
     is_stuck: bool,
 }
 
-impl Changes {
+impl PartitionDeltas {
     /// Appends an event with its deliveries to a partition.
     fn append(
         &mut self,
-        to: &mut PartitionHistory,
+        partition: &mut PartitionHistory,
         event: &DeliveryHistory,
         deliveries: &[(u32, Instant)],
     ) {
-        let (offset, end) = (to.published.len() as u32, event.end.map(|(_, at)| at));
-        to.published.push(event.published);
-        to.deliveries
+        let (offset, end) = (
+            partition.published.len() as u32,
+            event.end.map(|(_, at)| at),
+        );
+        partition.published.push(event.published);
+        partition
+            .deliveries
             .extend(deliveries.iter().map(|(_, at)| (offset, *at)));
         let delivery = |index: usize| deliveries.get(index).map(|(_, at)| *at);
         for (changes, from) in [
@@ -112,7 +116,7 @@ impl Changes {
             self.consumed.push((at, 1));
         }
         match end {
-            Some(end) if !self.is_stuck => to.offset.set(end, offset + 1),
+            Some(end) if !self.is_stuck => partition.offset.set(end, offset + 1),
             _ => self.is_stuck = true,
         }
     }
@@ -121,28 +125,33 @@ impl Changes {
 fn subscription(
     facts: &Facts<'_>,
     plan: &SubscriptionPlan,
-    mut records: Records<'_>,
+    mut records: SubscriptionRecords<'_>,
 ) -> SubscriptionHistory {
     let is_ordered = plan.settings.order == Order::ByKey;
-    let count = if is_ordered {
+    let partition_count = if is_ordered {
         plan.settings.parallel
     } else {
         1
     } as usize;
-    let mut partitions = vec![PartitionHistory::default(); count];
-    let mut changes = vec![Changes::default(); count];
-    let [mut lost, mut dead, mut repeated, mut rebalances] = [const { Vec::new() }; 4];
+    let mut partitions = vec![PartitionHistory::default(); partition_count];
+    let mut changes = vec![PartitionDeltas::default(); partition_count];
+    let [
+        mut losses,
+        mut dead_letters,
+        mut redeliveries,
+        mut rebalances,
+    ] = [const { Vec::new() }; 4];
     sort::ascending(&mut records.deliveries);
     for event in records.histories {
         let (deliveries, number) = (&records.deliveries, event.event.number());
         let [from, to] = [number, number + 1]
-            .map(|next| deliveries.partition_point(|&(delivered, _)| delivered < next));
-        let index = event.key as usize % count;
+            .map(|bound| deliveries.partition_point(|&(event_number, _)| event_number < bound));
+        let index = event.key as usize % partition_count;
         changes[index].append(&mut partitions[index], event, &deliveries[from..to]);
-        repeated.extend(deliveries[from..to].iter().skip(1).map(|(_, at)| (*at, 1)));
+        redeliveries.extend(deliveries[from..to].iter().skip(1).map(|(_, at)| (*at, 1)));
         match (event.fate(), event.end) {
-            (Fate::Lost(at), _) => lost.push((at, 1)),
-            (_, Some((EventChange::Dead { .. }, at))) => dead.push((at, 1)),
+            (Fate::Lost(at), _) => losses.push((at, 1)),
+            (_, Some((EventChange::Dead { .. }, at))) => dead_letters.push((at, 1)),
             _ => {}
         }
     }
@@ -164,9 +173,9 @@ fn subscription(
         }
     }
     let counters = [
-        ("lost event", Tone::Bad, lost),
-        ("dead letter", Tone::Bad, dead),
-        ("redelivery", Tone::Busy, repeated),
+        ("lost event", Tone::Bad, losses),
+        ("dead letter", Tone::Bad, dead_letters),
+        ("redelivery", Tone::Busy, redeliveries),
         ("rebalance", Tone::Plain, rebalances),
     ];
     let shape = &facts.plan.shape;

@@ -105,27 +105,27 @@ pub(super) fn has_groups(plan: &Plan) -> bool {
 /// Identifies a partition: its topic, the route to the subscriber, and its number.
 type PartitionId = (RequestKind, u16, u16);
 
-/// A partition's display name: `orders 3`, from 1.
+/// A partition's display name, such as `orders 3`. Displayed numbers start at 1.
 fn name(plan: &Plan, (topic, _, partition): PartitionId) -> String {
     format!("{} {}", plan.shape.topic_name(topic), partition + 1)
 }
 
 /// The deliveries in each partition of a consumer group.
 fn by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
-    let parallel = groups(facts.plan).map(|subscription| {
+    let partition_counts = groups(facts.plan).map(|subscription| {
         (
             (subscription.topic, subscription.route),
             subscription.settings.parallel,
         )
     });
-    let parallel: SortedMap<_, _> = parallel.collect();
+    let partition_counts: SortedMap<_, _> = partition_counts.collect();
     let mut partitions: SortedMap<_, Vec<DeliveryHistory>> = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {
-        if let Some(parallel) = parallel.get(&(history.event.topic(), history.to)) {
+        if let Some(partition_count) = partition_counts.get(&(history.event.topic(), history.to)) {
             let partition_id = (
                 history.event.topic(),
                 history.to,
-                (history.key % parallel) as u16,
+                (history.key % partition_count) as u16,
             );
             partitions.entry(partition_id).or_default().push(*history);
         }
@@ -142,21 +142,21 @@ struct Owners {
 
 #[derive(Default)]
 struct Partition {
-    state: State,
+    state: Ownership,
     since: Instant,
     spans: Vec<OwnershipPeriod>,
 }
 
 /// The ownership state of a partition.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
-struct State {
+struct Ownership {
     owner: Option<u32>,
     is_down: bool,
 }
 
-impl State {
+impl Ownership {
     /// The owner, if it is up.
-    fn serves(self) -> Option<u32> {
+    fn running_owner(self) -> Option<u32> {
         self.owner.filter(|_| !self.is_down)
     }
 }
@@ -164,34 +164,35 @@ impl State {
 struct OwnershipPeriod {
     from: Instant,
     to: Instant,
-    state: State,
+    state: Ownership,
 }
 
 impl Partition {
     /// The longest continuous time without a running owner.
     fn longest_gap(&self) -> Span {
-        let (mut since, mut longest) = (None, Span::ZERO);
+        let (mut gap_start, mut longest) = (None, Span::ZERO);
         for span in &self.spans {
-            if span.state.serves().is_some() {
-                since = None;
+            if span.state.running_owner().is_some() {
+                gap_start = None;
             } else {
-                let from = *since.get_or_insert(span.from);
+                let from = *gap_start.get_or_insert(span.from);
                 longest = longest.max(span.to - from);
             }
         }
         longest
     }
 
-    /// The broker has revoked the partition. If its owner restarted less than a session ago, the new process never consumed it.
+    /// Records that the broker revoked the partition. An owner that restarted within the last session timeout never resumed consuming, so the outage
+    /// continues.
     fn revoke(&mut self, at: Instant, session: Span) {
         let (owner, is_recent) = (self.state.owner, at - self.since < session);
         let was_down = |last: &mut OwnershipPeriod| last.state.is_down && last.state.owner == owner;
-        if is_recent && let Some(last) = self.spans.pop_if(was_down) {
-            (self.since, self.state) = (last.from, last.state);
+        if is_recent && let Some(outage) = self.spans.pop_if(was_down) {
+            (self.since, self.state) = (outage.from, outage.state);
         }
     }
 
-    fn change(&mut self, at: Instant, state: State) {
+    fn change(&mut self, at: Instant, state: Ownership) {
         if state != self.state && self.since < at {
             self.spans.push(OwnershipPeriod {
                 from: self.since,
@@ -207,9 +208,9 @@ impl Partition {
 impl Derived for Owners {
     fn of(facts: &Facts<'_>) -> Self {
         let mut owners = Self::default();
-        let mut down = SortedMap::new();
+        let mut is_process_down = SortedMap::new();
         for observation in &facts.recording.observations {
-            owners.observe(facts.plan, observation, &mut down);
+            owners.observe(facts.plan, observation, &mut is_process_down);
         }
         let end = facts.recording.end;
         for partition in owners.partitions.values_mut() {
@@ -225,16 +226,21 @@ impl Derived for Owners {
 }
 
 impl Owners {
-    fn observe(&mut self, plan: &Plan, observation: &Observation, down: &mut SortedMap<u32, bool>) {
+    fn observe(
+        &mut self,
+        plan: &Plan,
+        observation: &Observation,
+        is_process_down: &mut SortedMap<u32, bool>,
+    ) {
         match observation.what {
             // A process's report about itself is its actual state.
             Observed::Thinks { of, opinion } if of == observation.process => {
                 let is_down = opinion == Opinion::Failed;
-                down.insert(of, is_down);
-                let owned = self.partitions.values_mut();
-                for partition in owned.filter(|partition| partition.state.owner == Some(of)) {
+                is_process_down.insert(of, is_down);
+                let partitions = self.partitions.values_mut();
+                for partition in partitions.filter(|partition| partition.state.owner == Some(of)) {
                     let owner = Some(of);
-                    partition.change(observation.at, State { owner, is_down });
+                    partition.change(observation.at, Ownership { owner, is_down });
                 }
             }
             Observed::Group {
@@ -242,7 +248,7 @@ impl Owners {
                 route,
                 change,
             } => {
-                let (partition, by) = match change {
+                let (partition, member) = match change {
                     GroupChange::Rebalances => return self.rebalances += 1,
                     GroupChange::Owned { partition, by } => (partition, Some(by)),
                     GroupChange::GivenUp { partition } | GroupChange::Orphaned { partition } => {
@@ -250,9 +256,10 @@ impl Owners {
                     }
                 };
                 let node = plan.shape.routes[route as usize].to;
-                let first = plan.shape.topology.nodes[node as usize].first;
-                let owner = by.map(|by| first + u32::from(by));
-                let is_down = owner.is_some_and(|process| down.get(&process) == Some(&true));
+                let first_process = plan.shape.topology.nodes[node as usize].first;
+                let owner = member.map(|member| first_process + u32::from(member));
+                let is_down =
+                    owner.is_some_and(|process| is_process_down.get(&process) == Some(&true));
                 let ownership = self
                     .partitions
                     .entry((topic, route, partition))
@@ -267,18 +274,18 @@ impl Owners {
                 {
                     ownership.revoke(observation.at, group.session);
                 }
-                ownership.change(observation.at, State { owner, is_down });
+                ownership.change(observation.at, Ownership { owner, is_down });
             }
             _ => {}
         }
     }
 }
 
-/// State timelines of the partitions of each group: their owners.
+/// Builds one timeline per consumer group, which shows the owner of each partition.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let owners = facts.get::<Owners>();
     let plan = facts.plan;
-    let of = |group: &SubscriptionPlan| {
+    let group_timeline = |group: &SubscriptionPlan| {
         let node = plan.shape.routes[group.route as usize].to;
         let node = &plan.shape.topology.nodes[node as usize];
         let partitions = 0..group.settings.parallel.min(MAX_DRAWN_PARTITIONS) as u16;
@@ -309,12 +316,12 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             rows: partitions.map(row).collect(),
         }
     };
-    groups(plan).map(of).collect()
+    groups(plan).map(group_timeline).collect()
 }
 
 fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
     let name = |process: u32| plan.process_label(process).to_owned();
-    let (says, tone) = match (span.state.owner, span.state.is_down) {
+    let (label, tone) = match (span.state.owner, span.state.is_down) {
         (None, _) => ("unassigned".to_owned(), Tone::Bad),
         (Some(owner), true) => (format!("{} (down)", name(owner)), Tone::Bad),
         (Some(owner), false) => (name(owner), Tone::Good),
@@ -322,7 +329,7 @@ fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
     StateTimelineSpan {
         from: span.from.as_secs(),
         to: span.to.as_secs(),
-        says,
+        says: label,
         tone,
     }
 }
@@ -337,13 +344,13 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
     else {
         return None;
     };
-    let of = |partition: u16| name(facts.plan, (topic, route, partition));
+    let partition_name = |partition: u16| name(facts.plan, (topic, route, partition));
     match change {
         GroupChange::Rebalances => Some(("starts a consumer group rebalance".to_owned(), true)),
         GroupChange::Orphaned { partition } => Some((
             format!(
                 "revokes partition {} because its consumer's session timed out",
-                of(partition)
+                partition_name(partition)
             ),
             true,
         )),

@@ -1,7 +1,6 @@
 //! Delivery guarantees: no loss, no duplicates, and ordering per key.
 //!
-//! Exactly-once is the first two together. The checks use the events that subscribers finished processing, never the broker's own
-//! bookkeeping.
+//! Exactly-once means no loss and no duplicates. The checks use the events that subscribers finished processing, never the broker's own bookkeeping.
 
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
@@ -26,7 +25,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "no-event-twice",
         name: "At-most-once processing",
         applies: |plan| plan.wants("no-event-twice"),
-        check: check_repetitions,
+        check: check_duplicates,
     },
     VerdictDefinition {
         id: "events-in-order",
@@ -46,93 +45,103 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
             .filter(|history| history.fate() == fate)
             .count()
     };
-    let dead = histories
+    let dead_letters = histories
         .0
         .iter()
         .filter(|history| history.is_dead_letter())
         .count();
-    // A dead letter may have been handled too late; it counts once.
-    let handled = count(Fate::Handled) + count(Fate::DeadLettered) - dead;
-    let wait = count(Fate::Pending);
-    let lost = histories
+    // An event that was both dead-lettered and handled late counts only as a dead letter.
+    let handled_count = count(Fate::Handled) + count(Fate::DeadLettered) - dead_letters;
+    let pending_count = count(Fate::Pending);
+    let losses = histories
         .0
         .iter()
         .filter_map(|history| match history.fate() {
             Fate::Lost(at) => Some((history, at)),
             Fate::Handled | Fate::DeadLettered | Fate::Pending => None,
         });
-    let lost: Vec<_> = lost.collect();
-    let says = format!(
-        "Expected event deliveries: {} (processed: {handled}; dead-lettered: {dead}; pending: {wait}; lost: {}).",
+    let losses: Vec<_> = losses.collect();
+    let summary = format!(
+        "Expected event deliveries: {} (processed: {handled_count}; dead-lettered: {dead_letters}; pending: {pending_count}; lost: {}).",
         histories.0.len(),
-        lost.len()
+        losses.len()
     );
-    let requests = lost
+    let requests = losses
         .iter()
         .take(20)
         .map(|(history, _)| history.request)
         .collect();
-    let evidence = lost.first().map(|(history, at)| {
+    let evidence = losses.first().map(|(history, at)| {
         let shape = &facts.plan.shape;
-        let says = format!(
+        let description = format!(
             "Event {}, published at {:.3} s, was never processed by {}. The broker no longer had the event at {:.3} s.",
             name(shape, history),
             history.published.as_secs(),
             subscriber(shape, history),
             at.as_secs()
         );
-        evidence(shape, history, *at, requests, says)
+        evidence(shape, history, *at, requests, description)
     });
-    Judgement::checked(handled + dead, "completed event deliveries", says, evidence)
-        .unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
+    Judgement::checked(
+        handled_count + dead_letters,
+        "completed event deliveries",
+        summary,
+        evidence,
+    )
+    .unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
 }
 
-fn check_repetitions(facts: &Facts<'_>) -> Judgement {
+fn check_duplicates(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DeliveryHistories>();
-    let twice = histories
+    let duplicates = histories
         .0
         .iter()
         .filter_map(|history| match history.handled {
             [Some(first), Some(second)] => Some((history, first, second)),
             _ => None,
         });
-    let twice: Vec<_> = twice.collect();
-    let says = match twice.len() {
+    let duplicates: Vec<_> = duplicates.collect();
+    let summary = match duplicates.len() {
         0 => "No subscriber processed an event more than once.".to_owned(),
         count => format!("Events processed more than once by the same subscriber: {count}."),
     };
-    let requests = twice
+    let requests = duplicates
         .iter()
         .take(20)
         .map(|(history, ..)| history.request)
         .collect();
-    let evidence = twice.first().map(|(history, first, second)| {
+    let evidence = duplicates.first().map(|(history, first_at, second_at)| {
         let shape = &facts.plan.shape;
-        let says = format!(
+        let description = format!(
             "{} processed event {} at {:.3} s and again at {:.3} s.",
             subscriber(shape, history),
             name(shape, history),
-            first.as_secs(),
-            second.as_secs()
+            first_at.as_secs(),
+            second_at.as_secs()
         );
-        evidence(shape, history, *second, requests, says)
+        evidence(shape, history, *second_at, requests, description)
     });
-    let handled = histories
+    let handled_events = histories
         .0
         .iter()
         .filter(|history| history.fate() == Fate::Handled);
-    Judgement::checked(handled.count(), "processed events", says, evidence)
+    Judgement::checked(
+        handled_events.count(),
+        "processed events",
+        summary,
+        evidence,
+    )
 }
 
 /// Checks that the handled events of each topic and key were handled in publication order.
 fn check_order(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DeliveryHistories>();
-    let handled = histories
+    let handled_events = histories
         .0
         .iter()
         .filter_map(|history| Some((history, history.handled[0]?)));
-    let mut handled: Vec<_> = handled.collect();
-    sort::by_key(&mut handled, |(history, _)| {
+    let mut handled_events: Vec<_> = handled_events.collect();
+    sort::by_key(&mut handled_events, |(history, _)| {
         (
             history.to,
             history.event.topic(),
@@ -141,41 +150,41 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
         )
     });
     let ordering_key = |history: &DeliveryHistory| (history.to, history.event.topic(), history.key);
-    let neighbours = handled.windows(2).filter_map(|pair| {
-        let [(before, first), (after, second)] = *pair else {
+    let inversions = handled_events.windows(2).filter_map(|pair| {
+        let [(older, older_handled_at), (newer, newer_handled_at)] = *pair else {
             return None;
         };
-        (ordering_key(before) == ordering_key(after) && second < first)
-            .then_some((before, first, after, second))
+        (ordering_key(older) == ordering_key(newer) && newer_handled_at < older_handled_at)
+            .then_some((older, older_handled_at, newer, newer_handled_at))
     });
-    let crossed: Vec<_> = neighbours.collect();
-    let says = match crossed.len() {
+    let inversions: Vec<_> = inversions.collect();
+    let summary = match inversions.len() {
         0 => "Every subscriber processed the events of each key in publication order.".to_owned(),
         count => format!(
             "Events processed out of order, ahead of an earlier event with the same key: {count}."
         ),
     };
-    let earliest = crossed.iter().min_by_key(|(.., second)| *second);
-    let evidence = earliest.map(|(before, first, after, second)| {
+    let first_inversion = inversions.iter().min_by_key(|(.., handled_at)| *handled_at);
+    let evidence = first_inversion.map(|(older, older_handled_at, newer, newer_handled_at)| {
         let shape = &facts.plan.shape;
-        let says = format!(
+        let description = format!(
             "{} processed event {} at {:.3} s, but processed the earlier event {} with the same key only at {:.3} s.",
-            subscriber(shape, after),
-            name(shape, after),
-            second.as_secs(),
-            name(shape, before),
-            first.as_secs()
+            subscriber(shape, newer),
+            name(shape, newer),
+            newer_handled_at.as_secs(),
+            name(shape, older),
+            older_handled_at.as_secs()
         );
-        let requests = vec![before.request, after.request];
-        evidence(shape, after, *second, requests, says)
+        let requests = vec![older.request, newer.request];
+        evidence(shape, newer, *newer_handled_at, requests, description)
     });
-    let pairs = handled
+    let pairs = handled_events
         .windows(2)
         .filter(|pair| ordering_key(pair[0].0) == ordering_key(pair[1].0));
     Judgement::checked(
         pairs.count(),
         "processed events with the same key",
-        says,
+        summary,
         evidence,
     )
 }
@@ -196,14 +205,14 @@ pub(super) fn evidence(
     history: &DeliveryHistory,
     at: Instant,
     requests: Vec<u32>,
-    says: String,
+    description: String,
 ) -> Evidence {
     let route = &shape.routes[history.to as usize];
-    let first = |node: u16| shape.topology.nodes[node as usize].first;
+    let first_process = |node: u16| shape.topology.nodes[node as usize].first;
     Evidence {
         at: at.as_secs(),
         requests,
-        processes: vec![first(route.from), first(route.to)],
-        says,
+        processes: vec![first_process(route.from), first_process(route.to)],
+        says: description,
     }
 }

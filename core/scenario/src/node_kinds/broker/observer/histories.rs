@@ -31,7 +31,7 @@ pub(super) struct DeliveryHistory {
     pub(super) end: Option<(EventChange, Instant)>,
 }
 
-/// Fate of an event at one subscriber.
+/// The outcome of an event at one subscriber.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Fate {
     /// The event was handled at least once.
@@ -54,7 +54,7 @@ impl DeliveryHistory {
         }
     }
 
-    /// True if the broker moved it to the dead-letter queue. The subscriber may still have handled it, too late for the
+    /// True if the broker moved the event to the dead-letter queue. The subscriber may still have handled the event, but too late for its
     /// acknowledgement to count.
     pub(super) fn is_dead_letter(&self) -> bool {
         matches!(self.end, Some((EventChange::Dead { .. }, _)))
@@ -72,7 +72,7 @@ pub(super) struct DeliveryHistories(pub(super) Vec<DeliveryHistory>);
 impl Derived for DeliveryHistories {
     fn of(facts: &Facts<'_>) -> Self {
         let routes = routes(facts.plan);
-        let mut fold = Fold {
+        let mut builder = HistoryBuilder {
             subscribers: subscribers(&facts.plan.shape, &routes),
             shape: &facts.plan.shape,
             routes,
@@ -82,10 +82,10 @@ impl Derived for DeliveryHistories {
         for observation in &facts.recording.observations {
             if let Observed::Event { event, change } = observation.what {
                 let key = |request: u32| facts.recording.operations[request as usize].key;
-                fold.take(observation, event, change, key);
+                builder.take(observation, event, change, key);
             }
         }
-        for history in &mut fold.histories {
+        for history in &mut builder.histories {
             if is_being_delivered(facts, history) {
                 history.end = None;
             } else if history.fate() == Fate::Pending
@@ -94,11 +94,11 @@ impl Derived for DeliveryHistories {
                 history.end = Some((EventChange::Dropped { to: history.to }, facts.recording.end));
             }
         }
-        Self(fold.histories)
+        Self(builder.histories)
     }
 }
 
-/// True if the broker has let go of an event (at-most-once) that is in transit or queued at the subscriber when the run ends.
+/// True if the broker has discarded an at-most-once event that is still in transit, or queued at the subscriber, when the run ends.
 fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
     let (Fate::Lost(at), recording) = (history.fate(), facts.recording) else {
         return false;
@@ -108,16 +108,16 @@ fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
     has_work(route.to) || has_work(route.from) && recording.end - at < IN_TRANSIT
 }
 
-/// Returns a test for client requests that have unfinished work or undelivered events when the run ends.
+/// Returns a predicate that is true for client requests with unfinished work or undelivered events at the end of the run.
 pub(crate) fn is_pending<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
     let histories = facts.get::<DeliveryHistories>();
-    let waiting = histories
+    let pending_events = histories
         .0
         .iter()
         .filter(|history| history.fate() == Fate::Pending);
-    let waiting: SortedSet<u32> = waiting.map(|history| history.request).collect();
+    let pending_requests: SortedSet<u32> = pending_events.map(|history| history.request).collect();
     let unfinished = &facts.recording.unfinished;
-    move |request| waiting.contains(&request) || unfinished.has(request)
+    move |request| pending_requests.contains(&request) || unfinished.has(request)
 }
 
 /// The routes to the subscribers of each topic.
@@ -139,13 +139,13 @@ fn subscribers(
     routes: &SortedMap<RequestKind, Vec<u16>>,
 ) -> SortedMap<(RequestKind, u16), usize> {
     let indices = routes.iter().flat_map(|(topic, routes)| {
-        let places = routes.iter().enumerate();
-        places.map(|(index, route)| ((*topic, shape.routes[*route as usize].to), index))
+        let indexed_routes = routes.iter().enumerate();
+        indexed_routes.map(|(index, route)| ((*topic, shape.routes[*route as usize].to), index))
     });
     indices.collect()
 }
 
-struct Fold<'a> {
+struct HistoryBuilder<'a> {
     subscribers: SortedMap<(RequestKind, u16), usize>,
     shape: &'a Shape,
     routes: SortedMap<RequestKind, Vec<u16>>,
@@ -154,7 +154,7 @@ struct Fold<'a> {
     histories: Vec<DeliveryHistory>,
 }
 
-impl Fold<'_> {
+impl HistoryBuilder<'_> {
     fn take(
         &mut self,
         observation: &Observation,
@@ -187,12 +187,12 @@ impl Fold<'_> {
                     history.end = Some((change, at));
                 }
             }
-            EventChange::Led => self.lose_after(observation, event),
+            EventChange::Led => self.mark_lost_after(observation, event),
         }
     }
 
     /// After a failover, marks the broker's events after `last` as lost. Event numbers increase along the log.
-    fn lose_after(&mut self, observation: &Observation, last: EventId) {
+    fn mark_lost_after(&mut self, observation: &Observation, last: EventId) {
         let node = self.shape.processes[observation.process as usize].node;
         for history in self.histories.iter_mut().rev() {
             if self.shape.routes[history.to as usize].from != node {
@@ -209,7 +209,7 @@ impl Fold<'_> {
     }
 
     /// Records a publication. Duplicates, which a new leader may report, are ignored.
-    fn publish(&mut self, published: Instant, event: EventId, request: u32, key: u32) {
+    fn publish(&mut self, published_at: Instant, event: EventId, request: u32, key: u32) {
         if self.places.contains_key(&event) {
             return;
         }
@@ -220,7 +220,7 @@ impl Fold<'_> {
             request,
             key,
             to: *to,
-            published,
+            published: published_at,
             delivered: None,
             deliveries: 0,
             handled: [None; 2],
@@ -236,7 +236,7 @@ impl Fold<'_> {
     /// The delivery history of an event to a subscriber.
     fn find(&mut self, event: EventId, subscriber: u16) -> Option<&mut DeliveryHistory> {
         let index = self.subscribers.get(&(event.topic(), subscriber))?;
-        let first = self.places.get(&event)?;
-        self.histories.get_mut(first + index)
+        let first_index = self.places.get(&event)?;
+        self.histories.get_mut(first_index + index)
     }
 }

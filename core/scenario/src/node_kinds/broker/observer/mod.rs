@@ -26,7 +26,7 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::EventChange;
 
 use super::plan::Settings;
-pub(in crate::node_kinds) use chains::{due_events, handlers};
+pub(in crate::node_kinds) use chains::{expected_events, handlers};
 pub(crate) use histories::is_pending;
 use histories::{DeliveryHistories, DeliveryHistory, Fate};
 pub(crate) use waits::longest_wait;
@@ -82,8 +82,8 @@ const METRICS: [MetricDefinition; 8] = [
         text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
         applies: has_brokers,
         measure: |facts| {
-            let mut spans = waits(facts);
-            let [p99] = quantiles(&mut spans, [0.99]);
+            let mut latencies = waits(facts);
+            let [p99] = quantiles(&mut latencies, [0.99]);
             p99.map(Span::as_secs)
         },
         note: excluded_delay,
@@ -120,7 +120,7 @@ const METRICS: [MetricDefinition; 8] = [
         shown: Shown::Later,
         line: Some(("backlog", "all")),
         text: "Drain time: the time from the end of the last fault until every published event, and every event that an outbox held at that time, had been delivered at least once to each subscriber. The drain time is not reported if the backlog of events never drained.",
-        applies: |plan| has_brokers(plan) && last_fault(plan).is_some(),
+        applies: |plan| has_brokers(plan) && last_fault_end(plan).is_some(),
         measure: drain_time,
         note: no_note,
     },
@@ -162,9 +162,10 @@ const METRICS: [MetricDefinition; 8] = [
         text: "Redeliveries: the number of times that an event was delivered again to the same subscriber, over the whole run.",
         applies: has_brokers,
         measure: |facts| {
-            let again = |history: &DeliveryHistory| u64::from(history.deliveries.saturating_sub(1));
+            let redeliveries =
+                |history: &DeliveryHistory| u64::from(history.deliveries.saturating_sub(1));
             let histories = facts.get::<DeliveryHistories>();
-            Some(histories.0.iter().map(again).sum::<u64>() as f64)
+            Some(histories.0.iter().map(redeliveries).sum::<u64>() as f64)
         },
         note: no_note,
     },
@@ -200,46 +201,49 @@ fn count(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64
         .count() as f64
 }
 
-/// Time until each event of the measured window was handled, or until the end of the run for those that still wait.
+/// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
 fn waits(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
     let histories = facts.get::<DeliveryHistories>();
-    let measured = histories
+    let measured_events = histories
         .0
         .iter()
         .filter(|history| (from..to).contains(&history.published));
-    let wait = |history: &DeliveryHistory| match history.fate() {
+    let latency = |history: &DeliveryHistory| match history.fate() {
         Fate::Handled => history.handled[0].map(|at| at - history.published),
         Fate::Pending => Some(end - history.published),
         Fate::DeadLettered | Fate::Lost(_) => None,
     };
-    measured.filter_map(wait).collect()
+    measured_events.filter_map(latency).collect()
 }
 
 /// Collects instants in ascending order.
-fn sorted(moments: impl Iterator<Item = Instant>) -> Vec<Instant> {
-    let mut moments: Vec<Instant> = moments.collect();
-    sort::ascending(&mut moments);
-    moments
+fn sorted(times: impl Iterator<Item = Instant>) -> Vec<Instant> {
+    let mut times: Vec<Instant> = times.collect();
+    sort::ascending(&mut times);
+    times
 }
 
 /// The peak backlog, and the index of the delivery history that first reaches it.
 fn longest_backlog(histories: &[DeliveryHistory]) -> (usize, usize) {
     let ends = sorted(histories.iter().filter_map(DeliveryHistory::finished_at));
-    let (mut gone, mut peak) = (0, (0, 0));
+    let (mut finished_count, mut peak) = (0, (0, 0));
     for (index, history) in histories.iter().enumerate() {
-        while ends.get(gone).is_some_and(|at| *at <= history.published) {
-            gone += 1;
+        while ends
+            .get(finished_count)
+            .is_some_and(|at| *at <= history.published)
+        {
+            finished_count += 1;
         }
-        if index + 1 > peak.0 + gone {
-            peak = (index + 1 - gone, index);
+        if index + 1 > peak.0 + finished_count {
+            peak = (index + 1 - finished_count, index);
         }
     }
     peak
 }
 
 /// The end of the last fault that has an effect.
-fn last_fault(plan: &Plan) -> Option<Instant> {
+fn last_fault_end(plan: &Plan) -> Option<Instant> {
     let faults = plan.faults.iter();
     let faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
     let ends = faults.map(|fault| fault.to);
@@ -248,35 +252,35 @@ fn last_fault(plan: &Plan) -> Option<Instant> {
 
 /// Time from the end of the last fault until no event was waiting to be delivered.
 fn drain_time(facts: &Facts<'_>) -> Option<f64> {
-    let last = last_fault(facts.plan)?;
+    let fault_end = last_fault_end(facts.plan)?;
     // A broker that has just restarted looks empty until the outboxes reach it.
-    let flushed = outboxes_flushed(facts, last)?;
+    let flushed_at = outboxes_flushed(facts, fault_end)?;
     let histories = facts.get::<DeliveryHistories>();
-    let published = |at: Instant| {
+    let published_by = |at: Instant| {
         histories
             .0
             .partition_point(|history| history.published <= at)
     };
-    let left = |history: &DeliveryHistory| history.delivered.or(history.finished_at());
-    let ends = sorted(histories.0.iter().filter_map(left));
-    let before = ends.partition_point(|end| *end <= flushed);
-    if published(flushed) == before {
-        return Some((flushed - last).as_secs());
+    let dequeued_at = |history: &DeliveryHistory| history.delivered.or(history.finished_at());
+    let ends = sorted(histories.0.iter().filter_map(dequeued_at));
+    let dequeued_count = ends.partition_point(|end| *end <= flushed_at);
+    if published_by(flushed_at) == dequeued_count {
+        return Some((flushed_at - fault_end).as_secs());
     }
-    let after = ends.iter().enumerate().skip(before);
-    let empty = after.filter(|(gone, end)| published(**end) == gone + 1);
-    let first = empty.map(|(_, end)| *end - last).next();
-    first.map(Span::as_secs)
+    let later_ends = ends.iter().enumerate().skip(dequeued_count);
+    let drain_points = later_ends.filter(|(index, end)| published_by(**end) == index + 1);
+    let duration = drain_points.map(|(_, end)| *end - fault_end).next();
+    duration.map(Span::as_secs)
 }
 
-/// The number of these events that are pending at each sample point.
+/// The number of events in `histories` that are pending at each sample point.
 fn waiting(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> {
     let course = Course::of(facts.recording);
     let mut changes = vec![0; course.bins()];
     for history in histories {
         changes[course.bin_of(history.published)] += 1;
-        if let Some(finished) = history.finished_at() {
-            changes[course.bin_of(finished)] -= 1;
+        if let Some(finished_at) = history.finished_at() {
+            changes[course.bin_of(finished_at)] -= 1;
         }
     }
     levels(0, &changes)
@@ -290,20 +294,23 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     );
     let brokers = facts.plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
-    // By route: the net change of the backlog in each time bin.
-    let none = || vec![0_i64; course.bins()];
+    // `changes` maps each route to the net change of its backlog in each time bin.
+    let zeroed_bins = || vec![0_i64; course.bins()];
     let mut changes: SortedMap<u16, Vec<i64>> = subscriptions
-        .map(|subscription| (subscription.route, none()))
+        .map(|subscription| (subscription.route, zeroed_bins()))
         .collect();
-    let mut sum = none();
+    let mut sum = zeroed_bins();
     for history in &histories.0 {
         let Some(change) = changes.get_mut(&history.to) else {
             continue;
         };
-        let moments = [(Some(history.published), 1), (history.finished_at(), -1)];
-        for (at, by) in moments.into_iter().filter_map(|(at, by)| Some((at?, by))) {
-            change[course.bin_of(at)] += by;
-            sum[course.bin_of(at)] += by;
+        let deltas = [(Some(history.published), 1), (history.finished_at(), -1)];
+        for (at, delta) in deltas
+            .into_iter()
+            .filter_map(|(at, delta)| Some((at?, delta)))
+        {
+            change[course.bin_of(at)] += delta;
+            sum[course.bin_of(at)] += delta;
         }
     }
     let shape = &facts.plan.shape;
@@ -330,7 +337,7 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
         let node = shape.routes[route as usize].to;
         &shape.topology.nodes[node as usize].label
     };
-    let says = match change {
+    let message = match change {
         EventChange::Dead { to } => format!(
             "moves event {event_name} to the dead-letter queue after repeated failures at {}",
             name(to)
@@ -351,5 +358,5 @@ fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
         | EventChange::Acknowledged { .. }
         | EventChange::Led => return None,
     };
-    Some((says, true))
+    Some((message, true))
 }

@@ -21,8 +21,8 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
         text: "The smallest number of in-sync replicas (ISR) of a broker's log during the run, including the leader.",
         applies: has_replicas,
         measure: |facts| {
-            let fewest = sizes(facts).map(|(_, replicas)| f64::from(replicas));
-            fewest.reduce(f64::min)
+            let replica_counts = isr_sizes(facts).map(|(_, replicas)| f64::from(replicas));
+            replica_counts.reduce(f64::min)
         },
         note: no_note,
     },
@@ -35,7 +35,7 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
         line: None,
         text: "The time from the start of the first fault until the leader first removed a replica from the in-sync replicas (ISR). An unresponsive replica blocks commits until the leader removes it from the in-sync replicas. The time to shrink the in-sync replica set (ISR) is not reported if every replica stayed in sync.",
         applies: has_replicas,
-        measure: out_of_sync,
+        measure: time_to_shrink_isr,
         note: no_note,
     },
 ];
@@ -46,7 +46,7 @@ fn has_replicas(plan: &Plan) -> bool {
 }
 
 /// Every observed ISR size.
-fn sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
+fn isr_sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|observation| match observation.what {
         Observed::InSync { replicas } => Some((observation, replicas)),
@@ -54,19 +54,20 @@ fn sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> 
     })
 }
 
-fn out_of_sync(facts: &Facts<'_>) -> Option<f64> {
+fn time_to_shrink_isr(facts: &Facts<'_>) -> Option<f64> {
     let faults = facts
         .plan
         .faults
         .iter()
         .filter(|fault| fault.effect.is_some());
-    let first: Instant = faults.map(|fault| fault.from).min()?;
-    let mut before = None;
-    let fell = sizes(facts).find(|(observation, replicas)| {
-        let known = before.replace((observation.process, *replicas));
-        let is_fewer =
-            known.is_some_and(|(leader, max)| leader == observation.process && *replicas < max);
-        is_fewer && observation.at >= first
+    let fault_start: Instant = faults.map(|fault| fault.from).min()?;
+    let mut last_report = None;
+    let first_shrink = isr_sizes(facts).find(|(observation, replicas)| {
+        let previous_report = last_report.replace((observation.process, *replicas));
+        let has_shrunk = previous_report.is_some_and(|(leader, previous_size)| {
+            leader == observation.process && *replicas < previous_size
+        });
+        has_shrunk && observation.at >= fault_start
     });
-    fell.map(|(observation, _)| (observation.at - first).as_secs())
+    first_shrink.map(|(observation, _)| (observation.at - fault_start).as_secs())
 }

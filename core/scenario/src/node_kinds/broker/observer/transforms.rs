@@ -30,11 +30,11 @@ pub(super) struct Transform {
     times: usize,
 }
 
-/// The events that each handler publishes, as its steps say.
+/// The events that each handler publishes, according to its steps.
 pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
     let brokers = plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
-    let of_handler = |subscription: &SubscriptionPlan| {
+    let handler_transforms = |subscription: &SubscriptionPlan| {
         let node = plan.shape.routes[subscription.route as usize].to;
         let handlers = &plan.settings[0].nodes[node as usize].handlers;
         let mut topics: SortedMap<RequestKind, usize> = SortedMap::new();
@@ -51,7 +51,7 @@ pub(super) fn transforms(plan: &Plan) -> Vec<Transform> {
         });
         outputs.collect::<Vec<_>>()
     };
-    subscriptions.flat_map(of_handler).collect()
+    subscriptions.flat_map(handler_transforms).collect()
 }
 
 /// The number of distinct events in a topic, by request.
@@ -94,59 +94,65 @@ fn check(facts: &Facts<'_>) -> Judgement {
     result.unless_unfinished(backlog::at_risk(facts), backlog::AT_RISK)
 }
 
-/// The worse of two results, with the counts of both if both are conclusive.
+/// Returns the worse of two results. If both are conclusive, their summaries are joined.
 fn combine(outputs: Judgement, sinks: Judgement) -> Judgement {
-    let says = format!("{} {}", outputs.says, sinks.says);
+    let summary = format!("{} {}", outputs.says, sinks.says);
     match (outputs.holds, sinks.holds) {
         (Holds::Undecided, Holds::No) | (Holds::Yes, Holds::Undecided) => sinks,
         (Holds::Undecided, _) | (_, Holds::Undecided) => outputs,
-        (Holds::No, _) => Judgement { says, ..outputs },
-        (Holds::Yes, _) => Judgement { says, ..sinks },
+        (Holds::No, _) => Judgement {
+            says: summary,
+            ..outputs
+        },
+        (Holds::Yes, _) => Judgement {
+            says: summary,
+            ..sinks
+        },
     }
 }
 
-/// Each event must be handled once: not lost, dead-lettered or repeated.
+/// Checks that each event is handled exactly once, and is not lost, dead-lettered or repeated.
 fn check_sinks<'a>(
     facts: &Facts<'_>,
     histories: impl Iterator<Item = &'a DeliveryHistory> + Clone,
 ) -> Judgement {
-    let repeated = histories
+    let duplicates = histories
         .clone()
         .filter_map(|history| Some((history, history.handled[1]?, "was processed a second time")));
-    let lost = histories
+    let losses = histories
         .clone()
         .filter_map(|history| match history.fate() {
             Fate::Lost(at) => Some((history, at, "was lost")),
             Fate::Handled | Fate::DeadLettered | Fate::Pending => None,
         });
-    let dead = histories
+    let dead_letters = histories
         .clone()
         .filter(|history| is_abandoned(facts, history));
-    let dead =
-        dead.filter_map(|history| Some((history, history.finished_at()?, "was dead-lettered")));
-    let handled = histories
+    let dead_letters = dead_letters
+        .filter_map(|history| Some((history, history.finished_at()?, "was dead-lettered")));
+    let handled_count = histories
         .filter(|history| history.fate() == Fate::Handled)
         .count();
-    let (twice, missing) = (repeated.clone().count(), lost.clone().count());
-    let says = format!(
-        "Events that final subscribers processed once: {}; more than once: {twice}; lost: {missing}; dead-lettered: {}.",
-        handled - twice,
-        dead.clone().count()
+    let (duplicate_count, lost_count) = (duplicates.clone().count(), losses.clone().count());
+    let summary = format!(
+        "Events that final subscribers processed once: {}; more than once: {duplicate_count}; lost: {lost_count}; dead-lettered: {}.",
+        handled_count - duplicate_count,
+        dead_letters.clone().count()
     );
-    let first = repeated
-        .chain(lost)
-        .chain(dead)
+    let first_problem = duplicates
+        .chain(losses)
+        .chain(dead_letters)
         .min_by_key(|(_, at, _)| *at);
-    let violation = first.map(|(history, at, problem)| {
+    let violation = first_problem.map(|(history, at, problem)| {
         let shape = &facts.plan.shape;
         let (event, to) = (
             guarantees::name(shape, history),
             guarantees::subscriber(shape, history),
         );
-        let says = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
-        guarantees::evidence(shape, history, at, vec![history.request], says)
+        let description = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
+        guarantees::evidence(shape, history, at, vec![history.request], description)
     });
-    Judgement::checked(handled, "processed events", says, violation)
+    Judgement::checked(handled_count, "processed events", summary, violation)
 }
 
 /// True if an event was dead-lettered, and its subscriber is not still processing it.
@@ -159,7 +165,7 @@ fn is_abandoned(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
             .has_at(history.request, subscriber)
 }
 
-/// Each input event must lead to the events that its handler publishes, once.
+/// Checks that each input event produces its handler's output events exactly once.
 fn check_transforms(
     facts: &Facts<'_>,
     histories: &DeliveryHistories,
@@ -172,24 +178,24 @@ fn check_transforms(
             .finished_at()
             .is_some_and(|at| at + IN_TRANSIT > facts.recording.end)
     };
-    let (mut exact, mut missing, mut duplicated, mut pending) = (0, 0, 0, 0);
-    let mut first: Option<(&DeliveryHistory, RequestKind, usize)> = None;
+    let (mut exact_count, mut missing, mut duplicated, mut pending) = (0, 0, 0, 0);
+    let mut first_mismatch: Option<(&DeliveryHistory, RequestKind, usize)> = None;
     for transform in transforms {
         let outputs = published(histories, transform.to);
-        let causes = published(histories, transform.from);
-        let handled = histories.0.iter().filter(|history| {
+        let inputs = published(histories, transform.from);
+        let finished_events = histories.0.iter().filter(|history| {
             history.event.topic() == transform.from
                 && history.to == transform.by
                 && (matches!(history.fate(), Fate::Handled | Fate::Lost(_))
                     || is_abandoned(facts, history))
         });
-        for history in handled {
+        for history in finished_events {
             let count =
                 |counts: &SortedMap<u32, usize>| counts.get(&history.request).copied().unwrap_or(0);
-            let (actual, due) = (count(&outputs), count(&causes) * transform.times);
-            match actual.cmp(&due) {
-                std::cmp::Ordering::Equal => exact += 1,
-                // The output of an event from the cool-down may still be on its way.
+            let (actual, expected) = (count(&outputs), count(&inputs) * transform.times);
+            match actual.cmp(&expected) {
+                std::cmp::Ordering::Equal => exact_count += 1,
+                // The output of an event published during the cool-down may still be in flight.
                 std::cmp::Ordering::Less
                     if history.published >= cool_down
                         && (is_pending(history.request) || is_recent(history)) =>
@@ -203,17 +209,18 @@ fn check_transforms(
                 std::cmp::Ordering::Less => missing += 1,
                 std::cmp::Ordering::Greater => duplicated += 1,
             }
-            if actual != due {
-                first.get_or_insert((history, transform.to, actual));
+            if actual != expected {
+                first_mismatch.get_or_insert((history, transform.to, actual));
             }
         }
     }
-    let says = format!(
-        "Consumed events: {} (with exactly one output event: {exact}; with duplicate output: {duplicated}; with missing output: {missing}).",
-        exact + missing + duplicated
+    let summary = format!(
+        "Consumed events: {} (with exactly one output event: {exact_count}; with duplicate output: {duplicated}; with missing output: {missing}).",
+        exact_count + missing + duplicated
     );
-    let violation = first.map(|(history, to, actual)| evidence(facts, history, to, actual));
-    Judgement::checked(exact, "processed events", says, violation)
+    let violation =
+        first_mismatch.map(|(history, to, actual)| evidence(facts, history, to, actual));
+    Judgement::checked(exact_count, "processed events", summary, violation)
         .unless_unfinished(pending, "events")
 }
 
@@ -221,12 +228,12 @@ fn evidence(
     facts: &Facts<'_>,
     history: &DeliveryHistory,
     to: RequestKind,
-    actual: usize,
+    output_count: usize,
 ) -> Evidence {
     let shape = &facts.plan.shape;
     let route = &shape.routes[history.to as usize];
     let node = |node: u16| &shape.topology.nodes[node as usize];
-    let (cause, output_topic) = (
+    let (input_topic, output_topic) = (
         shape.topic_name(history.event.topic()),
         shape.topic_name(to),
     );
@@ -236,7 +243,7 @@ fn evidence(
         requests: vec![history.request],
         processes: vec![node(route.from).first, node(route.to).first],
         says: format!(
-            "{} finished input event {cause} {} at {at:.3} s. Output events that it published to topic {output_topic}: {actual}.",
+            "{} finished input event {input_topic} {} at {at:.3} s. Output events that it published to topic {output_topic}: {output_count}.",
             node(route.to).label,
             history.event.number()
         ),

@@ -11,30 +11,33 @@ pub(crate) struct Wait {
     pub(crate) route: u16,
     pub(crate) from: Instant,
     pub(crate) to: Instant,
-    /// The mean number of events in flight on the route meanwhile, without those that were redelivered.
+    /// The mean number of events in flight on the route during the wait, excluding redelivered events.
     pub(crate) in_flight: f64,
 }
 
 pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<Wait> {
     let (histories, end) = (facts.get::<DeliveryHistories>(), facts.recording.end);
-    let sent = |event: &DeliveryHistory| event.delivered.or(event.finished_at()).unwrap_or(end);
-    let longest = histories
+    let sent_at = |event: &DeliveryHistory| event.delivered.or(event.finished_at()).unwrap_or(end);
+    let slowest_event = histories
         .0
         .iter()
-        .max_by_key(|event| sent(event).since(event.published))?;
-    let (from, to) = (longest.published, sent(longest));
+        .max_by_key(|event| sent_at(event).since(event.published))?;
+    let (from, to) = (slowest_event.published, sent_at(slowest_event));
     let overlap = |event: &DeliveryHistory| {
-        let acknowledged = event.end.map_or(end, |(_, at)| at);
-        acknowledged.min(to).since(sent(event).max(from)).as_secs()
+        let acknowledged_at = event.end.map_or(end, |(_, at)| at);
+        acknowledged_at
+            .min(to)
+            .since(sent_at(event).max(from))
+            .as_secs()
     };
-    let others = histories
+    let route_events = histories
         .0
         .iter()
-        .filter(|event| event.to == longest.to && event.deliveries == 1);
+        .filter(|event| event.to == slowest_event.to && event.deliveries == 1);
     (from < to).then(|| Wait {
-        route: longest.to,
+        route: slowest_event.to,
         from,
         to,
-        in_flight: others.map(overlap).sum::<f64>() / (to - from).as_secs(),
+        in_flight: route_events.map(overlap).sum::<f64>() / (to - from).as_secs(),
     })
 }

@@ -57,7 +57,7 @@ pub(super) struct DetectionHistory {
     pub(super) false_positives: Vec<Instant>,
     /// The times at which a live member came under suspicion.
     pub(super) suspicions: Vec<Instant>,
-    /// Changes of state, each with the process.
+    /// The time, member and new state of each state change.
     pub(super) states: Vec<(Instant, u32, State)>,
     pub(super) two_leaders: Option<TwoLeaders>,
 }
@@ -88,11 +88,11 @@ impl Derived for DetectionHistories {
 
 impl DetectionHistory {
     fn of(facts: &Facts<'_>, node: &NodeShape) -> Self {
-        let mut course = Self::new(node.replicas as usize);
+        let mut history = Self::new(node.replicas as usize);
         for observation in facts.observations_of(node) {
-            course.observe(node, observation);
+            history.observe(node, observation);
         }
-        course
+        history
     }
 
     fn new(size: usize) -> Self {
@@ -120,9 +120,9 @@ impl DetectionHistory {
         let Observed::Thinks { of, opinion } = observation.what else {
             return;
         };
-        let [observer, of] = [observation.process, of].map(|process| process - node.first);
-        if of != observer {
-            self.record_opinion(observation.at, observer, of, opinion);
+        let [observer, subject] = [observation.process, of].map(|process| process - node.first);
+        if subject != observer {
+            self.record_opinion(observation.at, observer, subject, opinion);
         } else if opinion == Opinion::Failed {
             self.record_crash(observation.at, observer);
         } else {
@@ -131,10 +131,10 @@ impl DetectionHistory {
         self.update_leadership(observation.at, observer);
     }
 
-    fn record_crash(&mut self, at: Instant, crashed: u32) {
-        self.forget_opinions_of(at, crashed);
+    fn record_crash(&mut self, at: Instant, crashed_member: u32) {
+        self.forget_opinions_of(at, crashed_member);
         self.up -= 1;
-        self.members[crashed as usize].crash = Some(self.crashes.len());
+        self.members[crashed_member as usize].crash = Some(self.crashes.len());
         self.crashes.push(Crash {
             at,
             first_detected: None,
@@ -147,43 +147,43 @@ impl DetectionHistory {
         }
     }
 
-    fn record_restart(&mut self, at: Instant, restarted: u32) {
+    fn record_restart(&mut self, at: Instant, member: u32) {
         self.up += 1;
-        if let Some(crash) = self.members[restarted as usize].crash.take() {
+        if let Some(crash) = self.members[member as usize].crash.take() {
             self.crashes[crash].restarted = Some(at);
         }
-        self.update_state(at, restarted);
+        self.update_state(at, member);
     }
 
     /// Drops the opinions of a process.
     fn forget_opinions_of(&mut self, at: Instant, observer: u32) {
-        for of in 0..self.size as u32 {
-            self.replace_opinion(observer, of, Opinion::Up);
-            self.update_state(at, of);
+        for subject in 0..self.size as u32 {
+            self.replace_opinion(observer, subject, Opinion::Up);
+            self.update_state(at, subject);
         }
     }
 
-    fn record_opinion(&mut self, at: Instant, observer: u32, of: u32, opinion: Opinion) {
-        let before = self.replace_opinion(observer, of, opinion);
-        let member = self.members[of as usize];
+    fn record_opinion(&mut self, at: Instant, observer: u32, subject: u32, opinion: Opinion) {
+        let old_opinion = self.replace_opinion(observer, subject, opinion);
+        let member = self.members[subject as usize];
         if member.crash.is_none() {
-            if before == Opinion::Up {
+            if old_opinion == Opinion::Up {
                 self.suspicions.push(at);
             }
-            let is_first = member.failed_by == 1 && before != Opinion::Failed;
-            if is_first && opinion == Opinion::Failed {
+            let is_first_report = member.failed_by == 1 && old_opinion != Opinion::Failed;
+            if is_first_report && opinion == Opinion::Failed {
                 self.false_positives.push(at);
             }
         }
-        self.update_state(at, of);
+        self.update_state(at, subject);
     }
 
     /// Records an opinion and returns the previous opinion.
-    fn replace_opinion(&mut self, observer: u32, of: u32, opinion: Opinion) -> Opinion {
-        let index = observer as usize * self.size + of as usize;
-        let before = std::mem::replace(&mut self.opinions[index], opinion);
-        let member = &mut self.members[of as usize];
-        for (opinion, change) in [(before, -1), (opinion, 1)] {
+    fn replace_opinion(&mut self, observer: u32, subject: u32, opinion: Opinion) -> Opinion {
+        let index = observer as usize * self.size + subject as usize;
+        let old_opinion = std::mem::replace(&mut self.opinions[index], opinion);
+        let member = &mut self.members[subject as usize];
+        for (opinion, change) in [(old_opinion, -1), (opinion, 1)] {
             match opinion {
                 Opinion::Up => {}
                 Opinion::Suspected => {
@@ -194,12 +194,12 @@ impl DetectionHistory {
                 }
             }
         }
-        before
+        old_opinion
     }
 
     /// Updates a member's state and detection times.
-    fn update_state(&mut self, at: Instant, of: u32) {
-        let member = &mut self.members[of as usize];
+    fn update_state(&mut self, at: Instant, subject: u32) {
+        let member = &mut self.members[subject as usize];
         if let Some(crash) = member.crash {
             let crash = &mut self.crashes[crash];
             if member.failed_by > 0 {
@@ -217,23 +217,24 @@ impl DetectionHistory {
             (None, _, _) => State::FalsePositive,
         };
         if std::mem::replace(&mut member.state, state) != state {
-            self.states.push((at, of, state));
+            self.states.push((at, subject, state));
         }
     }
 
     /// A member leads if it is up and considers all lower-numbered members failed.
     fn update_leadership(&mut self, at: Instant, candidate: u32) {
-        let first = candidate as usize * self.size;
-        let mut before = self.opinions[first..first + candidate as usize].iter();
+        let row_start = candidate as usize * self.size;
+        let mut predecessor_opinions =
+            self.opinions[row_start..row_start + candidate as usize].iter();
         let is_up = self.members[candidate as usize].crash.is_none();
-        let leads = is_up && before.all(|opinion| *opinion == Opinion::Failed);
+        let leads = is_up && predecessor_opinions.all(|opinion| *opinion == Opinion::Failed);
         let was_leader = std::mem::replace(&mut self.members[candidate as usize].leads, leads);
         if !leads || was_leader || self.two_leaders.is_some() {
             return;
         }
-        let mut others = (0..).zip(&self.members);
-        let other = others.find(|(other, member)| *other != candidate && member.leads);
-        self.two_leaders = other.map(|(other, _)| TwoLeaders {
+        let mut members = (0..).zip(&self.members);
+        let other_leader = members.find(|(other, member)| *other != candidate && member.leads);
+        self.two_leaders = other_leader.map(|(other, _)| TwoLeaders {
             at,
             leaders: [other.min(candidate), other.max(candidate)],
         });

@@ -54,8 +54,8 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "Detection time: the mean time from a cluster member's crash until another member first declared it failed. If a crash is never detected and the crashed member does not restart, the detection time is measured until the run ends.",
         applies: has_clusters,
-        measure: |facts| mean_time(facts, |crash| crash.first_detected),
-        note: unnoticed,
+        measure: |facts| mean_detection_time(facts, |crash| crash.first_detected),
+        note: undetected_note,
     },
     MetricDefinition {
         id: "all_know",
@@ -66,7 +66,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "The mean time from a cluster member's crash until all running members had declared that member failed.",
         applies: has_clusters,
-        measure: |facts| mean_time(facts, |crash| crash.detected_by_all),
+        measure: |facts| mean_detection_time(facts, |crash| crash.detected_by_all),
         note: no_note,
     },
     MetricDefinition {
@@ -78,7 +78,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: Some(("failed", "declared failed")),
         text: "False positives: the number of times in the measurement window that a running or paused member was declared failed. If several members wrongly declare the same member failed at the same time, that counts as one false positive.",
         applies: has_clusters,
-        measure: |facts| Some(count(facts, |course| &course.false_positives)),
+        measure: |facts| Some(count(facts, |history| &history.false_positives)),
         note: no_note,
     },
     MetricDefinition {
@@ -102,7 +102,7 @@ const METRICS: [MetricDefinition; 5] = [
         line: None,
         text: "False suspicions: the number of times in the measurement window that a running member was suspected or declared failed. If several members wrongly suspect the same member, each suspicion is counted.",
         applies: has_clusters,
-        measure: |facts| Some(count(facts, |course| &course.suspicions)),
+        measure: |facts| Some(count(facts, |history| &history.suspicions)),
         note: no_note,
     },
 ];
@@ -111,43 +111,46 @@ fn has_clusters(plan: &Plan) -> bool {
     plan.nodes_with::<Settings>().next().is_some()
 }
 
-/// The crashes in the measured window that were detected or have not ended.
+/// The crashes in the measurement window.
 fn crashes(facts: &Facts<'_>) -> Vec<Crash> {
     let (from, to) = facts.window();
     let histories = facts.get::<DetectionHistories>();
-    let crashes = histories.0.iter().flat_map(|course| &course.crashes);
-    let measured = crashes.filter(|crash| (from..to).contains(&crash.at));
-    measured.copied().collect()
+    let crashes = histories.0.iter().flat_map(|history| &history.crashes);
+    let measured_crashes = crashes.filter(|crash| (from..to).contains(&crash.at));
+    measured_crashes.copied().collect()
 }
 
-fn mean_time(facts: &Facts<'_>, until: fn(&Crash) -> Option<Instant>) -> Option<f64> {
+fn mean_detection_time(
+    facts: &Facts<'_>,
+    detected_at: fn(&Crash) -> Option<Instant>,
+) -> Option<f64> {
     let crashes = crashes(facts);
-    let time = |crash: &Crash| match (until(crash), crash.restarted) {
-        (Some(until), _) => Some(until - crash.at),
+    let delay = |crash: &Crash| match (detected_at(crash), crash.restarted) {
+        (Some(at), _) => Some(at - crash.at),
         (None, None) => Some(facts.recording.end - crash.at),
         (None, Some(_)) => None,
     };
-    let times: Vec<_> = crashes.iter().filter_map(time).collect();
-    mean(&times)
+    let delays: Vec<_> = crashes.iter().filter_map(delay).collect();
+    mean(&delays)
 }
 
-fn unnoticed(facts: &Facts<'_>) -> Option<String> {
+fn undetected_note(facts: &Facts<'_>) -> Option<String> {
     let crashes = crashes(facts);
-    let missed = crashes
+    let undetected_crashes = crashes
         .iter()
         .filter(|crash| crash.first_detected.is_none());
-    let missed = missed.count();
-    (missed > 0).then(|| {
+    let undetected_count = undetected_crashes.count();
+    (undetected_count > 0).then(|| {
         let total = crashes.len();
-        format!("Undetected crashes: {missed} of {total}.")
+        format!("Undetected crashes: {undetected_count} of {total}.")
     })
 }
 
 /// Counts the selected instants that fall in the measured window.
-fn count(facts: &Facts<'_>, of: fn(&fold::DetectionHistory) -> &Vec<Instant>) -> f64 {
+fn count(facts: &Facts<'_>, select_times: fn(&fold::DetectionHistory) -> &Vec<Instant>) -> f64 {
     let (from, to) = facts.window();
     let histories = facts.get::<DetectionHistories>();
-    let times = histories.0.iter().flat_map(of);
+    let times = histories.0.iter().flat_map(select_times);
     times.filter(|at| (from..to).contains(at)).count() as f64
 }
 
@@ -167,32 +170,33 @@ fn messages(facts: &Facts<'_>) -> Option<f64> {
 fn check_single_leader(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DetectionHistories>();
     let clusters = facts.plan.nodes_with::<Settings>().zip(&histories.0);
-    let mut both = clusters.filter_map(|((node, _), course)| Some((node, course.two_leaders?)));
-    let evidence = both.next().map(|(node, both)| {
-        let processes = both.leaders.map(|leader| node.first + leader);
+    let mut split_brains =
+        clusters.filter_map(|((node, _), history)| Some((node, history.two_leaders?)));
+    let evidence = split_brains.next().map(|(node, split_brain)| {
+        let processes = split_brain.leaders.map(|leader| node.first + leader);
         let name = |process: u32| facts.plan.process_label(process);
-        let [first, second] = processes.map(name);
+        let [old_leader, new_leader] = processes.map(name);
         Evidence {
-            at: both.at.as_secs(),
+            at: split_brain.at.as_secs(),
             requests: Vec::new(),
             processes: processes.to_vec(),
-            says: format!("Split brain: {first} still acts as leader, but {second} has declared that leader failed and taken over."),
+            says: format!("Split brain: {old_leader} still acts as leader, but {new_leader} has declared that leader failed and taken over."),
         }
     });
-    let says = match evidence {
+    let summary = match evidence {
         None => "At most one cluster member acted as leader at any time.",
         Some(_) => "Two cluster members acted as leader at the same time (split brain).",
     };
-    // A leader is displaced only by suspicion, which needs the failure detectors to run.
+    // A second leader can appear only if the failure detectors run, so the check is conclusive only if members exchanged messages.
     let (shape, clusters) = (&facts.plan.shape, facts.plan.nodes_with::<Settings>());
     let routes = clusters.filter_map(|(node, _)| {
         shape.peer_routes[shape.processes[node.first as usize].node as usize]
     });
-    let active = routes.filter(|route| facts.recording.routes[*route as usize].was_used());
+    let used_routes = routes.filter(|route| facts.recording.routes[*route as usize].was_used());
     Judgement::checked(
-        active.count(),
+        used_routes.count(),
         "messages within a cluster",
-        says.to_owned(),
+        summary.to_owned(),
         evidence,
     )
 }
@@ -201,14 +205,14 @@ fn check_single_leader(facts: &Facts<'_>) -> Judgement {
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let histories = facts.get::<DetectionHistories>();
-    let count = |counts: fn(State) -> bool| {
+    let count = |is_counted: fn(State) -> bool| {
         let mut changes = vec![0_i32; course.bins()];
         for cluster in &histories.0 {
-            let mut before = netsplit_base::internal::SortedMap::new();
+            let mut counted_members = netsplit_base::internal::SortedMap::new();
             for (at, member, state) in &cluster.states {
-                let now = i32::from(counts(*state));
-                let previous = before.insert(*member, now).unwrap_or(0);
-                changes[course.bin_of(*at)] += now - previous;
+                let current = i32::from(is_counted(*state));
+                let previous = counted_members.insert(*member, current).unwrap_or(0);
+                changes[course.bin_of(*at)] += current - previous;
             }
         }
         let sums = changes.iter().scan(0, |sum, change| {
@@ -217,31 +221,37 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
         });
         std::iter::once(0.0).chain(sums).collect()
     };
-    let down = |state| matches!(state, State::Undetected | State::Detected);
-    let thought = |state| matches!(state, State::FalsePositive | State::Detected);
+    let is_down = |state| matches!(state, State::Undetected | State::Detected);
+    let is_declared_failed = |state| matches!(state, State::FalsePositive | State::Detected);
     vec![
-        Line::new("down", count(down)),
-        Line::new("declared failed", count(thought)),
+        Line::new("down", count(is_down)),
+        Line::new("declared failed", count(is_declared_failed)),
     ]
 }
 
 /// State timelines of the members that were ever down or suspected.
 fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let clusters = facts.plan.nodes_with::<Settings>().enumerate();
-    let of = |(index, (node, _)): (usize, (&netsplit_base::topology::NodeShape, _))| {
-        let course = &facts.get::<DetectionHistories>().0[index];
+    let cluster_timeline = |(index, (node, _)): (
+        usize,
+        (&netsplit_base::topology::NodeShape, _),
+    )| {
+        let history = &facts.get::<DetectionHistories>().0[index];
         let rows = node.processes().map(|process| StateTimelineRow {
             label: facts.plan.process_label(process).to_owned(),
             spans: Vec::new(),
         });
         let mut rows: Vec<_> = rows.collect();
-        let mut since = vec![(Instant::ZERO, State::Healthy); rows.len()];
-        for (at, member, state) in &course.states {
-            let before = std::mem::replace(&mut since[*member as usize], (*at, *state));
-            rows[*member as usize].spans.extend(span(before, *at));
+        let mut last_changes = vec![(Instant::ZERO, State::Healthy); rows.len()];
+        for (at, member, state) in &history.states {
+            let previous_change =
+                std::mem::replace(&mut last_changes[*member as usize], (*at, *state));
+            rows[*member as usize]
+                .spans
+                .extend(span(previous_change, *at));
         }
-        for (row, last) in rows.iter_mut().zip(since) {
-            row.spans.extend(span(last, facts.recording.end));
+        for (row, last_change) in rows.iter_mut().zip(last_changes) {
+            row.spans.extend(span(last_change, facts.recording.end));
         }
         StateTimeline {
             id: format!("members-{}", node.name),
@@ -250,11 +260,11 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
             rows,
         }
     };
-    clusters.map(of).collect()
+    clusters.map(cluster_timeline).collect()
 }
 
 fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpan> {
-    let (says, tone) = match state {
+    let (label, tone) = match state {
         State::Healthy => return None,
         State::Suspected => ("up, but suspected", Tone::Busy),
         State::FalsePositive => ("up, but declared failed", Tone::Bad),
@@ -264,7 +274,7 @@ fn span((from, state): (Instant, State), to: Instant) -> Option<StateTimelineSpa
     (from < to).then(|| StateTimelineSpan {
         from: from.as_secs(),
         to: to.as_secs(),
-        says: says.to_owned(),
+        says: label.to_owned(),
         tone,
     })
 }

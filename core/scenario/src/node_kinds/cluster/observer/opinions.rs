@@ -10,7 +10,7 @@ use netsplit_machines::detection::Opinion;
 
 use super::Settings;
 
-/// Changes of opinions in one cluster, in their order.
+/// The changes to the members' views of each other in one cluster, in time order.
 #[derive(Debug)]
 struct Opinions {
     first: u32,
@@ -47,24 +47,24 @@ impl NodeTable for Opinions {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let size = self.size as usize;
         let mut opinions = vec![Opinion::Up; size * size];
-        let past = self.changes.partition_point(|change| change.0 <= moment.at);
-        for (_, observer, of, opinion) in &self.changes[..past] {
+        let change_count = self.changes.partition_point(|change| change.0 <= moment.at);
+        for (_, observer, subject, opinion) in &self.changes[..change_count] {
             let row = *observer as usize * size;
-            if observer == of {
+            if observer == subject {
                 // A crash resets the member's view of the others.
                 opinions[row..row + size].fill(Opinion::Up);
             }
-            opinions[row + *of as usize] = *opinion;
+            opinions[row + *subject as usize] = *opinion;
         }
         let name = |member: usize| moment.name(self.first + member as u32);
         let row = |observer: usize| StateTableRow {
             label: name(observer).to_owned(),
             cells: (0..size)
-                .map(|of| {
+                .map(|subject| {
                     cell(
-                        opinions[observer * size + of],
-                        (observer, of),
-                        [name(observer), name(of)],
+                        opinions[observer * size + subject],
+                        (observer, subject),
+                        [name(observer), name(subject)],
                     )
                 })
                 .collect(),
@@ -79,12 +79,12 @@ impl NodeTable for Opinions {
 
 fn cell(
     opinion: Opinion,
-    (observer, of): (usize, usize),
+    (observer, subject): (usize, usize),
     [observer_name, subject_name]: [&str; 2],
 ) -> Cell {
-    let (text, says, tone) = match opinion {
-        Opinion::Up if observer == of => ("up", format!("{observer_name} is up."), Tone::Good),
-        Opinion::Failed if observer == of => {
+    let (text, description, tone) = match opinion {
+        Opinion::Up if observer == subject => ("up", format!("{observer_name} is up."), Tone::Good),
+        Opinion::Failed if observer == subject => {
             ("down", format!("{observer_name} is down."), Tone::Bad)
         }
         Opinion::Up => (
@@ -105,7 +105,7 @@ fn cell(
     };
     Cell {
         text: text.to_owned(),
-        says,
+        says: description,
         group: opinion as u32,
         tone,
     }

@@ -1,4 +1,4 @@
-//! The commit path, which every option shares.
+//! The commit path that plain writes, transactions and 2PC branches share.
 //!
 //! ```text
 //! plain write --+                                                   +--> reply, store the idempotency key
@@ -6,8 +6,8 @@
 //! 2PC branch  --+                                                   +--> answer the coordinator
 //! ```
 //!
-//! Nothing leaves the primary before every record that it may depend on is durable. That includes aborts and read-only transactions.
-//! As in PostgreSQL, a transaction keeps its locks, and its writes stay invisible, until its record is acknowledged.
+//! The primary sends no response or event until every record that it may depend on is durable, even for aborts and read-only transactions. As in
+//! PostgreSQL, a transaction keeps its locks, and its writes stay invisible, until its record is acknowledged.
 
 use std::rc::Rc;
 
@@ -20,7 +20,7 @@ use netsplit_machines::transactions::two_phase::Answer;
 use super::wal::{Committed, Lsn, Record};
 use super::{DatabaseDriver, Query};
 
-/// An effect that waits for the log.
+/// An action that is deferred until the log is acknowledged.
 #[derive(Clone, Copy)]
 pub(super) enum Completion {
     Observe(Observed),
@@ -33,61 +33,61 @@ pub(super) enum Completion {
 }
 
 impl DatabaseDriver {
-    /// Logs a commit. `then` takes place once it is acknowledged.
+    /// Logs a commit, and runs `completion` once the record is acknowledged.
     pub(super) fn commit(
         &mut self,
-        committed: Committed,
+        commit: Committed,
         mut observations: Vec<Observed>,
-        then: Completion,
+        completion: Completion,
         run: &mut dyn Runtime,
     ) {
-        let (request, changes_data) = (committed.request, committed.changes_data());
+        let (request, changes_data) = (commit.request, commit.changes_data());
         if changes_data && self.settings.observes_rows {
             self.writes += 1;
             observations.push(Observed::Stored {
                 key: request.key,
-                value: committed.value.unwrap_or(written_by(request.request)),
+                value: commit.value.unwrap_or(written_by(request.request)),
                 timestamp: self.writes,
                 coordinator: 0,
             });
         }
-        let holds_locks = !committed.writes.is_empty();
-        let record = Rc::new(Record::Committed(committed));
+        let holds_locks = !commit.writes.is_empty();
+        let record = Rc::new(Record::Committed(commit));
         let lsn = self.log.append(record, observations, run);
         if holds_locks {
             self.when_acknowledged(Completion::Unlock, run);
         }
-        self.when_acknowledged(then, run);
+        self.when_acknowledged(completion, run);
         if changes_data {
             self.when_acknowledged(Completion::Stored(lsn, request), run);
         }
     }
 
-    /// Holds an effect back until all records so far are acknowledged.
+    /// Defers `completion` until all records appended so far are acknowledged.
     pub(super) fn when_acknowledged(&mut self, completion: Completion, run: &mut dyn Runtime) {
-        let last = self.log.last();
-        if last == self.log.acknowledged() {
+        let last_lsn = self.log.last();
+        if last_lsn == self.log.acknowledged() {
             self.complete(completion, run);
         } else {
-            self.completions.push_back((last, completion));
+            self.completions.push_back((last_lsn, completion));
         }
     }
 
     pub(super) fn acknowledged(&mut self, run: &mut dyn Runtime) {
-        let acknowledged = self.log.acknowledged();
+        let acknowledged_lsn = self.log.acknowledged();
         while let Some((lsn, _)) = self.completions.front()
-            && *lsn <= acknowledged
+            && *lsn <= acknowledged_lsn
             && let Some((lsn, completion)) = self.completions.pop_front()
         {
             self.log.expose(lsn, run);
             self.complete(completion, run);
         }
-        self.log.expose(acknowledged, run);
+        self.log.expose(acknowledged_lsn, run);
     }
 
     pub(super) fn complete(&mut self, completion: Completion, run: &mut dyn Runtime) {
         match completion {
-            Completion::Observe(observed) => run.observe(observed),
+            Completion::Observe(observation) => run.observe(observation),
             Completion::Unlock => self.database.finish_commit(),
             Completion::Reply(query, outcome, value) => self.reply(query, outcome, value, run),
             Completion::Answer(coordinator, answer) => {
@@ -124,7 +124,7 @@ impl DatabaseDriver {
         self.store_response(&query.request, outcome, run);
     }
 
-    /// A demoted primary cannot know whether its unacknowledged records survive.
+    /// Fails the pending responses, because a demoted primary cannot know whether its unacknowledged records will survive.
     pub(super) fn fail_completions(&mut self, run: &mut dyn Runtime) {
         for (_, completion) in std::mem::take(&mut self.completions) {
             if let Completion::Reply(query, ..) = completion {

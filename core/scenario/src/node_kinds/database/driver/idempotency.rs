@@ -1,4 +1,4 @@
-//! Option `idempotency`: the key of a write is part of its commit record, so it survives exactly when the write does.
+//! The `idempotency` option. A write's idempotency key is part of its commit record, so the key survives exactly when the write does.
 
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::packet::Request;
@@ -8,7 +8,7 @@ use netsplit_engine::vocabulary::{NO_REQUEST, Outcome, written_by};
 use super::wal::Subject;
 use super::{DatabaseDriver, Query};
 
-/// All attempts of a write have the same key, value, transaction and saga step.
+/// Identifies a write across retries. All attempts have the same key, value, transaction and saga step.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct IdempotencyKey {
     key: u32,
@@ -23,7 +23,9 @@ impl IdempotencyKey {
     pub(super) fn of(request: &Request, run: &dyn Runtime) -> Option<Self> {
         let (value, transaction) = match request.payload() {
             Payload::Transaction(_) if request.request == NO_REQUEST => return None,
-            Payload::Transaction(order) => (written_by(request.request), Some(order.transaction)),
+            Payload::Transaction(command) => {
+                (written_by(request.request), Some(command.transaction))
+            }
             _ => (request.written(), None),
         };
         let step = run.saga_step(request);
@@ -47,8 +49,8 @@ impl DatabaseDriver {
         };
         run.note_seen(query.task, self.log.position());
         let wal = self.log.wal();
-        let earlier = wal.find(self.recovered.head, Subject::Idempotency(key));
-        earlier.is_none_or(|committed| keys.admits_recovered(query.task, key, committed.at, run))
+        let earlier_commit = wal.find(self.recovered.head, Subject::Idempotency(key));
+        earlier_commit.is_none_or(|commit| keys.admits_recovered(query.task, key, commit.at, run))
             && keys.admits(query.task, key, run)
     }
 

@@ -1,4 +1,4 @@
-//! Durability: makes WAL records durable on a local disk or through replication, and says when this process is the primary.
+//! Makes WAL records durable, on a local disk or through replication, and tracks whether this process is the primary.
 
 use std::cell::{Ref, RefCell};
 use std::collections::VecDeque;
@@ -15,15 +15,15 @@ use crate::node_kinds::database::settings::{Settings, Storage};
 
 /// A change of the log that the driver must handle.
 pub(super) enum LogEvent {
-    /// This process is now the primary, and its log ends here.
+    /// This process is now the primary, and its log ends at this LSN.
     Promoted(Lsn),
     /// This process is no longer the primary. The fate of its unacknowledged records is unknown.
     Demoted,
-    /// The records up to here are durable.
+    /// The records up to this LSN are durable.
     Acknowledged(Lsn),
-    /// A read may see the log up to here.
+    /// A read may see the log up to this LSN.
     Readable(Query, Lsn),
-    /// A write has waited for the promotion to finish.
+    /// A write that was held during a promotion can now be routed again.
     Writable(Query),
 }
 
@@ -83,7 +83,8 @@ impl Log {
 
     /// The last record of the primary, durable or not.
     pub(super) fn last(&self) -> Lsn {
-        self.tail.map_or(self.acknowledged, |(_, last)| last)
+        self.tail
+            .map_or(self.acknowledged, |(_, last_lsn)| last_lsn)
     }
 
     pub(super) fn acknowledged(&self) -> Lsn {
@@ -95,7 +96,7 @@ impl Log {
         self.replication.as_ref().map_or(0, Replication::position)
     }
 
-    /// Appends a record on the primary. Its observations take place once a replica exposes it.
+    /// Appends a record on the primary. `observations` are emitted when a replica first makes the record visible.
     pub(super) fn append(
         &mut self,
         record: Rc<Record>,
@@ -124,8 +125,8 @@ impl Log {
         if let Some(replication) = &mut self.replication {
             replication.read(query, &self.wal.borrow(), run);
         } else {
-            let readable = LogEvent::Readable(query, self.acknowledged);
-            self.events.push_back(readable);
+            let event = LogEvent::Readable(query, self.acknowledged);
+            self.events.push_back(event);
         }
     }
 
@@ -136,12 +137,12 @@ impl Log {
         }
     }
 
-    /// Observes the records up to a head, because their effects are about to become visible.
+    /// Emits the observations of the records up to `head`, whose effects are about to become visible.
     pub(super) fn expose(&self, head: Lsn, run: &mut dyn Runtime) {
         self.wal.borrow_mut().expose(head, run);
     }
 
-    /// The next event. Without one, starts the fsync that covers all new records (group commit).
+    /// Returns the next log event. If there is none, starts one fsync for all new records (group commit).
     pub(super) fn poll(&mut self, run: &mut dyn Runtime) -> Option<LogEvent> {
         let event = match &mut self.replication {
             Some(replication) => replication.poll(&self.wal.borrow(), run),
@@ -170,10 +171,10 @@ impl Log {
     pub(super) fn drive(
         &mut self,
         run: &mut dyn Runtime,
-        act: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
+        action: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
     ) {
         if let Some(replication) = &mut self.replication {
-            replication.drive(&self.wal.borrow(), run, act);
+            replication.drive(&self.wal.borrow(), run, action);
         }
     }
 
@@ -195,8 +196,8 @@ impl Log {
             self.drive(run, |store, run| store.synced(run));
         } else {
             self.disk.end_sync();
-            let durable = LogEvent::Acknowledged(self.durable());
-            self.events.push_back(durable);
+            let event = LogEvent::Acknowledged(self.durable());
+            self.events.push_back(event);
         }
     }
 
@@ -217,8 +218,8 @@ impl Log {
         }
     }
 
-    /// The head from which the next primary will start, as far as is known.
-    pub(super) fn surviving(&self) -> Lsn {
+    /// The LSN from which the next primary is expected to start.
+    pub(super) fn surviving_head(&self) -> Lsn {
         if self.replication.is_some() || self.is_primary() {
             self.wal().acknowledged()
         } else {

@@ -1,4 +1,5 @@
-//! The process of a database. [`commit`] is the one commit path, [`log`] makes its records durable, and each option has a file.
+//! The driver of a database process. All commits go through [`commit`], and [`log`] makes their records durable. Each optional feature has its own
+//! module.
 
 mod commit;
 mod idempotency;
@@ -30,7 +31,7 @@ use crate::stores::Keys;
 use commit::Completion;
 use idempotency::IdempotencyKey;
 use log::{Log, LogEvent};
-use transactions::Running;
+use transactions::OpenTransaction;
 use two_phase::Branches;
 use wal::{Checkpoint, Lsn};
 
@@ -50,10 +51,10 @@ struct Query {
 }
 
 impl Query {
-    /// The index of the transaction that it calls; `None` for a plain read or write.
+    /// The index of the transaction that the request calls, or `None` for a plain read or write.
     fn procedure(&self) -> Option<u32> {
         match self.request.payload() {
-            Payload::Transaction(order) => Some(order.transaction),
+            Payload::Transaction(command) => Some(command.transaction),
             Payload::ReadOnly { transaction, .. } => Some(transaction),
             _ => None,
         }
@@ -64,25 +65,25 @@ impl Query {
 pub(super) struct DatabaseDriver {
     settings: Settings,
     log: Log,
-    /// The log at the promotion. The tables below hold only later changes, and entries that were looked up since.
+    /// The state of the log when this process became primary. The tables below hold only later changes and entries that have been looked up since.
     recovered: Checkpoint,
     /// False for the failover monitor.
     is_replica: bool,
     /// True if a crash or failover can undo a commit that was observed.
     can_lose_commits: bool,
-    /// Effects that wait for a record, in log order.
+    /// Actions that are deferred until a record is acknowledged, in log order.
     completions: VecDeque<(Lsn, Completion)>,
-    /// Plain requests in their service time, by number, each with that time.
+    /// The plain requests that are being served and their service times, keyed by request number.
     plain: SortedMap<u32, (Query, Span)>,
-    /// The keys that have a value, if the inspector shows their number: on the only replica of a database without transactions.
+    /// The keys that have a value. They are tracked only for an unreplicated database without transactions, whose key count the inspector shows.
     keys: Option<SortedSet<u32>>,
     database: Database,
-    /// The observers' number of each commit of `database`.
+    /// For each commit of `database`, the commit number that is reported to observers.
     commits: Vec<u32>,
-    /// The last owner of each distributed lock, by client request.
+    /// The client request that last held each distributed lock.
     fence: Fence<u32>,
     /// The open transactions, by number.
-    running: SortedMap<u32, Running>,
+    running: SortedMap<u32, OpenTransaction>,
     idempotency: Option<Keys<IdempotencyKey>>,
     relay: Relay,
     /// Events published since the relay last logged its progress.
@@ -90,9 +91,9 @@ pub(super) struct DatabaseDriver {
     /// The newest commit whose event the relay has published.
     last_published: Lsn,
     branches: Branches,
-    /// Numbers given to transactions and plain requests, across restarts. They identify timers.
+    /// The last number assigned to a transaction or plain request. The numbers identify timers and continue across restarts.
     begun: u32,
-    /// Rows observed, across restarts.
+    /// The number of row writes reported to observers, across restarts.
     writes: u64,
 }
 
@@ -136,22 +137,25 @@ impl DatabaseDriver {
 
     /// Starts a write on the primary, unless its saga step or its idempotency key decides the response.
     fn write(&mut self, query: Query, run: &mut dyn Runtime) {
-        let decided = run.check_saga_transaction(query.task, &query.request, self.log.timeline());
-        // The database's own keys may let a conflicting retry wait for the first attempt.
-        if let Some(outcome) = decided.filter(|outcome| *outcome != Outcome::Conflict) {
+        let saga_outcome =
+            run.check_saga_transaction(query.task, &query.request, self.log.timeline());
+        // A conflict is not returned yet, because the database's idempotency keys may let the retry wait for the first attempt.
+        if let Some(outcome) = saga_outcome.filter(|outcome| *outcome != Outcome::Conflict) {
             run.note_seen(query.task, self.log.position());
             run.reply(query.task, outcome, 0);
         } else if self.is_first_attempt(query, run) {
-            match (decided, query.procedure()) {
+            match (saga_outcome, query.procedure()) {
                 (Some(conflict), _) => self.reply(query, conflict, 0, run),
-                (None, Some(index)) => self.begin_for(query, index, self.log.acknowledged(), run),
+                (None, Some(index)) => {
+                    self.begin_for_caller(query, index, self.log.acknowledged(), run)
+                }
                 (None, None) => self.write_plain(query, run),
             }
         }
     }
 
     /// Resumes the transactions that got their locks and handles log events, until neither remain.
-    fn settle(&mut self, run: &mut dyn Runtime) {
+    fn drain_events(&mut self, run: &mut dyn Runtime) {
         loop {
             while let Some(transaction) = self.database.next_woken() {
                 self.execute(transaction, run);
@@ -164,13 +168,13 @@ impl DatabaseDriver {
                 Some(LogEvent::Demoted) => {
                     self.fail_completions(run);
                     self.roll_back_open(run);
-                    self.forget(run);
+                    self.clear_primary_state(run);
                 }
                 Some(LogEvent::Acknowledged(_)) => self.acknowledged(run),
                 Some(LogEvent::Readable(query, head)) => {
                     self.log.expose(head, run);
                     match query.procedure() {
-                        Some(procedure) => self.begin_for(query, procedure, head, run),
+                        Some(procedure) => self.begin_for_caller(query, procedure, head, run),
                         None => self.read_plain(query, head, run),
                     }
                 }
@@ -195,7 +199,7 @@ impl DatabaseDriver {
     }
 
     /// Drops the primary's state.
-    fn forget(&mut self, run: &mut dyn Runtime) {
+    fn clear_primary_state(&mut self, run: &mut dyn Runtime) {
         let settings = &self.settings;
         self.database = Database::recover(settings.isolation, settings.start.clone(), &[]);
         self.idempotency = settings.idempotency.clone().map(Keys::new);
@@ -230,8 +234,8 @@ impl DatabaseDriver {
         }
     }
 
-    fn settle_and_report(&mut self, run: &mut dyn Runtime) {
-        self.settle(run);
+    fn drain_and_report(&mut self, run: &mut dyn Runtime) {
+        self.drain_events(run);
         self.report_transactions(run);
         self.report_rows(run);
     }
@@ -240,7 +244,7 @@ impl DatabaseDriver {
 impl Driver for DatabaseDriver {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         self.log.recover(self.settings.node, incarnation, run);
-        self.settle_and_report(run);
+        self.drain_and_report(run);
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
@@ -250,7 +254,7 @@ impl Driver for DatabaseDriver {
             Some(_) => self.route(query, run),
             None => self.begin_plain(query, run),
         }
-        self.settle(run);
+        self.drain_events(run);
         self.report_transactions(run);
     }
 
@@ -262,25 +266,25 @@ impl Driver for DatabaseDriver {
         _: u32,
         run: &mut dyn Runtime,
     ) {
-        self.published(request, outcome, run);
-        self.settle(run);
+        self.publish_finished(request, outcome, run);
+        self.drain_events(run);
         self.report_rows(run);
     }
 
     fn job_ended(&mut self, number: u32, done: bool, run: &mut dyn Runtime) {
         self.log
             .drive(run, |store, run| store.job_ended(number, done, run));
-        self.settle_and_report(run);
+        self.drain_and_report(run);
     }
 
     fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
         match run.letters().open(payload) {
-            Some(order) => self.handle_coordinator_command(from, packet, order, run),
+            Some(command) => self.handle_coordinator_command(from, packet, command, run),
             None => self
                 .log
                 .drive(run, |store, run| store.receive(from, packet, payload, run)),
         }
-        self.settle_and_report(run);
+        self.drain_and_report(run);
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
@@ -292,13 +296,13 @@ impl Driver for DatabaseDriver {
             (None, timers::INQUIRY) => self.inquiry_due(key, run),
             (None, _) => self.poll_outbox(key, run),
         }
-        self.settle(run);
+        self.drain_events(run);
         self.report_transactions(run);
     }
 
     fn synced(&mut self, run: &mut dyn Runtime) {
         self.log.synced(run);
-        self.settle_and_report(run);
+        self.drain_and_report(run);
     }
 
     /// Discards the open transactions.
@@ -306,7 +310,7 @@ impl Driver for DatabaseDriver {
         self.log.crash(run);
         self.running.clear();
         self.plain.clear();
-        self.forget(run);
+        self.clear_primary_state(run);
         self.report_transactions(run);
         self.report_rows(run);
     }
@@ -321,7 +325,7 @@ impl Driver for DatabaseDriver {
 
     fn deregister(&mut self, run: &mut dyn Runtime) {
         self.log.drive(run, |store, run| store.deregister(run));
-        self.settle_and_report(run);
+        self.drain_and_report(run);
     }
 
     fn must_hand_over(&self) -> Option<bool> {
@@ -332,7 +336,7 @@ impl Driver for DatabaseDriver {
         self.log.leads()
     }
 
-    /// Times may change during a run; transactions and options may not.
+    /// Applies new settings. Service times may change during a run, but transactions and options may not.
     fn configure(&mut self, settings: &dyn MachineSettings) {
         if let Some(settings) = settings.as_any().downcast_ref::<Settings>() {
             self.settings = settings.clone();
@@ -343,7 +347,7 @@ impl Driver for DatabaseDriver {
 
     fn configured(&mut self, run: &mut dyn Runtime) {
         self.log.drive(run, |store, run| store.configured(run));
-        self.settle(run);
+        self.drain_events(run);
     }
 
     fn under_way(&self) -> Vec<Instant> {

@@ -1,5 +1,5 @@
-//! Option `outbox`: every commit record is also an event. The primary relays acknowledged events in the order of each key, and logs its progress, so
-//! the next primary continues from there.
+//! The `outbox` option, under which every commit record is also an event. The primary publishes acknowledged events in order per key. It logs its
+//! progress, so that the next primary can resume from there.
 
 use std::rc::Rc;
 
@@ -18,8 +18,8 @@ impl DatabaseDriver {
                 program: 0,
                 request,
             };
-            let pause = outbox.checkpoint.map_or(outbox.poll, |_| Span::ZERO);
-            self.relay.add(lsn.0, event, pause, run);
+            let delay = outbox.checkpoint.map_or(outbox.poll, |_| Span::ZERO);
+            self.relay.add(lsn.0, event, delay, run);
         }
     }
 
@@ -29,8 +29,13 @@ impl DatabaseDriver {
         }
     }
 
-    /// The broker has responded. A publish that began before a demotion no longer counts.
-    pub(super) fn published(&mut self, request: &Request, outcome: Outcome, run: &mut dyn Runtime) {
+    /// Handles the broker's response to a publish. A publish that began before a demotion is ignored.
+    pub(super) fn publish_finished(
+        &mut self,
+        request: &Request,
+        outcome: Outcome,
+        run: &mut dyn Runtime,
+    ) {
         let Some(outbox) = self.settings.outbox else {
             return;
         };
@@ -41,11 +46,11 @@ impl DatabaseDriver {
         self.since_checkpoint += 1;
         self.last_published = self.last_published.max(Lsn(event));
         // The logged position must not pass an event that is still in flight.
-        let oldest = self.relay.oldest();
-        let has_advanced = oldest.is_none_or(|oldest| event < oldest);
+        let oldest_pending = self.relay.oldest();
+        let has_advanced = oldest_pending.is_none_or(|oldest| event < oldest);
         if has_advanced && self.since_checkpoint >= outbox.checkpoint.unwrap_or(1) {
             self.since_checkpoint = 0;
-            let position = oldest.map_or(self.last_published, |oldest| Lsn(oldest - 1));
+            let position = oldest_pending.map_or(self.last_published, |oldest| Lsn(oldest - 1));
             let record = Rc::new(Record::Relayed(position));
             self.log.append(record, Vec::new(), run);
         }
@@ -57,7 +62,7 @@ impl DatabaseDriver {
             return Vec::new();
         }
         let wal = self.log.wal();
-        let mut events = wal.unpublished(self.log.surviving());
+        let mut events = wal.unpublished(self.log.surviving_head());
         events.retain(|(lsn, _)| !wal.is_published(*lsn));
         events.iter().map(|(_, request)| request.request).collect()
     }

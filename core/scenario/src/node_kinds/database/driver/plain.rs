@@ -15,25 +15,25 @@ impl DatabaseDriver {
             return self.route(query, run);
         };
         let request = &query.request;
-        let time = if request.verb.mutates() {
+        let sampler = if request.verb.mutates() {
             &times.write
         } else {
             &times.read
         };
-        let time = run.work(DrawKey::leg(request.fortune, request.attempt, 0), time);
-        run.note_work(query.task, request.request, time);
+        let service_time = run.work(DrawKey::leg(request.fortune, request.attempt, 0), sampler);
+        run.note_work(query.task, request.request, service_time);
         self.begun += 1;
-        self.plain.insert(self.begun, (query, time));
+        self.plain.insert(self.begun, (query, service_time));
         let key = TimerKey {
             timer: timers::PLAIN,
             setting: self.begun,
         };
-        run.wake_after(time, key);
+        run.wake_after(service_time, key);
     }
 
     pub(super) fn finish_plain_work(&mut self, number: u32, run: &mut dyn Runtime) {
-        if let Some((query, time)) = self.plain.remove(&number) {
-            run.note_worked(query.task, time);
+        if let Some((query, service_time)) = self.plain.remove(&number) {
+            run.note_worked(query.task, service_time);
             self.route(query, run);
         }
     }
@@ -50,7 +50,7 @@ impl DatabaseDriver {
         {
             return self.when_acknowledged(Completion::Reply(query, Outcome::Conflict, 0), run);
         }
-        let committed = Committed {
+        let commit = Committed {
             request,
             at: run.local_now(),
             commit: 0,
@@ -59,6 +59,6 @@ impl DatabaseDriver {
             branch: None,
         };
         let reply = Completion::Reply(query, Outcome::Success, 0);
-        self.commit(committed, Vec::new(), reply, run);
+        self.commit(commit, Vec::new(), reply, run);
     }
 }

@@ -1,4 +1,4 @@
-//! Option `replication`: the WAL's head is one key of a replicated store, in any mode that has a leader.
+//! The `replication` option. The WAL's head is stored under one key of a replicated store, which may use any leader-based mode.
 //!
 //! ```text
 //! append LSN 7     write HEAD = 7     acknowledged as the mode requires: async, sync or by a majority
@@ -6,9 +6,9 @@
 //! promotion        write BARRIER, then read HEAD
 //! ```
 //!
-//! Each record is one entry of the store's log, so lag, failover and lost writes are the store's. The barrier makes the store apply all
-//! entries of earlier leaders, so the read that follows returns the last record that survived. Every mode keeps primary order: no
-//! entry of an earlier leader is applied after the barrier, where it would move the head back to a timeline that has ended.
+//! Each WAL record is one entry in the store's log, so the database inherits the store's lag, failover and lost writes. The barrier makes the store
+//! apply all entries of earlier leaders, so the following read returns the last surviving record. Every mode preserves primary order: it never applies
+//! an earlier leader's entry after the barrier. Such an entry would move the head back to a timeline that has ended.
 
 use std::collections::VecDeque;
 
@@ -29,7 +29,7 @@ const BARRIER: u32 = 1;
 
 /// The reason for a request to the store.
 enum Purpose {
-    /// The first step of the promotion in a term.
+    /// The first step of a promotion in this term: writes the barrier.
     Barrier(u64),
     /// The second step of the promotion: reads the head.
     Head(u64),
@@ -51,12 +51,12 @@ pub(super) struct Replication {
     held: VecDeque<Query>,
 }
 
-/// The user's write that an entry of the store's log stands for; zeros if there is none.
-fn label(wal: &Wal, key: u32, value: u32) -> (u32, u32) {
+/// The key and value of the user write that an entry in the store's log represents, or zeros if it represents none.
+fn user_write(wal: &Wal, key: u32, value: u32) -> (u32, u32) {
     match wal.record(Lsn(value)) {
-        Some(Record::Committed(committed)) if key == HEAD => committed
+        Some(Record::Committed(commit)) if key == HEAD => commit
             .value
-            .map_or((0, 0), |value| (committed.request.key, value)),
+            .map_or((0, 0), |value| (commit.request.key, value)),
         Some(_) | None => (0, 0),
     }
 }
@@ -89,22 +89,22 @@ impl Replication {
         &mut self,
         wal: &Wal,
         run: &mut dyn Runtime,
-        act: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
+        action: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
     ) {
         self.store
-            .drive(run, &|key, value| label(wal, key, value), act);
+            .drive(run, &|key, value| user_write(wal, key, value), action);
     }
 
     fn submit(&mut self, purpose: Purpose, wal: &Wal, run: &mut dyn Runtime) {
-        let (internal, number) = self.store.internal_task();
+        let (internal_task, number) = self.store.internal_task();
         // Consensus modes deduplicate writes by this number.
         let fortune = Fortune::of_request(Entity::named("wal"), self.replica, number);
         let (task, verb, key, payload) = match &purpose {
             Purpose::Barrier(_) | Purpose::Redirect(_) => {
-                (internal, Verb::Write, BARRIER, Payload::Value(1))
+                (internal_task, Verb::Write, BARRIER, Payload::Value(1))
             }
-            Purpose::Head(_) => (internal, Verb::Read, HEAD, Payload::NONE),
-            Purpose::Append(_, lsn) => (internal, Verb::Write, HEAD, Payload::Value(lsn.0)),
+            Purpose::Head(_) => (internal_task, Verb::Read, HEAD, Payload::NONE),
+            Purpose::Append(_, lsn) => (internal_task, Verb::Write, HEAD, Payload::Value(lsn.0)),
             Purpose::Read(query) => {
                 let session = Payload::Session(query.request.payload().session());
                 (query.task, Verb::Read, HEAD, session)
@@ -119,7 +119,7 @@ impl Replication {
         self.drive(wal, run, |store, run| store.act(task, &request, run));
     }
 
-    /// A record of a term that has just ended is never replicated; the demotion follows.
+    /// Replicates a record. If the term has just ended, the record is dropped, and the next poll reports the demotion.
     pub(super) fn append(&mut self, lsn: Lsn, wal: &Wal, run: &mut dyn Runtime) {
         if let Some(term) = self.term.filter(|term| self.store().leads() == Some(*term)) {
             self.submit(Purpose::Append(term, lsn), wal, run);
@@ -130,7 +130,7 @@ impl Replication {
         self.submit(Purpose::Read(query), wal, run);
     }
 
-    /// A follower's store refuses the write and names the leader.
+    /// Holds a write during a promotion. On a follower, passes the write to the store, which rejects it and names the leader.
     pub(super) fn redirect(&mut self, query: Query, wal: &Wal, run: &mut dyn Runtime) {
         if self.store().leads().is_some() {
             self.held.push_back(query);
@@ -141,16 +141,16 @@ impl Replication {
 
     pub(super) fn poll(&mut self, wal: &Wal, run: &mut dyn Runtime) -> Option<LogEvent> {
         loop {
-            let leads = self.store().leads();
+            let leader_term = self.store().leads();
             if let Some(reply) = self.store.next_reply() {
-                if let Some(event) = self.take(reply, wal, run) {
+                if let Some(event) = self.handle_reply(reply, wal, run) {
                     return Some(event);
                 }
-            } else if self.term.is_some() && self.term != leads {
+            } else if self.term.is_some() && self.term != leader_term {
                 (self.term, self.is_promoted) = (None, false);
                 return Some(LogEvent::Demoted);
-            } else if let (None, Some(term)) = (self.term, leads) {
-                self.term = leads;
+            } else if let (None, Some(term)) = (self.term, leader_term) {
+                self.term = leader_term;
                 self.submit(Purpose::Barrier(term), wal, run);
             } else if self.is_promoted || self.term.is_none() {
                 return self.held.pop_front().map(LogEvent::Writable);
@@ -160,18 +160,23 @@ impl Replication {
         }
     }
 
-    fn take(&mut self, reply: StoreReply, wal: &Wal, run: &mut dyn Runtime) -> Option<LogEvent> {
+    fn handle_reply(
+        &mut self,
+        reply: StoreReply,
+        wal: &Wal,
+        run: &mut dyn Runtime,
+    ) -> Option<LogEvent> {
         let succeeded = reply.outcome.is_success();
-        let current = self.term.filter(|_| succeeded);
+        let confirmed_term = self.term.filter(|_| succeeded);
         match self.pending.remove(&reply.task)? {
-            Purpose::Barrier(term) if current == Some(term) => {
+            Purpose::Barrier(term) if confirmed_term == Some(term) => {
                 self.submit(Purpose::Head(term), wal, run);
             }
-            Purpose::Head(term) if current == Some(term) => {
+            Purpose::Head(term) if confirmed_term == Some(term) => {
                 self.is_promoted = true;
                 return Some(LogEvent::Promoted(Lsn(reply.value)));
             }
-            Purpose::Append(term, lsn) if current == Some(term) => {
+            Purpose::Append(term, lsn) if confirmed_term == Some(term) => {
                 return Some(LogEvent::Acknowledged(lsn));
             }
             Purpose::Read(query) if succeeded => {

@@ -1,6 +1,7 @@
-//! Option `transactions`: runs declared transactions statement by statement.
+//! The `transactions` option, which runs declared transactions statement by statement.
 //!
-//! The primary runs them under the isolation level. A standby runs read-only transactions on a snapshot of the log that it has applied.
+//! The primary runs transactions at the configured isolation level. A standby runs read-only transactions on a snapshot of the log that it has
+//! applied.
 
 use std::ops::Range;
 
@@ -20,17 +21,17 @@ use super::wal::{Committed, Lsn, Subject};
 use super::{DatabaseDriver, Query, timers};
 
 /// A transaction in progress.
-pub(super) struct Running {
+pub(super) struct OpenTransaction {
     pub(super) owner: Owner,
     pub(super) request: Request,
-    /// Its index among the declared transactions.
+    /// The index of the declared transaction that is being run.
     procedure: usize,
-    /// The index of its current statement.
+    /// The index of the current statement.
     statement: usize,
-    /// The service time of that statement.
+    /// The service time of the current statement.
     service_time: Span,
     execution: Execution,
-    /// When its current lock wait is checked for a deadlock.
+    /// The time at which the current lock wait is checked for a deadlock.
     deadlock_check: Option<Instant>,
     /// On a standby: the LSN and the snapshot that the transaction reads.
     standby: Option<Box<(Lsn, Database)>>,
@@ -39,7 +40,7 @@ pub(super) struct Running {
 /// The party that waits for a transaction.
 #[derive(Clone, Copy)]
 pub(super) enum Owner {
-    /// A caller. If it sent a read, it gets this value of its key.
+    /// A caller, and the value to return if the caller's request is a read.
     Caller(Query, u32),
     /// The coordinator of a two-phase commit.
     Branch(Key),
@@ -48,7 +49,7 @@ pub(super) enum Owner {
 /// The fencing token of a request; 0 if it holds no lock.
 pub(super) fn token(request: &Request) -> u32 {
     match request.payload() {
-        Payload::Transaction(order) => order.token,
+        Payload::Transaction(command) => command.token,
         _ => 0,
     }
 }
@@ -57,12 +58,12 @@ impl DatabaseDriver {
     /// The items of a key's row.
     fn row(&self, key: u32) -> Range<u32> {
         let columns = self.settings.start.len() as u32;
-        let first = key % self.settings.rows * columns;
-        first..first + columns
+        let first_item = key % self.settings.rows * columns;
+        first_item..first_item + columns
     }
 
-    /// Begins a caller's transaction. `head` is the log that a read may see.
-    pub(super) fn begin_for(
+    /// Begins a caller's transaction. `head` is the last log record that a read may see.
+    pub(super) fn begin_for_caller(
         &mut self,
         query: Query,
         procedure: u32,
@@ -106,7 +107,7 @@ impl DatabaseDriver {
                 .pass(request.key, token(&request), request.request);
         }
         let (row, columns) = (request.key % self.settings.rows, self.settings.start.len());
-        let running = Running {
+        let state = OpenTransaction {
             owner,
             request,
             procedure: procedure as usize,
@@ -116,7 +117,7 @@ impl DatabaseDriver {
             deadlock_check: None,
             standby,
         };
-        self.running.insert(transaction, running);
+        self.running.insert(transaction, state);
         transaction
     }
 
@@ -137,29 +138,31 @@ impl DatabaseDriver {
         }
     }
 
-    /// A database with the row of a key as of a head.
+    /// Builds a database that holds only the row of `key`, as of `head`.
     fn snapshot(&self, head: Lsn, key: u32) -> Database {
         let wal = self.log.wal();
         let columns = self.row(key).zip(&self.settings.start);
-        let row = columns
-            .map(|(item, start)| wal.item(head, item).map_or(*start, |version| version.value));
+        let row = columns.map(|(item, initial_value)| {
+            wal.item(head, item)
+                .map_or(*initial_value, |version| version.value)
+        });
         Database::recover(Isolation::Snapshot, row.collect(), &[])
     }
 
     /// Starts the service time of the next statement, or ends the transaction.
     pub(super) fn next_statement(&mut self, transaction: u32, run: &mut dyn Runtime) {
-        let Some(running) = self.running.get_mut(&transaction) else {
+        let Some(state) = self.running.get_mut(&transaction) else {
             return;
         };
-        let statements = &self.settings.transactions[running.procedure];
-        let Some(next) = statements.get(running.statement) else {
+        let statements = &self.settings.transactions[state.procedure];
+        let Some(statement) = statements.get(state.statement) else {
             return self.end(transaction, Ok(()), run);
         };
-        let request = &running.request;
-        let key = DrawKey::leg(request.fortune, request.attempt, running.statement as u16);
-        let time = run.work(key, &next.time);
-        running.service_time = time;
-        if let Owner::Caller(query, _) = running.owner {
+        let request = &state.request;
+        let key = DrawKey::leg(request.fortune, request.attempt, state.statement as u16);
+        let time = run.work(key, &statement.time);
+        state.service_time = time;
+        if let Owner::Caller(query, _) = state.owner {
             run.note_work(query.task, request.request, time);
         }
         let key = TimerKey {
@@ -170,32 +173,32 @@ impl DatabaseDriver {
     }
 
     pub(super) fn finish_statement_work(&mut self, transaction: u32, run: &mut dyn Runtime) {
-        if let Some(running) = self.running.get(&transaction)
-            && let Owner::Caller(query, _) = running.owner
+        if let Some(state) = self.running.get(&transaction)
+            && let Owner::Caller(query, _) = state.owner
         {
-            run.note_worked(query.task, running.service_time);
+            run.note_worked(query.task, state.service_time);
         }
         self.execute(transaction, run);
     }
 
-    /// Executes the current statement: its service time is over, or it has the lock that it waited for.
+    /// Executes the current statement after its service time has elapsed or its lock has been granted.
     pub(super) fn execute(&mut self, transaction: u32, run: &mut dyn Runtime) {
-        let Some(running) = self.running.get_mut(&transaction) else {
+        let Some(state) = self.running.get_mut(&transaction) else {
             return;
         };
-        let statement = &self.settings.transactions[running.procedure][running.statement];
+        let statement = &self.settings.transactions[state.procedure][state.statement];
         let timeout = self.settings.deadlock_timeout;
-        let standby = running.standby.as_mut();
+        let standby = state.standby.as_mut();
         let database = standby.map_or(&mut self.database, |snapshot| &mut snapshot.1);
         database.defer_deadlock_detection(timeout > Span::ZERO);
-        running.deadlock_check = None;
-        match running.execution.carry_out(&statement.statement, database) {
+        state.deadlock_check = None;
+        match state.execution.carry_out(&statement.statement, database) {
             Ok(()) => {
-                running.statement += 1;
+                state.statement += 1;
                 self.next_statement(transaction, run);
             }
             Err(Stop::Waits) => self.begin_wait(transaction, run),
-            Err(Stop::Aborted(why)) => self.end(transaction, Err(why), run),
+            Err(Stop::Aborted(reason)) => self.end(transaction, Err(reason), run),
         }
     }
 
@@ -203,9 +206,9 @@ impl DatabaseDriver {
     pub(super) fn begin_wait(&mut self, transaction: u32, run: &mut dyn Runtime) {
         let timeout = self.settings.deadlock_timeout;
         if timeout > Span::ZERO
-            && let Some(running) = self.running.get_mut(&transaction)
+            && let Some(state) = self.running.get_mut(&transaction)
         {
-            running.deadlock_check = Some(run.now() + timeout);
+            state.deadlock_check = Some(run.now() + timeout);
             let key = TimerKey {
                 timer: timers::DEADLOCK,
                 setting: transaction,
@@ -216,77 +219,84 @@ impl DatabaseDriver {
 
     /// Each lock wait is checked once, as in PostgreSQL, and the transaction that finds the cycle is the victim.
     pub(super) fn check_deadlock(&mut self, transaction: u32, run: &mut dyn Runtime) {
-        let running = self.running.get(&transaction);
-        let check = running.and_then(|running| running.deadlock_check);
-        if check.is_some_and(|at| at <= run.now()) && self.database.is_deadlocked(transaction) {
+        let state = self.running.get(&transaction);
+        let check_at = state.and_then(|state| state.deadlock_check);
+        if check_at.is_some_and(|at| at <= run.now()) && self.database.is_deadlocked(transaction) {
             self.end(transaction, Err(Abort::Deadlock), run);
         }
     }
 
     /// Ends a transaction that has executed all its statements or was aborted.
     fn end(&mut self, transaction: u32, end: Result<(), Abort>, run: &mut dyn Runtime) {
-        let Some(running) = self.running.remove(&transaction) else {
+        let Some(state) = self.running.remove(&transaction) else {
             return;
         };
-        match (running.owner, running.standby) {
-            (Owner::Branch(branch), _) => self.vote(branch, transaction, running.request, end, run),
+        match (state.owner, state.standby) {
+            (Owner::Branch(branch), _) => self.vote(branch, transaction, state.request, end, run),
             (Owner::Caller(query, value), None) => {
                 self.end_on_primary(transaction, (query, value), end, run);
             }
             (Owner::Caller(query, value), Some(standby)) => {
                 let (head, mut database) = *standby;
-                let mut end = end.and_then(|()| database.commit(transaction));
-                for (item, commit) in end.iter_mut().flat_map(|commit| &mut commit.reads) {
+                let mut result = end.and_then(|()| database.commit(transaction));
+                for (item, commit) in result.iter_mut().flat_map(|commit| &mut commit.reads) {
                     *commit = self
                         .log
                         .wal()
                         .item(head, *item)
                         .map_or(0, |version| version.commit);
                 }
-                for observed in observations(query.request.request, &end) {
-                    run.observe(observed);
+                for observation in observations(query.request.request, &result) {
+                    run.observe(observation);
                 }
-                self.complete(reply(query, value, &end), run);
+                self.complete(reply(query, value, &result), run);
             }
         }
     }
 
-    /// The fence is checked now, because the lock may have changed owners during the transaction.
+    /// Commits or aborts a transaction on the primary. The fencing token is checked here, because the lock may have changed owners during the
+    /// transaction.
     fn end_on_primary(
         &mut self,
         transaction: u32,
         (query, value): (Query, u32),
-        end: Result<(), Abort>,
+        execution_result: Result<(), Abort>,
         run: &mut dyn Runtime,
     ) {
         let (request, token) = (query.request, token(&query.request));
-        let newer = self.fence.newer(request.key, token);
-        let newer = newer.filter(|_| token > 0 && end.is_ok());
-        let is_fenced = newer.is_some() && self.settings.fencing;
-        let end = if is_fenced { Err(Abort::Outdated) } else { end };
-        if end.is_err() {
+        let newer_holder = self.fence.newer(request.key, token);
+        let newer_holder = newer_holder.filter(|_| token > 0 && execution_result.is_ok());
+        let is_fenced = newer_holder.is_some() && self.settings.fencing;
+        let result = if is_fenced {
+            Err(Abort::Outdated)
+        } else {
+            execution_result
+        };
+        if result.is_err() {
             self.database.abort(transaction);
         }
-        let end = end.and_then(|()| self.database.begin_commit(transaction));
-        let end = end.map(|commit| self.identify(commit));
-        let wrote = end.as_ref().is_ok_and(|commit| !commit.writes.is_empty());
-        let mut observed = self.commit_observations(&request, &end);
-        if let Some(newer) = newer.filter(|_| is_fenced || wrote) {
-            observed.push(Observed::Outdated {
+        let result = result.and_then(|()| self.database.begin_commit(transaction));
+        let result = result.map(|commit| self.renumber_commit(commit));
+        let has_writes = result
+            .as_ref()
+            .is_ok_and(|commit| !commit.writes.is_empty());
+        let mut observations = self.commit_observations(&request, &result);
+        if let Some(newer) = newer_holder.filter(|_| is_fenced || has_writes) {
+            observations.push(Observed::Outdated {
                 request: request.request,
                 newer,
                 refused: is_fenced,
             });
         }
-        let reply = reply(query, value, &end);
-        let is_settled = !wrote
-            && end
+        let reply = reply(query, value, &result);
+        let can_reply_now = !has_writes
+            && result
                 .as_ref()
                 .is_ok_and(|commit| self.saw_only_acknowledged(commit));
         // A saga sends every step as a write, and observers then expect it in the replicated log.
-        let is_logged = wrote || self.can_lose_commits && request.verb.mutates();
-        if let Some(commit) = end.ok().filter(|_| is_logged) {
-            let committed = Committed {
+        let is_logged = has_writes || self.can_lose_commits && request.verb.mutates();
+        if let Some(commit) = result.ok().filter(|_| is_logged) {
+            let record = Committed {
                 request,
                 at: run.local_now(),
                 commit: commit.number,
@@ -294,10 +304,14 @@ impl DatabaseDriver {
                 value: Some(written_by(request.request)).filter(|value| *value != 0),
                 branch: None,
             };
-            return self.commit(committed, observed, reply, run);
+            return self.commit(record, observations, reply, run);
         }
-        for completion in observed.into_iter().map(Completion::Observe).chain([reply]) {
-            if is_settled {
+        for completion in observations
+            .into_iter()
+            .map(Completion::Observe)
+            .chain([reply])
+        {
+            if can_reply_now {
                 self.complete(completion, run);
             } else {
                 self.when_acknowledged(completion, run);
@@ -312,17 +326,17 @@ impl DatabaseDriver {
         self.can_lose_commits && reads.all(|(_, commit)| Lsn(*commit) <= acknowledged)
     }
 
-    /// Replaces the machine's commit numbers with those of observers. Where acknowledged commits can be lost, the machine reuses
-    /// its numbers, so a commit is known by its LSN.
-    pub(super) fn identify(&mut self, mut commit: Commit) -> Commit {
+    /// Replaces the state machine's commit numbers with the numbers that observers use. If acknowledged commits can be lost, the state machine reuses
+    /// numbers, so the LSN identifies a commit instead.
+    pub(super) fn renumber_commit(&mut self, mut commit: Commit) -> Commit {
         let wal = self.log.wal();
         for (item, number) in &mut commit.reads {
-            let recovered = || {
+            let recovered_commit = || {
                 wal.item(self.recovered.head, *item)
                     .map_or(0, |version| version.commit)
             };
             let index = (*number as usize).checked_sub(1);
-            *number = index.map_or_else(recovered, |index| self.commits[index]);
+            *number = index.map_or_else(recovered_commit, |index| self.commits[index]);
         }
         if commit.number > 0 {
             if self.can_lose_commits {
@@ -339,14 +353,14 @@ impl DatabaseDriver {
     pub(super) fn commit_observations(
         &self,
         request: &Request,
-        end: &Result<Commit, Abort>,
+        result: &Result<Commit, Abort>,
     ) -> Vec<Observed> {
-        let mut observed = observations(request.request, end);
-        if self.can_lose_commits && end.as_ref().is_ok_and(|commit| commit.number > 0) {
-            let (wal, last) = (self.log.wal(), self.log.last());
+        let mut observed = observations(request.request, result);
+        if self.can_lose_commits && result.as_ref().is_ok_and(|commit| commit.number > 0) {
+            let (wal, last_lsn) = (self.log.wal(), self.log.last());
             let versions = self
                 .row(request.key)
-                .filter_map(|item| wal.item(last, item));
+                .filter_map(|item| wal.item(last_lsn, item));
             let commit = versions.map(|version| version.commit).max().unwrap_or(0);
             let (request, change) = (request.request, TransactionChange::Follows { commit });
             observed.insert(0, Observed::Transaction { request, change });
@@ -354,21 +368,21 @@ impl DatabaseDriver {
         observed
     }
 
-    /// A demoted primary rolls back its open transactions. They have had no effect.
+    /// Rolls back the open transactions of a demoted primary. They have had no effect yet.
     pub(super) fn roll_back_open(&mut self, run: &mut dyn Runtime) {
-        let all = std::mem::take(&mut self.running).into_iter();
-        let (standby, open) = all.partition(|(_, running)| running.standby.is_some());
-        self.running = standby;
-        for running in open.into_values() {
-            if let Owner::Caller(query, _) = running.owner {
+        let transactions = std::mem::take(&mut self.running).into_iter();
+        let (on_standby, on_primary) = transactions.partition(|(_, state)| state.standby.is_some());
+        self.running = on_standby;
+        for state in on_primary.into_values() {
+            if let Owner::Caller(query, _) = state.owner {
                 self.reply(query, Outcome::NotLeader, 0, run);
             }
         }
     }
 }
 
-fn reply(query: Query, value: u32, end: &Result<Commit, Abort>) -> Completion {
-    let (outcome, value) = match end {
+fn reply(query: Query, value: u32, result: &Result<Commit, Abort>) -> Completion {
+    let (outcome, value) = match result {
         Ok(_) => (Outcome::Success, value),
         Err(Abort::Declined) => (Outcome::Declined, 0),
         Err(Abort::Overflow) => (Outcome::BadRequest, 0),
@@ -378,11 +392,11 @@ fn reply(query: Query, value: u32, end: &Result<Commit, Abort>) -> Completion {
 }
 
 /// The steps of a transaction that has ended, in the order in which they are observed.
-pub(super) fn observations(request: u32, end: &Result<Commit, Abort>) -> Vec<Observed> {
-    let observed = |change| Observed::Transaction { request, change };
-    let commit = match end {
+pub(super) fn observations(request: u32, result: &Result<Commit, Abort>) -> Vec<Observed> {
+    let to_observation = |change| Observed::Transaction { request, change };
+    let commit = match result {
         Ok(commit) => commit,
-        Err(why) => return vec![observed(TransactionChange::Aborted(*why))],
+        Err(reason) => return vec![to_observation(TransactionChange::Aborted(*reason))],
     };
     let reads = commit.reads.iter();
     let reads = reads.map(|&(item, commit)| TransactionChange::Read { item, commit });
@@ -391,5 +405,9 @@ pub(super) fn observations(request: u32, end: &Result<Commit, Abort>) -> Vec<Obs
     let end = TransactionChange::Committed {
         commit: commit.number,
     };
-    reads.chain(writes).chain([end]).map(observed).collect()
+    reads
+        .chain(writes)
+        .chain([end])
+        .map(to_observation)
+        .collect()
 }

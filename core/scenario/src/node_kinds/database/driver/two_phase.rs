@@ -29,17 +29,17 @@ use super::wal::{Committed, Prepared, Record, Subject};
 use super::{DatabaseDriver, timers};
 use crate::node_kinds::two_phase::branch::reached;
 
-/// The primary's parts of distributed transactions.
+/// The primary's branches. A branch is this database's part of a distributed transaction.
 pub(super) struct Branches {
     /// The branches that are executing their statements.
-    executing: SortedMap<Key, Executing>,
+    executing: SortedMap<Key, ExecutingBranch>,
     in_doubt: SortedMap<Key, InDoubt>,
     /// The inquiry timers of the branches in doubt.
     timers: Alarms<Key>,
     committed: SortedSet<Key>,
 }
 
-struct Executing {
+struct ExecutingBranch {
     transaction: u32,
     coordinator: Sender,
     arrived: Instant,
@@ -49,7 +49,7 @@ struct InDoubt {
     transaction: u32,
     coordinator: Sender,
     request: Request,
-    /// The versions that it read.
+    /// The item versions that the branch read.
     reads: Vec<(u32, u32)>,
     /// The number of inquiry timeouts so far, for the backoff.
     waits: u32,
@@ -78,21 +78,21 @@ impl Branches {
 
     /// Drops all branches after a crash or a demotion.
     pub(super) fn clear(&mut self, run: &mut dyn Runtime) {
-        for executing in std::mem::take(&mut self.executing).into_values() {
-            executing.end(run);
+        for branch in std::mem::take(&mut self.executing).into_values() {
+            branch.end(run);
         }
         self.in_doubt.clear();
         self.timers.clear();
         self.committed.clear();
     }
 
-    fn decide(&mut self, branch: Key) -> Option<InDoubt> {
+    fn remove_in_doubt(&mut self, branch: Key) -> Option<InDoubt> {
         self.timers.cancel(branch);
         self.in_doubt.remove(&branch)
     }
 }
 
-impl Executing {
+impl ExecutingBranch {
     fn end(&self, run: &mut dyn Runtime) {
         run.left(self.arrived);
         run.note_load();
@@ -147,12 +147,12 @@ impl DatabaseDriver {
             ..Request::internal(packet.fortune)
         };
         let transaction = self.begin(Owner::Branch(branch), request, command.transaction, None);
-        let executing = Executing {
+        let state = ExecutingBranch {
             transaction,
             coordinator,
             arrived: run.now(),
         };
-        self.branches.executing.insert(branch, executing);
+        self.branches.executing.insert(branch, state);
         run.entered();
         run.note_load();
         self.next_statement(transaction, run);
@@ -164,21 +164,21 @@ impl DatabaseDriver {
         branch: Key,
         transaction: u32,
         request: Request,
-        end: Result<(), Abort>,
+        result: Result<(), Abort>,
         run: &mut dyn Runtime,
     ) {
-        let Some(executing) = self.branches.executing.remove(&branch) else {
+        let Some(state) = self.branches.executing.remove(&branch) else {
             return;
         };
-        executing.end(run);
-        let coordinator = executing.coordinator;
-        let answer = match end.and_then(|()| self.database.vote(transaction)) {
+        state.end(run);
+        let coordinator = state.coordinator;
+        let answer = match result.and_then(|()| self.database.vote(transaction)) {
             Ok(vote) => {
                 let prepared = Prepared {
                     branch,
                     coordinator,
                     request,
-                    vote: self.identify(vote),
+                    vote: self.renumber_commit(vote),
                 };
                 self.await_decision(transaction, &prepared, run);
                 let record = Rc::new(Record::Prepared(prepared));
@@ -186,10 +186,10 @@ impl DatabaseDriver {
                     .append(record, vec![reached(branch, Turn::Prepared)], run);
                 Answer::Yes(branch)
             }
-            Err(why) => {
+            Err(reason) => {
                 self.database.abort(transaction);
-                for observed in observations(request.request, &Err(why)) {
-                    self.when_acknowledged(Completion::Observe(observed), run);
+                for observation in observations(request.request, &Err(reason)) {
+                    self.when_acknowledged(Completion::Observe(observation), run);
                 }
                 Answer::No(branch)
             }
@@ -219,7 +219,7 @@ impl DatabaseDriver {
         }
     }
 
-    /// An inquiry timer has expired.
+    /// Handles an expired inquiry timer: asks for the decision and restarts the timer.
     pub(super) fn inquiry_due(&mut self, timer: TimerKey, run: &mut dyn Runtime) {
         if let Some(branch) = self.branches.timers.ran_out(timer) {
             self.inquire(branch, run);
@@ -236,13 +236,13 @@ impl DatabaseDriver {
         }
     }
 
-    /// A branch that a failover has lost gets no answer: it cannot commit.
+    /// Commits a prepared branch. If a failover has lost the branch, it cannot commit, and the coordinator gets no response.
     fn commit_branch(&mut self, branch: Key, coordinator: Sender, run: &mut dyn Runtime) {
-        let done = Completion::Answer(coordinator, Answer::Done(branch));
+        let acknowledgement = Completion::Answer(coordinator, Answer::Done(branch));
         if self.has_committed(branch) {
-            return self.when_acknowledged(done, run);
+            return self.when_acknowledged(acknowledgement, run);
         }
-        let Some(in_doubt) = self.branches.decide(branch) else {
+        let Some(in_doubt) = self.branches.remove_in_doubt(branch) else {
             return;
         };
         self.branches.committed.insert(branch);
@@ -254,9 +254,9 @@ impl DatabaseDriver {
         let reads = Vec::new();
         let commit = Commit {
             reads: in_doubt.reads,
-            ..self.identify(Commit { reads, ..commit })
+            ..self.renumber_commit(Commit { reads, ..commit })
         };
-        let committed = Committed {
+        let record = Committed {
             request: in_doubt.request,
             at: run.local_now(),
             commit: commit.number,
@@ -264,17 +264,17 @@ impl DatabaseDriver {
             value: None,
             branch: Some(branch),
         };
-        let mut observed = self.commit_observations(&in_doubt.request, &Ok(commit));
-        observed.push(reached(branch, Turn::Committed));
-        self.commit(committed, observed, done, run);
+        let mut commit_observations = self.commit_observations(&in_doubt.request, &Ok(commit));
+        commit_observations.push(reached(branch, Turn::Committed));
+        self.commit(record, commit_observations, acknowledgement, run);
     }
 
     fn abort_branch(&mut self, branch: Key, run: &mut dyn Runtime) {
-        if let Some(executing) = self.branches.executing.remove(&branch) {
-            executing.end(run);
-            self.running.remove(&executing.transaction);
-            self.database.abort(executing.transaction);
-        } else if let Some(in_doubt) = self.branches.decide(branch) {
+        if let Some(state) = self.branches.executing.remove(&branch) {
+            state.end(run);
+            self.running.remove(&state.transaction);
+            self.database.abort(state.transaction);
+        } else if let Some(in_doubt) = self.branches.remove_in_doubt(branch) {
             self.database.abort(in_doubt.transaction);
             let record = Rc::new(Record::RolledBack(branch));
             self.log
@@ -299,7 +299,7 @@ impl DatabaseDriver {
             self.load_row(prepared.request.key);
             self.begun += 1;
             self.database.restore_prepared(self.begun, &prepared.vote);
-            // If the failover lost its commit, observers learn that it is in doubt again.
+            // The failover may have lost the branch's commit, so tell observers that the branch is in doubt again.
             run.observe(reached(prepared.branch, Turn::Prepared));
             self.await_decision(self.begun, prepared, run);
             self.inquire(prepared.branch, run);

@@ -51,13 +51,13 @@ pub(super) struct Committed {
     pub(super) request: Request,
     /// The local time of the commit.
     pub(super) at: Instant,
-    /// The number by which observers know a transaction that wrote; otherwise 0.
+    /// The commit number reported to observers, or 0 unless this is a transaction that wrote.
     pub(super) commit: u32,
     /// Columns that a transaction wrote.
     pub(super) writes: Vec<(u32, i64)>,
     /// The new value of the request's key. A two-phase commit has none.
     pub(super) value: Option<u32>,
-    /// The prepared transaction that it completes.
+    /// The prepared transaction that this commit completes.
     pub(super) branch: Option<Key>,
 }
 
@@ -85,7 +85,7 @@ struct Entry {
     previous: Lsn,
     timeline: usize,
     status: Status,
-    /// True once a broker has acknowledged its outbox event. The relay itself knows only its last checkpoint.
+    /// True once a broker has acknowledged the record's outbox event. The relay itself knows only its last checkpoint.
     is_published: bool,
     /// Set if a primary has started from this record.
     checkpoint: Option<Box<Checkpoint>>,
@@ -105,7 +105,7 @@ enum Status {
 pub(super) struct Wal {
     entries: Vec<Entry>,
     timelines: Timelines,
-    /// The commits that decide each subject. Only a promotion extends this index.
+    /// An index of the commits by subject. It is extended only during a promotion.
     subjects: SortedMap<Subject, Vec<(Lsn, ())>>,
     /// The number of records that `subjects` covers.
     indexed: u32,
@@ -151,12 +151,13 @@ impl Wal {
         }
     }
 
-    /// Starts a timeline. The exposed records that its log lacks are lost.
+    /// Starts a new timeline at `head`. Visible records that are not in the new timeline's log are marked as lost.
     ///
-    /// After two quick failovers, its head may belong to an older timeline, whose lost records then return.
+    /// After two quick failovers, `head` may belong to an older timeline. The lost records of that timeline are then restored.
     pub(super) fn fork(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
-        let (dropped, returned) = (self.missing(self.tail, head), self.missing(head, self.tail));
-        for lsn in &returned {
+        let (dropped_lsns, restored_lsns) =
+            (self.missing(self.tail, head), self.missing(head, self.tail));
+        for lsn in &restored_lsns {
             let entry = &mut self.entries[lsn.0 as usize - 1];
             entry.expose(false, run);
         }
@@ -165,7 +166,7 @@ impl Wal {
         self.timelines
             .push(head, self.entry(head).map(|entry| entry.timeline));
         (self.acknowledged, self.tail) = (head, head);
-        for lsn in dropped {
+        for lsn in dropped_lsns {
             let entry = &mut self.entries[lsn.0 as usize - 1];
             if matches!(entry.status, Status::Exposed) {
                 entry.lose(run);
@@ -174,9 +175,9 @@ impl Wal {
                 }
             }
         }
-        for lsn in returned {
-            if let Some(Record::Committed(committed)) = self.record(lsn)
-                && let Some(branch) = committed.branch
+        for lsn in restored_lsns {
+            if let Some(Record::Committed(commit)) = self.record(lsn)
+                && let Some(branch) = commit.branch
             {
                 run.observe(reached(branch, Turn::Committed));
             }
@@ -184,13 +185,13 @@ impl Wal {
         self.timelines.len() - 1
     }
 
-    /// The records that are in the log ending at `head` but not in the log ending at `other`, oldest first.
-    fn missing(&self, head: Lsn, other: Lsn) -> Vec<Lsn> {
-        let is_missing = |lsn: &Lsn| *lsn > other || !self.contains(other, *lsn);
-        let lsns = self.backwards(head).map(|(lsn, _)| lsn);
-        let mut missing: Vec<_> = lsns.take_while(is_missing).collect();
-        missing.reverse();
-        missing
+    /// The records that are in the log ending at `head` but not in the log ending at `other_head`, oldest first.
+    fn missing(&self, head: Lsn, other_head: Lsn) -> Vec<Lsn> {
+        let is_missing = |lsn: &Lsn| *lsn > other_head || !self.contains(other_head, *lsn);
+        let lsns = self.walk_back(head).map(|(lsn, _)| lsn);
+        let mut missing_lsns: Vec<_> = lsns.take_while(is_missing).collect();
+        missing_lsns.reverse();
+        missing_lsns
     }
 
     /// The commits of the newest timeline, if there has been a failover.
@@ -203,7 +204,7 @@ impl Wal {
             )),
             Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
         };
-        (self.timelines.len() > 1).then(|| self.backwards(self.tail).filter_map(commit).collect())
+        (self.timelines.len() > 1).then(|| self.walk_back(self.tail).filter_map(commit).collect())
     }
 
     pub(super) fn append(
@@ -238,34 +239,34 @@ impl Wal {
         lsn
     }
 
-    /// Observes the records up to a head, unless another replica has done so.
+    /// Emits the observations of the records up to `head`, unless another replica has already done so.
     pub(super) fn expose(&mut self, head: Lsn, run: &mut dyn Runtime) {
         let is_hidden = |(_, entry): &(Lsn, &Entry)| matches!(entry.status, Status::Hidden(_));
-        let hidden = self.backwards(head).take_while(is_hidden);
-        let hidden: Vec<_> = hidden.map(|(lsn, _)| lsn).collect();
-        let newest = self.timelines.len();
-        for lsn in hidden.into_iter().rev() {
+        let hidden_entries = self.walk_back(head).take_while(is_hidden);
+        let hidden_lsns: Vec<_> = hidden_entries.map(|(lsn, _)| lsn).collect();
+        let timeline_count = self.timelines.len();
+        for lsn in hidden_lsns.into_iter().rev() {
             let entry = &mut self.entries[lsn.0 as usize - 1];
-            // The newest primary exposed its whole log when it started, so only a replaced one has such a record.
-            entry.expose(entry.timeline + 1 < newest, run);
+            // The newest primary exposed its whole log when it started, so a hidden record on an older timeline exists only on a replaced primary.
+            entry.expose(entry.timeline + 1 < timeline_count, run);
         }
     }
 
-    fn backwards(&self, head: Lsn) -> impl Iterator<Item = (Lsn, &Entry)> {
-        let at = |lsn| Some((lsn, self.entry(lsn)?));
-        std::iter::successors(at(head), move |(_, entry)| at(entry.previous))
+    fn walk_back(&self, head: Lsn) -> impl Iterator<Item = (Lsn, &Entry)> {
+        let entry_at = |lsn| Some((lsn, self.entry(lsn)?));
+        std::iter::successors(entry_at(head), move |(_, entry)| entry_at(entry.previous))
     }
 
-    /// The events of a log that it does not mark as published, oldest first.
+    /// The outbox events that the log ending at `head` does not mark as published, oldest first.
     pub(super) fn unpublished(&self, head: Lsn) -> Vec<(Lsn, Request)> {
-        let (mut events, mut relayed) = (Vec::new(), Lsn::default());
-        for (lsn, entry) in self.backwards(head) {
+        let (mut events, mut relayed_lsn) = (Vec::new(), Lsn::default());
+        for (lsn, entry) in self.walk_back(head) {
             match &*entry.record {
-                _ if lsn <= relayed => break,
+                _ if lsn <= relayed_lsn => break,
                 Record::Committed(committed) if committed.changes_data() => {
                     events.push((lsn, committed.request))
                 }
-                Record::Relayed(last) => relayed = relayed.max(*last),
+                Record::Relayed(position) => relayed_lsn = relayed_lsn.max(*position),
                 Record::Committed(_) | Record::Prepared(_) | Record::RolledBack(_) => {}
             }
         }
@@ -277,15 +278,18 @@ impl Wal {
     fn contains(&self, head: Lsn, lsn: Lsn) -> bool {
         self.entry(head)
             .zip(self.entry(lsn))
-            .is_some_and(|(last, earlier)| {
-                last.timeline == earlier.timeline
-                    || self.timelines.fork_point(last.timeline, earlier.timeline) >= lsn
+            .is_some_and(|(head_entry, entry)| {
+                head_entry.timeline == entry.timeline
+                    || self
+                        .timelines
+                        .fork_point(head_entry.timeline, entry.timeline)
+                        >= lsn
             })
     }
 
-    fn latest<T: Copy>(&self, head: Lsn, versions: &[(Lsn, T)]) -> Option<(Lsn, T)> {
-        let older = &versions[..versions.partition_point(|(lsn, _)| *lsn <= head)];
-        older
+    fn latest_version<T: Copy>(&self, head: Lsn, versions: &[(Lsn, T)]) -> Option<(Lsn, T)> {
+        let candidates = &versions[..versions.partition_point(|(lsn, _)| *lsn <= head)];
+        candidates
             .iter()
             .rfind(|(lsn, _)| self.contains(head, *lsn))
             .copied()
@@ -293,26 +297,27 @@ impl Wal {
 
     /// The value of a key as of a head.
     pub(super) fn value(&self, head: Lsn, key: u32) -> Option<u32> {
-        Some(self.latest(head, self.values.get(&key)?)?.1)
+        Some(self.latest_version(head, self.values.get(&key)?)?.1)
     }
 
     /// The version of an item as of a head; `None` if it has its initial value.
     pub(super) fn item(&self, head: Lsn, item: u32) -> Option<Version> {
-        Some(self.latest(head, self.items.get(&item)?)?.1)
+        Some(self.latest_version(head, self.items.get(&item)?)?.1)
     }
 }
 
 impl Entry {
-    /// `is_stale` is true if the newest primary does not have the record.
+    /// Makes the record visible to observers. `is_stale` is true if the newest primary does not have the record.
     fn expose(&mut self, is_stale: bool, run: &mut dyn Runtime) {
         if let Status::Hidden(mut observations) =
             std::mem::replace(&mut self.status, Status::Exposed)
         {
-            // The state of a 2PC branch is its state on the newest primary.
-            observations
-                .retain(|observed| !(is_stale && matches!(observed, Observed::Commitment { .. })));
-            for observed in observations {
-                run.observe(observed);
+            // Only the newest primary determines the state of a 2PC branch.
+            observations.retain(|observation| {
+                !(is_stale && matches!(observation, Observed::Commitment { .. }))
+            });
+            for observation in observations {
+                run.observe(observation);
             }
         }
         if let Record::Committed(committed) = &*self.record {
@@ -340,7 +345,7 @@ impl Entry {
 }
 
 impl Record {
-    /// The 2PC branch whose vote or commit it holds.
+    /// The 2PC branch whose vote or commit this record holds.
     fn branch(&self) -> Option<Key> {
         match self {
             Self::Committed(committed) => committed.branch,

@@ -1,7 +1,7 @@
 //! Checks the `at_rest` invariants of every written row at the end of a run.
 //!
-//! Requests arrive until the end, so a busy row may hold half of an unfinished request. Such a row is checked without the changes of
-//! those requests, and as of the last time that it was at rest.
+//! Requests arrive until the run ends, so a busy row may hold partial changes of unfinished requests. Such a row is checked in two ways: without those
+//! changes, and as of the last time that no request was in progress on it.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::unit::Unit;
@@ -33,14 +33,14 @@ enum Finding {
 
 fn progress<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> Progress + use<'a> {
     let is_pending = broker::is_pending(facts);
-    let mut open: SortedSet<u32> = saga::observer::unfinished_requests(facts);
-    open.extend(two_phase::requests_in_doubt(facts));
+    let mut open_requests: SortedSet<u32> = saga::observer::unfinished_requests(facts);
+    open_requests.extend(two_phase::requests_in_doubt(facts));
     let (recording, (_, cool_down)) = (facts.recording, facts.window());
     move |number| {
         let Some(request) = recording.operations.get(number as usize) else {
             return Progress::Finished;
         };
-        if request.outcome.is_some() && !is_pending(number) && !open.contains(&number) {
+        if request.outcome.is_some() && !is_pending(number) && !open_requests.contains(&number) {
             Progress::Finished
         } else if request.arrived >= cool_down || request.arrived + IN_TRANSIT >= recording.end {
             Progress::InFlight
@@ -55,17 +55,17 @@ fn progress<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> Progress + use<'a> {
 struct Versions<'a>(Vec<(Row<'a>, Progress)>);
 
 impl Versions<'_> {
-    /// The latest version that holds only whole requests.
+    /// The index of the latest version that contains no partial changes of a request.
     fn last_at_rest(&self) -> Option<usize> {
         let requests = self.0.iter().map(|(row, _)| row.ended.request);
-        let last_of: SortedMap<_, _> = requests.zip(0..).collect();
-        let finished = self
+        let last_version_of: SortedMap<_, _> = requests.zip(0..).collect();
+        let finished_versions = self
             .0
             .iter()
             .take_while(|(_, progress)| *progress == Progress::Finished);
         let (mut open_until, mut at_rest) = (0, None);
-        for (index, (row, _)) in finished.enumerate() {
-            open_until = last_of[&row.ended.request].max(open_until);
+        for (index, (row, _)) in finished_versions.enumerate() {
+            open_until = last_version_of[&row.ended.request].max(open_until);
             if open_until == index {
                 at_rest = Some(index);
             }
@@ -73,9 +73,9 @@ impl Versions<'_> {
         at_rest
     }
 
-    /// The final values, less the changes of the requests in flight.
-    fn without_in_flight(&self, last: &Row<'_>) -> Vec<i64> {
-        let mut values = last.after.clone();
+    /// The final values, minus the changes made by in-flight requests.
+    fn without_in_flight(&self, final_row: &Row<'_>) -> Vec<i64> {
+        let mut values = final_row.after.clone();
         for (row, _) in self
             .0
             .iter()
@@ -89,12 +89,12 @@ impl Versions<'_> {
         values
     }
 
-    fn check(&self, invariant: &Formula, last: &Row<'_>) -> Finding {
-        let holds_finally = holds(invariant, &last.after);
-        let count = |wanted| {
+    fn check(&self, invariant: &Formula, final_row: &Row<'_>) -> Finding {
+        let holds_finally = holds(invariant, &final_row.after);
+        let count = |target| {
             self.0
                 .iter()
-                .filter(|(_, progress)| *progress == wanted)
+                .filter(|(_, progress)| *progress == target)
                 .count()
         };
         if count(Progress::Finished) == self.0.len() {
@@ -106,12 +106,12 @@ impl Versions<'_> {
         }
         // The initial values need not meet an invariant of the final state.
         let is_untouched = count(Progress::InFlight) == self.0.len();
-        if is_untouched || holds(invariant, &self.without_in_flight(last)) {
+        if is_untouched || holds(invariant, &self.without_in_flight(final_row)) {
             return Finding::Holds;
         }
         let at_rest = self.last_at_rest().map(|index| &self.0[index].0.after);
-        let held = at_rest.is_none_or(|values| holds(invariant, values));
-        if held || holds_finally {
+        let held_at_rest = at_rest.is_none_or(|values| holds(invariant, values));
+        if held_at_rest || holds_finally {
             Finding::Unknown
         } else {
             Finding::Violated
@@ -121,28 +121,29 @@ impl Versions<'_> {
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (transactions, progress) = (facts.get::<Transactions>(), progress(facts));
-    let (mut count, mut unknown, mut breaches) = (0, 0, Vec::new());
+    let (mut checked_rows, mut unknown_rows, mut violations) = (0, 0, Vec::new());
     let databases = transactional(facts.plan).zip(&transactions.0);
-    for ((_, settings), ended) in
+    for ((_, settings), history) in
         databases.filter(|((_, settings), _)| !settings.at_rest.is_empty())
     {
         let mut rows: SortedMap<u32, Versions<'_>> = SortedMap::new();
-        for row in written(settings, ended).filter(|row| !row.ended.is_lost) {
+        for row in written(settings, history).filter(|row| !row.ended.is_lost) {
             let (number, progress) = (row.number, progress(row.ended.request));
             rows.entry(number).or_default().0.push((row, progress));
         }
         for versions in rows.values() {
-            let (last, _) = &versions.0[versions.0.len() - 1];
+            let (final_row, _) = &versions.0[versions.0.len() - 1];
             let invariants = settings.at_rest.iter();
             let findings: Vec<_> = invariants
-                .map(|invariant| (invariant, versions.check(invariant, last)))
+                .map(|invariant| (invariant, versions.check(invariant, final_row)))
                 .collect();
-            let find = |wanted| findings.iter().find(|(_, finding)| *finding == wanted);
-            let violated = find(Finding::Violated);
-            breaches
-                .extend(violated.map(|(invariant, _)| breach(settings, invariant, last.clone())));
-            unknown += usize::from(find(Finding::Unknown).is_some());
-            count += usize::from(
+            let find = |target| findings.iter().find(|(_, finding)| *finding == target);
+            let violation = find(Finding::Violated);
+            violations.extend(
+                violation.map(|(invariant, _)| breach(settings, invariant, final_row.clone())),
+            );
+            unknown_rows += usize::from(find(Finding::Unknown).is_some());
+            checked_rows += usize::from(
                 versions
                     .0
                     .iter()
@@ -150,21 +151,21 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             );
         }
     }
-    let first = breaches.iter().min_by_key(|breach| breach.ended.at);
-    let checked = Unit::Count.print(count as f64);
-    let says = match first {
+    let first_violation = violations.iter().min_by_key(|breach| breach.ended.at);
+    let checked_count = Unit::Count.print(checked_rows as f64);
+    let summary = match first_violation {
         None => format!(
-            "At the end of the run, every written row satisfied its invariants ({checked} checked)."
+            "At the end of the run, every written row satisfied its invariants ({checked_count} checked)."
         ),
-        Some(first) => format!(
-            "Written rows that violated an invariant at the end of the run: {} of {checked}. The first such row violated the invariant {}.",
-            Unit::Count.print(breaches.len() as f64),
-            first.condition.text()
+        Some(violation) => format!(
+            "Written rows that violated an invariant at the end of the run: {} of {checked_count}. The first such row violated the invariant {}.",
+            Unit::Count.print(violations.len() as f64),
+            violation.condition.text()
         ),
     };
     let cases = "rows written by a finished request";
-    let result = Judgement::checked(count, cases, says, first.map(evidence));
+    let result = Judgement::checked(checked_rows, cases, summary, first_violation.map(evidence));
     unless_failing_over(facts, result)
-        .unless_unfinished(unknown, "rows")
+        .unless_unfinished(unknown_rows, "rows")
         .of_final_state(facts)
 }

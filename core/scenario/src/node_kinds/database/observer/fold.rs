@@ -14,24 +14,24 @@ use super::transactional;
 pub struct Ended {
     /// Time at which the end was observed.
     pub at: Instant,
-    /// The process of its database.
+    /// The database process that ran the transaction.
     pub process: u32,
-    /// The client request that caused it.
+    /// The client request that caused the transaction.
     pub request: u32,
-    /// Items that it read, and the commits that had written them.
+    /// The items read, each with the commit that wrote the version read.
     pub reads: Vec<(u32, u32)>,
-    /// Items that it wrote, with their values.
+    /// The items written, with their new values.
     pub writes: Vec<(u32, i64)>,
-    /// Number of its commit, 0 if it wrote nothing; or why it was aborted.
+    /// The commit number (0 if the transaction wrote nothing), or the reason for the abort.
     pub end: Result<u32, Abort>,
-    /// The previous commit of its row, where a failover can make that differ from the last one observed.
+    /// The previous commit of the same row. It is set only if a failover can make it differ from the last observed commit.
     pub follows: Option<u32>,
-    /// True if a failover or crash has undone its commit.
+    /// True if a failover or crash has undone the commit.
     pub is_lost: bool,
 }
 
 impl Ended {
-    /// Number of its commit, if it has committed.
+    /// The commit number, if the transaction committed.
     pub fn commit(&self) -> Option<u32> {
         self.end.ok()
     }
@@ -59,8 +59,8 @@ impl Derived for Transactions {
     fn of(facts: &Facts<'_>) -> Self {
         let databases = transactional(facts.plan);
         let per_database = databases.map(|(node, _)| {
-            let (mut ended, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
-            let (mut follows, mut lost) = (None, SortedSet::new());
+            let (mut transactions, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
+            let (mut previous_commit, mut lost_commits) = (None, SortedSet::new());
             for observation in facts.observations_of(node) {
                 let Observed::Transaction { request, change } = observation.what else {
                     continue;
@@ -75,40 +75,40 @@ impl Derived for Transactions {
                         continue;
                     }
                     TransactionChange::Follows { commit } => {
-                        follows = Some(commit);
+                        previous_commit = Some(commit);
                         continue;
                     }
                     TransactionChange::Lost { commit } => {
-                        lost.extend((commit > 0).then_some(commit));
+                        lost_commits.extend((commit > 0).then_some(commit));
                         continue;
                     }
                     TransactionChange::Committed { commit } => Ok(commit),
-                    TransactionChange::Aborted(why) => Err(why),
+                    TransactionChange::Aborted(reason) => Err(reason),
                 };
-                ended.push(Ended {
+                transactions.push(Ended {
                     at: observation.at,
                     process: observation.process,
                     request,
                     reads: std::mem::take(&mut reads),
                     writes: std::mem::take(&mut writes),
                     end,
-                    follows: follows.take(),
+                    follows: previous_commit.take(),
                     is_lost: false,
                 });
             }
-            // After a failover the final log decides, because a lost commit can return.
+            // After a failover, only the final log shows which commits were lost, because a later failover can restore a commit.
             let index = facts.plan.shape.processes[node.first as usize].node;
-            let stored = stored_commits(facts.recording, index);
-            let stored: Option<SortedSet<u32>> =
-                stored.map(|commits| commits.iter().map(|(.., commit)| *commit).collect());
-            let is_lost = |commit: u32| match &stored {
-                Some(stored) => commit > 0 && !stored.contains(&commit),
-                None => lost.contains(&commit),
+            let final_log = stored_commits(facts.recording, index);
+            let final_commits: Option<SortedSet<u32>> =
+                final_log.map(|commits| commits.iter().map(|(.., commit)| *commit).collect());
+            let is_lost = |commit: u32| match &final_commits {
+                Some(commits) => commit > 0 && !commits.contains(&commit),
+                None => lost_commits.contains(&commit),
             };
-            for transaction in &mut ended {
+            for transaction in &mut transactions {
                 transaction.is_lost = transaction.commit().is_some_and(is_lost);
             }
-            ended
+            transactions
         });
         Self(per_database.collect())
     }
@@ -118,9 +118,10 @@ impl Derived for Transactions {
 pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> SortedSet<(u16, u32)> {
     let transactions = facts.get::<Transactions>();
     let node = |transaction: &Ended| facts.plan.shape.processes[transaction.process as usize].node;
-    let kept = transactions
+    let survivors = transactions
         .ended()
         .filter(|transaction| !transaction.is_lost);
-    kept.filter_map(|transaction| Some((node(transaction), transaction.commit()?)))
+    survivors
+        .filter_map(|transaction| Some((node(transaction), transaction.commit()?)))
         .collect()
 }

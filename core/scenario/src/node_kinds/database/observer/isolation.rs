@@ -33,8 +33,8 @@ impl Reports {
     ) -> impl Iterator<Item = &'a Ended> {
         let per_database = self.0.iter().zip(&transactions.0);
         per_database.flat_map(|(report, ended)| {
-            let places = report.entangled.iter();
-            places.map(|index| &ended[*index as usize])
+            let indices = report.entangled.iter();
+            indices.map(|index| &ended[*index as usize])
         })
     }
 }
@@ -51,14 +51,14 @@ pub fn history(ended: &[Ended]) -> History {
             versions.entry(*item).or_default().push(index as u32);
         }
     }
-    let read = |(item, commit): &(u32, u32)| Read {
+    let to_read = |(item, commit): &(u32, u32)| Read {
         item: *item,
         writer: writers.get(commit).copied(),
         intermediate: false,
     };
     let transactions = ended.iter().map(|transaction| Transaction {
         aborted: transaction.commit().is_none(),
-        reads: transaction.reads.iter().map(read).collect(),
+        reads: transaction.reads.iter().map(to_read).collect(),
     });
     History {
         transactions: transactions.collect(),
@@ -73,50 +73,54 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         .ended()
         .filter(|transaction| transaction.commit().is_some())
         .count();
-    let committed = Unit::Count.print(count as f64);
+    let committed_count = Unit::Count.print(count as f64);
     let databases = transactional(facts.plan);
     let mut per_database = databases.zip(transactions.0.iter().zip(&reports.0));
     let violation = per_database.find_map(|((_, settings), (ended, report))| {
         Some((settings, ended, report.finding.as_ref()?))
     });
     let Some((settings, ended, finding)) = violation else {
-        let says = format!(
-            "The committed transactions ({committed}) are equivalent to a serial execution."
+        let summary = format!(
+            "The committed transactions ({committed_count}) are equivalent to a serial execution."
         );
-        return Judgement::checked(count, "committed transactions", says, None);
+        return Judgement::checked(count, "committed transactions", summary, None);
     };
     let in_cycles = Unit::Count.print(reports.in_cycles(&transactions).count() as f64);
-    let says = format!(
-        "The history contains {}. Committed transactions that are not serializable because they form a dependency cycle: {in_cycles} of {committed}.",
+    let summary = format!(
+        "The history contains {}. Committed transactions that are not serializable because they form a dependency cycle: {in_cycles} of {committed_count}.",
         finding.anomaly.name()
     );
-    Judgement::failed(says, evidence(settings, ended, finding))
+    Judgement::failed(summary, evidence(settings, ended, finding))
 }
 
-fn evidence(settings: &Settings, ended: &[Ended], finding: &Finding) -> Evidence {
+fn evidence(settings: &Settings, transactions: &[Ended], finding: &Finding) -> Evidence {
     let edges = finding.edges.iter();
     let descriptions: Vec<_> = edges
         .clone()
-        .map(|edge| describe_edge(settings, ended, edge))
+        .map(|edge| describe_edge(settings, transactions, edge))
         .collect();
-    let on_cycle = || edges.clone().map(|edge| &ended[edge.from as usize]);
-    let last = on_cycle()
+    let cycle_transactions = || edges.clone().map(|edge| &transactions[edge.from as usize]);
+    let last_commit_at = cycle_transactions()
         .map(|transaction| transaction.at)
         .max()
         .unwrap_or_default();
-    let mut processes: Vec<_> = on_cycle().map(|transaction| transaction.process).collect();
+    let mut processes: Vec<_> = cycle_transactions()
+        .map(|transaction| transaction.process)
+        .collect();
     processes.dedup();
     Evidence {
-        at: last.as_secs(),
-        requests: on_cycle().map(|transaction| transaction.request).collect(),
+        at: last_commit_at.as_secs(),
+        requests: cycle_transactions()
+            .map(|transaction| transaction.request)
+            .collect(),
         processes,
         says: format!("{}.", capital(&descriptions.join(", and "))),
     }
 }
 
 /// Describes a dependency edge.
-fn describe_edge(settings: &Settings, ended: &[Ended], edge: &Edge) -> String {
-    let [from, to] = [edge.from, edge.to].map(|index| ended[index as usize].request);
+fn describe_edge(settings: &Settings, transactions: &[Ended], edge: &Edge) -> String {
+    let [from, to] = [edge.from, edge.to].map(|index| transactions[index as usize].request);
     let item = settings.name_of(edge.item);
     match edge.dependency {
         Dependency::Overwritten => {

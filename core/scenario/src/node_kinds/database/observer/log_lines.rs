@@ -9,16 +9,16 @@ pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, 
     let Observed::Transaction { request, change } = observation.what else {
         return None;
     };
-    let why = match change {
-        TransactionChange::Aborted(why) => why,
+    let abort = match change {
+        TransactionChange::Aborted(abort) => abort,
         TransactionChange::Lost { .. } => {
-            let says =
+            let message =
                 format!("loses the commit of request {request}: the new primary does not have it");
-            return Some((says, true));
+            return Some((message, true));
         }
         _ => return None,
     };
-    let says = match why {
+    let reason = match abort {
         Abort::Declined => {
             return Some((
                 format!("rolls back the transaction of request {request}: a precondition is false"),
@@ -31,7 +31,7 @@ pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, 
         Abort::Deadlock => "deadlock",
     };
     Some((
-        format!("aborts the transaction of request {request}: {says}"),
+        format!("aborts the transaction of request {request}: {reason}"),
         true,
     ))
 }

@@ -61,15 +61,15 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
         applies: has_databases,
         lines: |facts| {
             let (course, transactions) = (Course::of(facts.recording), facts.get::<Transactions>());
-            let ends = |aborted_only: bool| {
-                let wanted = transactions
+            let count_per_bin = |aborted_only: bool| {
+                let matches = transactions
                     .ended()
                     .filter(|transaction| transaction.is_aborted() || !aborted_only);
-                course.count(wanted.map(|transaction| transaction.at))
+                course.count(matches.map(|transaction| transaction.at))
             };
             vec![Line::new(
                 "aborted",
-                course.shares(&ends(true), &ends(false)),
+                course.shares(&count_per_bin(true), &count_per_bin(false)),
             )]
         },
     }],
@@ -90,11 +90,11 @@ const METRICS: [MetricDefinition; 2] = [
         applies: has_databases,
         measure: |facts| {
             let transactions = facts.get::<Transactions>();
-            let aborted =
-                measured(facts, &transactions).filter(|transaction| transaction.is_aborted());
+            let aborted = measured_transactions(facts, &transactions)
+                .filter(|transaction| transaction.is_aborted());
             share(
                 aborted.count() as u64,
-                measured(facts, &transactions).count() as u64,
+                measured_transactions(facts, &transactions).count() as u64,
             )
         },
         note: no_note,
@@ -110,8 +110,8 @@ const METRICS: [MetricDefinition; 2] = [
         applies: has_databases,
         measure: |facts| {
             let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<Reports>());
-            let committed =
-                measured(facts, &transactions).filter(|transaction| transaction.commit().is_some());
+            let committed = measured_transactions(facts, &transactions)
+                .filter(|transaction| transaction.commit().is_some());
             let in_cycles = reports.in_cycles(&transactions);
             let (from, to) = facts.window();
             let in_cycles = in_cycles.filter(|transaction| (from..to).contains(&transaction.at));
@@ -131,7 +131,7 @@ fn has_rules(plan: &Plan) -> bool {
 }
 
 /// Transactions that ended in the measured window.
-fn measured<'a>(
+fn measured_transactions<'a>(
     facts: &Facts<'_>,
     transactions: &'a Transactions,
 ) -> impl Iterator<Item = &'a Ended> {
@@ -143,18 +143,23 @@ fn measured<'a>(
 
 pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
     let transactions = facts.get::<Transactions>();
-    let parts = measured(facts, &transactions)
-        .filter(|ended| ended.is_aborted())
-        .map(|ended| {
-            let mechanism = match ended.end {
+    let parts = measured_transactions(facts, &transactions)
+        .filter(|transaction| transaction.is_aborted())
+        .map(|transaction| {
+            let mechanism = match transaction.end {
                 Err(Abort::Conflict) => Mechanism::Failed(Outcome::Conflict),
                 Err(Abort::Deadlock) => Mechanism::Deadlock,
                 Err(Abort::Outdated) => Mechanism::Fenced,
                 _ => Mechanism::Unknown,
             };
-            mechanism.at(ended.process).hits(ended.request, ended.at)
+            mechanism
+                .at(transaction.process)
+                .hits(transaction.request, transaction.at)
         });
-    out_of(measured(facts, &transactions).count(), parts.collect())
+    out_of(
+        measured_transactions(facts, &transactions).count(),
+        parts.collect(),
+    )
 }
 
 pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
@@ -174,43 +179,49 @@ pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
     }
     let in_cycles = reports
         .in_cycles(&transactions)
-        .filter(|ended| (from..to).contains(&ended.at));
-    let parts = in_cycles.map(|ended| {
+        .filter(|transaction| (from..to).contains(&transaction.at));
+    let parts = in_cycles.map(|transaction| {
         let mechanism = mechanisms
-            .get(&ended.request)
+            .get(&transaction.request)
             .unwrap_or(&Mechanism::Unknown);
-        mechanism.at(ended.process).hits(ended.request, ended.at)
+        mechanism
+            .at(transaction.process)
+            .hits(transaction.request, transaction.at)
     });
-    let committed = measured(facts, &transactions).filter(|ended| ended.commit().is_some());
+    let committed = measured_transactions(facts, &transactions)
+        .filter(|transaction| transaction.commit().is_some());
     out_of(committed.count(), parts.collect())
 }
 
-/// The finished requests that committed some writes, but fewer than the median writer.
+/// The finished requests that committed at least one write transaction, but fewer than the median of such requests.
 pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
     let (transactions, mut commits) = (facts.get::<Transactions>(), SortedMap::new());
-    let is_finished = |ended: &Ended| {
+    let is_finished = |transaction: &Ended| {
         facts
             .recording
             .operations
-            .get(ended.request as usize)
+            .get(transaction.request as usize)
             .is_some_and(|request| request.outcome.is_some())
     };
-    for ended in transactions
+    for transaction in transactions
         .ended()
-        .filter(|ended| ended.commit() > Some(0) && is_finished(ended))
+        .filter(|transaction| transaction.commit() > Some(0) && is_finished(transaction))
     {
-        commits.entry(ended.request).or_insert((0_u32, ended)).0 += 1;
+        commits
+            .entry(transaction.request)
+            .or_insert((0_u32, transaction))
+            .0 += 1;
     }
     let mut counts: Vec<_> = commits.values().map(|(count, _)| *count).collect();
     netsplit_base::sort::ascending(&mut counts);
-    let partial = commits
+    let below_median = commits
         .values()
         .filter(|(count, _)| *count < counts[counts.len() / 2]);
-    partial
-        .map(|(_, first)| {
+    below_median
+        .map(|(_, first_commit)| {
             Mechanism::Unknown
-                .at(first.process)
-                .hits(first.request, first.at)
+                .at(first_commit.process)
+                .hits(first_commit.request, first_commit.at)
         })
         .collect()
 }

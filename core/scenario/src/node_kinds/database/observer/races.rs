@@ -1,4 +1,4 @@
-//! Pairs of concurrent transactions, and their reads and writes in words, for the request figure.
+//! Finds pairs of concurrent transactions and describes their reads and writes, for the request figure.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
@@ -8,8 +8,8 @@ use super::fold::{Ended, Transactions};
 use super::rules;
 use super::{Settings, transactional};
 
-/// A rival is sought among this many neighbours in commit order, which keeps the search linear.
-const NEIGHBOURS: usize = 32;
+/// The number of neighbouring transactions, in commit order, that are searched for a conflict. The limit keeps the search linear.
+const SEARCH_WINDOW: usize = 32;
 
 /// Two concurrent transactions on one row.
 #[derive(Clone, Copy, Debug)]
@@ -23,12 +23,12 @@ pub struct Race {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RaceKind {
-    /// Both wrote this item, and the second had not seen the first write.
+    /// Both transactions wrote this item, and the later one had not seen the earlier write.
     LostUpdate(u32),
     WriteSkew,
     Conflict,
     Deadlock,
-    /// A commit violated an invariant. The request is its own rival.
+    /// A commit violated an invariant. `rival` then equals `request`.
     Violation,
 }
 
@@ -41,7 +41,7 @@ pub struct Access {
     pub reads: String,
     pub writes: String,
     pub abort: Option<Abort>,
-    /// The invariant that its commit violated.
+    /// The invariant that the commit violated.
     pub violates: Option<String>,
 }
 
@@ -49,24 +49,30 @@ pub struct Access {
 pub fn races(facts: &Facts<'_>) -> Vec<Race> {
     let transactions = facts.get::<Transactions>();
     let mut races = Vec::new();
-    for ((_, settings), ended) in transactional(facts.plan).zip(&transactions.0) {
-        races.extend(rules::breaches(settings, ended).iter().map(|breach| Race {
-            kind: RaceKind::Violation,
-            at: breach.ended.at,
-            request: breach.ended.request,
-            rival: breach.ended.request,
-        }));
-        for (index, transaction) in ended.iter().enumerate() {
-            let mut before = ended[..index].iter().rev().take(NEIGHBOURS);
-            let mut after = ended[index..].iter().take(NEIGHBOURS);
+    for ((_, settings), history) in transactional(facts.plan).zip(&transactions.0) {
+        races.extend(
+            rules::breaches(settings, history)
+                .iter()
+                .map(|breach| Race {
+                    kind: RaceKind::Violation,
+                    at: breach.ended.at,
+                    request: breach.ended.request,
+                    rival: breach.ended.request,
+                }),
+        );
+        for (index, transaction) in history.iter().enumerate() {
+            let mut predecessors = history[..index].iter().rev().take(SEARCH_WINDOW);
+            let mut successors = history[index..].iter().take(SEARCH_WINDOW);
             let contends = |other: &&Ended| contends(facts, settings, transaction, other);
             let conflict = match transaction.end {
-                Ok(1..) => before.find_map(|other| Some((other, anomaly(other, transaction)?))),
-                Err(Abort::Conflict) => before
-                    .chain(after)
+                Ok(1..) => {
+                    predecessors.find_map(|other| Some((other, anomaly(other, transaction)?)))
+                }
+                Err(Abort::Conflict) => predecessors
+                    .chain(successors)
                     .find(contends)
                     .zip(Some(RaceKind::Conflict)),
-                Err(Abort::Deadlock) => after.find(contends).zip(Some(RaceKind::Deadlock)),
+                Err(Abort::Deadlock) => successors.find(contends).zip(Some(RaceKind::Deadlock)),
                 _ => None,
             };
             races.extend(conflict.map(|(rival, kind)| Race {
@@ -84,30 +90,32 @@ fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
     if first.is_lost || first.request == second.request {
         return None;
     }
-    missed(second, first).next()?;
-    if let Some(item) = missed(second, first).find(|item| written(second, *item).is_some()) {
+    missed_items(second, first).next()?;
+    if let Some(item) =
+        missed_items(second, first).find(|item| written_value(second, *item).is_some())
+    {
         return Some(RaceKind::LostUpdate(item));
     }
     let mut writes = first.writes.iter();
-    let is_disjoint = writes.all(|(item, _)| written(second, *item).is_none());
-    (is_disjoint && missed(first, second).next().is_some()).then_some(RaceKind::WriteSkew)
+    let is_disjoint = writes.all(|(item, _)| written_value(second, *item).is_none());
+    (is_disjoint && missed_items(first, second).next().is_some()).then_some(RaceKind::WriteSkew)
 }
 
-/// The items that one transaction read without seeing the write of another.
-fn missed(reader: &Ended, writer: &Ended) -> impl Iterator<Item = u32> {
+/// The items that `reader` read without seeing the write of `writer`.
+fn missed_items(reader: &Ended, writer: &Ended) -> impl Iterator<Item = u32> {
     let reads = reader.reads.iter();
     reads
-        .filter(|(item, observation)| {
-            Some(*observation) < writer.commit() && written(writer, *item).is_some()
+        .filter(|(item, read_commit)| {
+            Some(*read_commit) < writer.commit() && written_value(writer, *item).is_some()
         })
         .map(|(item, _)| *item)
 }
 
-fn written(transaction: &Ended, item: u32) -> Option<i64> {
+fn written_value(transaction: &Ended, item: u32) -> Option<i64> {
     let write = transaction
         .writes
         .iter()
-        .find(|(written, _)| *written == item);
+        .find(|(candidate, _)| *candidate == item);
     write.map(|(_, value)| *value)
 }
 
@@ -128,26 +136,28 @@ fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &End
         && rival.arrived < aborted.at
 }
 
-/// The transactions of a request. One that wrote the item `focus` is reduced to that item.
+/// The transactions of a request. If a transaction wrote the item `focus`, only that item is listed for it.
 pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Access> {
     let transactions = facts.get::<Transactions>();
     let mut accesses = Vec::new();
-    for ((_, settings), ended) in transactional(facts.plan).zip(&transactions.0) {
-        let breaches = rules::breaches(settings, ended);
+    for ((_, settings), history) in transactional(facts.plan).zip(&transactions.0) {
+        let breaches = rules::breaches(settings, history);
         let column = |item: u32| item as usize % settings.columns.len();
         let version = |&(item, commit): &(u32, u32)| {
             if commit == 0 {
                 return Some((item, settings.start[column(item)]));
             }
-            let writer = ended.iter().find(|other| other.commit() == Some(commit))?;
-            Some((item, written(writer, item)?))
+            let writer = history
+                .iter()
+                .find(|other| other.commit() == Some(commit))?;
+            Some((item, written_value(writer, item)?))
         };
-        for transaction in ended
+        for transaction in history
             .iter()
             .filter(|transaction| transaction.request == request)
         {
-            let focus = focus.filter(|item| written(transaction, *item).is_some());
-            let list = |values: &mut dyn Iterator<Item = (u32, i64)>| {
+            let focus = focus.filter(|item| written_value(transaction, *item).is_some());
+            let format_values = |values: &mut dyn Iterator<Item = (u32, i64)>| {
                 let values = values.filter(|(item, _)| focus.is_none_or(|focus| focus == *item));
                 let print = |(item, value)| format!("{} = {value}", settings.columns[column(item)]);
                 values.map(print).collect::<Vec<_>>().join(", ")
@@ -156,8 +166,8 @@ pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Acce
             accesses.push(Access {
                 at: transaction.at,
                 process: transaction.process,
-                reads: list(&mut transaction.reads.iter().filter_map(version)),
-                writes: list(&mut transaction.writes.iter().copied()),
+                reads: format_values(&mut transaction.reads.iter().filter_map(version)),
+                writes: format_values(&mut transaction.writes.iter().copied()),
                 abort: transaction.end.err(),
                 violates: breach.map(|breach| breach.condition.text().to_owned()),
             });

@@ -31,19 +31,19 @@ pub(super) struct Row<'a> {
 /// The row version that each commit wrote, in commit order.
 pub(super) fn written<'a>(
     settings: &Settings,
-    ended: &'a [Ended],
+    transactions: &'a [Ended],
 ) -> impl Iterator<Item = Row<'a>> {
-    let (columns, start) = (settings.start.len() as u32, settings.start.clone());
+    let (columns, initial_row) = (settings.start.len() as u32, settings.start.clone());
     let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let mut by_commit: SortedMap<u32, Vec<i64>> = SortedMap::new();
-    let commits = ended
+    let commits = transactions
         .iter()
         .filter(|transaction| !transaction.writes.is_empty());
     commits.map(move |transaction| {
         let number = transaction.writes[0].0 / columns;
-        let values = rows.entry(number).or_insert_with(|| start.clone());
+        let values = rows.entry(number).or_insert_with(|| initial_row.clone());
         if let Some(previous) = transaction.follows {
-            values.clone_from(by_commit.get(&previous).unwrap_or(&start));
+            values.clone_from(by_commit.get(&previous).unwrap_or(&initial_row));
         }
         let before = values.clone();
         for (item, value) in &transaction.writes {
@@ -67,13 +67,16 @@ pub(super) fn holds(condition: &Formula, values: &[i64]) -> bool {
 }
 
 /// The commits that violated an invariant which held before them.
-pub(super) fn breaches<'a>(settings: &'a Settings, ended: &'a [Ended]) -> Vec<Violation<'a>> {
-    let broken = written(settings, ended).filter_map(|row| {
+pub(super) fn breaches<'a>(
+    settings: &'a Settings,
+    transactions: &'a [Ended],
+) -> Vec<Violation<'a>> {
+    let violations = written(settings, transactions).filter_map(|row| {
         let mut rules = settings.rules.iter();
-        let broken = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
-        broken.map(|condition| breach(settings, condition, row))
+        let violated_rule = rules.find(|rule| holds(rule, &row.before) && !holds(rule, &row.after));
+        violated_rule.map(|condition| breach(settings, condition, row))
     });
-    broken.collect()
+    violations.collect()
 }
 
 /// Checks the invariants after every commit.
@@ -90,20 +93,20 @@ pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
         .filter(|transaction| !transaction.writes.is_empty())
         .count();
     let commits = Unit::Count.print(count as f64);
-    let says = match breaches.first() {
+    let summary = match breaches.first() {
         None => format!(
             "All invariants held after every committed write transaction ({commits} checked)."
         ),
-        Some(first) => format!(
+        Some(violation) => format!(
             "Committed write transactions that violated an invariant which held before them: {} of {commits}. The first such transaction violated the invariant {}.",
             Unit::Count.print(breaches.len() as f64),
-            first.condition.text()
+            violation.condition.text()
         ),
     };
     Judgement::checked(
         count,
         "committed writes",
-        says,
+        summary,
         breaches.first().map(evidence),
     )
 }
@@ -122,27 +125,27 @@ pub(super) fn breach<'a>(
     }
 }
 
-pub(super) fn evidence(breach: &Violation<'_>) -> Evidence {
+pub(super) fn evidence(violation: &Violation<'_>) -> Evidence {
     let Violation {
         settings, ended, ..
-    } = breach;
-    let columns = settings.columns.iter().zip(&breach.values);
+    } = violation;
+    let columns = settings.columns.iter().zip(&violation.values);
     let values: Vec<_> = columns
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
-    let index = match settings.rows {
+    let row_suffix = match settings.rows {
         1 => String::new(),
-        _ => format!(" in row {}", breach.row),
+        _ => format!(" in row {}", violation.row),
     };
     Evidence {
         at: ended.at.as_secs(),
         requests: vec![ended.request],
         processes: vec![ended.process],
         says: format!(
-            "A transaction in request {} committed {}{index}, which violates the invariant {}.",
+            "A transaction in request {} committed {}{row_suffix}, which violates the invariant {}.",
             ended.request,
             values.join(", "),
-            breach.condition.text()
+            violation.condition.text()
         ),
     }
 }

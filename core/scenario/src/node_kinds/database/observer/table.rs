@@ -43,28 +43,28 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
 
 impl NodeTable for Rows {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let known = self.writes.partition_point(|(at, ..)| *at <= moment.at);
+        let write_count = self.writes.partition_point(|(at, ..)| *at <= moment.at);
         let columns = self.settings.start.len() as u32;
         // Pick the most recently written rows, then replay all their writes.
-        let mut shown: Vec<u32> = Vec::new();
-        for (_, item, _) in self.writes[..known].iter().rev() {
+        let mut shown_rows: Vec<u32> = Vec::new();
+        for (_, item, _) in self.writes[..write_count].iter().rev() {
             let row = item / columns;
-            if !shown.contains(&row) {
-                shown.push(row);
+            if !shown_rows.contains(&row) {
+                shown_rows.push(row);
             }
-            if shown.len() == MAX_ROWS {
+            if shown_rows.len() == MAX_ROWS {
                 break;
             }
         }
         let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
-        for (_, item, value) in &self.writes[..known] {
+        for (_, item, value) in &self.writes[..write_count] {
             let row = item / columns;
-            if shown.contains(&row) {
-                let start = || self.settings.start.clone();
-                rows.entry(row).or_insert_with(start)[(item % columns) as usize] = *value;
+            if shown_rows.contains(&row) {
+                let initial_row = || self.settings.start.clone();
+                rows.entry(row).or_insert_with(initial_row)[(item % columns) as usize] = *value;
             }
         }
-        let rows = shown.iter().map(|row| self.row(*row, &rows[row]));
+        let rows = shown_rows.iter().map(|row| self.row(*row, &rows[row]));
         StateTable {
             title: "Rows".to_owned(),
             help: "The committed values of the most recently written rows. A row that violates an invariant is highlighted.".to_owned(),
@@ -76,16 +76,17 @@ impl NodeTable for Rows {
 impl Rows {
     fn row(&self, number: u32, values: &[i64]) -> StateTableRow {
         let mut rules = self.settings.rules.iter();
-        let broken = rules.find(|rule| rule.evaluate(|column| values[column as usize]) != Some(1));
+        let violated_rule =
+            rules.find(|rule| rule.evaluate(|column| values[column as usize]) != Some(1));
         let cells = self.settings.columns.iter().zip(values).zip(0..);
         let cell = |((name, value), group): ((&String, &i64), u32)| Cell {
             text: value.to_string(),
-            says: match broken {
+            says: match violated_rule {
                 Some(rule) => format!("{name} = {value}; the row violates {}", rule.text()),
                 None => format!("{name} = {value}"),
             },
             group,
-            tone: if broken.is_some() {
+            tone: if violated_rule.is_some() {
                 Tone::Bad
             } else {
                 Tone::Plain

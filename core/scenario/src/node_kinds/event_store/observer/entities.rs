@@ -61,8 +61,8 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Recovery time: the longest time that a restarted event store took to load its snapshot and replay the later events. An event store serves no requests while it replays events. The replay time is not reported if no event store restarted, or if an event store has not recovered when the run ends.",
         applies: has_event_stores,
         measure: |facts| {
-            let took = replays(facts).map(|(_, took)| took).max();
-            took.map(Span::as_secs)
+            let longest_replay = replays(facts).map(|(_, duration)| duration).max();
+            longest_replay.map(Span::as_secs)
         },
         note: no_note,
     },
@@ -92,13 +92,13 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their event amounts.",
         applies: has_event_stores,
         measure: |facts| {
-            let wrong = facts
+            let wrong_count = facts
                 .get::<Histories>()
                 .0
                 .iter()
                 .map(History::wrong)
                 .sum::<usize>();
-            Some(wrong as f64)
+            Some(wrong_count as f64)
         },
         note: no_note,
     },
@@ -122,14 +122,14 @@ fn has_event_stores(plan: &Plan) -> bool {
 
 /// Every replay after a restart: how many events, and how long it took.
 fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a> {
-    // A replay that has yet to finish may be the longest, so the others say nothing about the maximum.
+    // An unfinished replay may turn out to be the longest, so no replays are returned until all have finished.
     let mut stores = facts.plan.nodes_with::<Settings>();
-    let is_known = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
+    let all_ready = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
     let observations = facts
         .recording
         .observations
         .iter()
-        .take_while(move |_| is_known);
+        .take_while(move |_| all_ready);
     observations.filter_map(|observation| match observation.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((events, took.into())),
         _ => None,
@@ -142,7 +142,7 @@ struct Account {
     events: u32,
     sum: i32,
     balance: i32,
-    /// The times at which the two balances diverged and converged, alternately, each with the event that caused it, if any.
+    /// The times at which `sum` and `balance` alternately diverged and converged. Each time comes with the event that caused the change, if any.
     turns: Vec<(Instant, Option<u32>)>,
 }
 
@@ -152,7 +152,10 @@ impl Account {
     }
 
     fn was_wrong_at(&self, at: Instant) -> bool {
-        self.turns.partition_point(|(turn, _)| *turn <= at) % 2 == 1
+        self.turns
+            .partition_point(|(changed_at, _)| *changed_at <= at)
+            % 2
+            == 1
     }
 
     /// Records whether the balances have diverged or converged after an event or a restart.
@@ -165,14 +168,14 @@ impl Account {
 
 /// History of one event store.
 struct History {
-    /// Index of its node.
+    /// The index of the event store's node.
     node: usize,
     accounts: SortedMap<u32, Account>,
     /// Time of each event.
     appended: Vec<Instant>,
     /// Snapshots: the time, and the number of events that each covers.
     snapshots: Vec<(Instant, u32)>,
-    /// Times at which a balance became wrong, and at which it became right again.
+    /// The times at which a balance became wrong. `met` holds the times at which a balance became correct again.
     diverged: Vec<Instant>,
     met: Vec<Instant>,
 }
@@ -193,9 +196,9 @@ impl History {
             }
         }
         for account in history.accounts.values() {
-            let turns = account.turns.iter().map(|(at, _)| *at);
-            history.diverged.extend(turns.clone().step_by(2));
-            history.met.extend(turns.skip(1).step_by(2));
+            let change_times = account.turns.iter().map(|(at, _)| *at);
+            history.diverged.extend(change_times.clone().step_by(2));
+            history.met.extend(change_times.skip(1).step_by(2));
         }
         sort::ascending(&mut history.diverged);
         sort::ascending(&mut history.met);
@@ -235,16 +238,20 @@ impl History {
     }
 
     fn wrong_at(&self, at: Instant) -> usize {
-        let until = |times: &[Instant]| times.partition_point(|turn| *turn <= at);
-        until(&self.diverged) - until(&self.met)
+        let count_so_far = |times: &[Instant]| times.partition_point(|time| *time <= at);
+        count_so_far(&self.diverged) - count_so_far(&self.met)
     }
 
-    /// Events that a restart would have to replay.
+    /// The number of events that a restart at time `at` would have to replay.
     fn to_replay(&self, at: Instant) -> f64 {
-        let events = self.appended.partition_point(|appended| *appended <= at);
-        let snapshots = self.snapshots.partition_point(|(taken, _)| *taken <= at);
-        let covered = snapshots.checked_sub(1).map(|last| self.snapshots[last].1);
-        events as f64 - f64::from(covered.unwrap_or(0))
+        let events = self
+            .appended
+            .partition_point(|appended_at| *appended_at <= at);
+        let snapshots = self
+            .snapshots
+            .partition_point(|(taken_at, _)| *taken_at <= at);
+        let snapshot_events = snapshots.checked_sub(1).map(|last| self.snapshots[last].1);
+        events as f64 - f64::from(snapshot_events.unwrap_or(0))
     }
 }
 
@@ -262,17 +269,17 @@ impl Derived for Histories {
     }
 }
 
-/// The balances that are wrong at the end, each with the event or the replay that made it so.
+/// The balances that are wrong at the end of the run, each attributed to the event or replay that corrupted it.
 pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     for history in &facts.get::<Histories>().0 {
         let cause =
             Mechanism::FaultyHandler.at(facts.plan.shape.topology.nodes[history.node].first);
-        let wrong = history
+        let wrong_accounts = history
             .accounts
             .values()
             .filter(|account| account.is_wrong());
-        for (at, event) in wrong.filter_map(|account| account.turns.last()) {
+        for (at, event) in wrong_accounts.filter_map(|account| account.turns.last()) {
             let request = event.and_then(|id| id.checked_sub(written_by(0)));
             parts.push(cause.hits(request.unwrap_or(NO_REQUEST), *at));
         }
@@ -283,8 +290,8 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
 /// Every change in the number of wrong balances of an event store.
 pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
     let history = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
-    let diverged = history.diverged.iter().map(|at| (*at, 1));
-    diverged
+    let increments = history.diverged.iter().map(|at| (*at, 1));
+    increments
         .chain(history.met.iter().map(|at| (*at, -1)))
         .collect()
 }
@@ -293,53 +300,59 @@ pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i6
 fn lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
     let (course, histories) = (Course::of(facts.recording), facts.get::<Histories>());
     let bin = facts.recording.bin.0;
-    let at = |moment: usize| Instant(moment as u64 * bin).min(facts.recording.end);
-    let sum = |moment| {
+    let sample_time = |sample: usize| Instant(sample as u64 * bin).min(facts.recording.end);
+    let sum = |sample| {
         let stores = histories.0.iter();
-        stores.map(|history| value(history, at(moment))).sum()
+        stores
+            .map(|history| value(history, sample_time(sample)))
+            .sum()
     };
     vec![Line::new("all", course.moments().map(sum).collect())]
 }
 
 fn wrong_answers(facts: &Facts<'_>) -> Option<f64> {
-    let (wrong, total) = judged_reads(facts);
-    share(wrong.len() as u64, total as u64)
+    let (bad_reads, total) = check_reads(facts);
+    share(bad_reads.len() as u64, total as u64)
 }
 
 pub(crate) fn wrong_reads(facts: &Facts<'_>) -> Vec<Part> {
-    let (wrong, total) = judged_reads(facts);
-    out_of(total, wrong)
+    let (bad_reads, total) = check_reads(facts);
+    out_of(total, bad_reads)
 }
 
 /// The measured reads of a wrong balance, and the number of all measured reads.
-fn judged_reads(facts: &Facts<'_>) -> (Vec<Part>, usize) {
-    let ((from, to), mut wrong, mut total) = (facts.window(), Vec::new(), 0);
+fn check_reads(facts: &Facts<'_>) -> (Vec<Part>, usize) {
+    let ((from, to), mut bad_reads, mut total) = (facts.window(), Vec::new(), 0);
     for history in &facts.get::<Histories>().0 {
         let cause =
             Mechanism::FaultyHandler.at(facts.plan.shape.topology.nodes[history.node].first);
         for call in facts.calls_of(history.node) {
-            let is_answer = call.kind == Verb::Read && call.outcome == Some(Outcome::Success);
-            if is_answer && (from..to).contains(&call.invoked) {
+            let is_successful_read =
+                call.kind == Verb::Read && call.outcome == Some(Outcome::Success);
+            if is_successful_read && (from..to).contains(&call.invoked) {
                 let account = history.accounts.get(&call.key);
                 total += 1;
                 if account.is_some_and(|account| account.was_wrong_at(call.completed)) {
-                    wrong.push(cause.hits(call.request, call.invoked));
+                    bad_reads.push(cause.hits(call.request, call.invoked));
                 }
             }
         }
     }
-    (wrong, total)
+    (bad_reads, total)
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<Histories>();
     // A store that is down or replaying has no state to compare yet.
-    let (replaying, ready): (Vec<_>, Vec<_>) = histories.0.iter().partition(|history| {
-        let process = facts.plan.shape.topology.nodes[history.node].first;
-        facts.recording.unfinished.is_unready(process)
-    });
-    let accounts = ready.iter().flat_map(|history| history.accounts.values());
-    let (entities, wrong) = (
+    let (unready_stores, ready_stores): (Vec<_>, Vec<_>) =
+        histories.0.iter().partition(|history| {
+            let process = facts.plan.shape.topology.nodes[history.node].first;
+            facts.recording.unfinished.is_unready(process)
+        });
+    let accounts = ready_stores
+        .iter()
+        .flat_map(|history| history.accounts.values());
+    let (entities, wrong_count) = (
         accounts.clone().count(),
         accounts
             .clone()
@@ -347,33 +360,36 @@ fn check(facts: &Facts<'_>) -> Judgement {
             .count(),
     );
     let events: u32 = accounts.map(|account| account.events).sum();
-    let says = if wrong == 0 {
+    let summary = if wrong_count == 0 {
         format!(
             "Every entity's balance equals the sum of its event amounts (entities: {entities}; events: {events})."
         )
     } else {
         format!(
-            "Entities whose balance differs from the sum of their event amounts: {wrong} of {entities}."
+            "Entities whose balance differs from the sum of their event amounts: {wrong_count} of {entities}."
         )
     };
-    let violation = ready.iter().find_map(|history| evidence(facts, history));
-    Judgement::checked(events as usize, "stored events", says, violation)
-        .unless_unfinished(replaying.len(), "event store replays")
+    let violation = ready_stores
+        .iter()
+        .find_map(|history| evidence(facts, history));
+    Judgement::checked(events as usize, "stored events", summary, violation)
+        .unless_unfinished(unready_stores.len(), "event store replays")
         .of_final_state(facts)
 }
 
 /// The entity whose balance has been wrong for longest.
 fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
-    let wrong = history
+    let wrong_accounts = history
         .accounts
         .iter()
         .filter(|(_, account)| account.is_wrong());
-    let since = |account: &Account| account.turns.last().copied();
-    let (entity, account) = wrong.min_by_key(|(_, account)| since(account).map(|(at, _)| at))?;
-    let (at, event) = since(account)?;
+    let last_divergence = |account: &Account| account.turns.last().copied();
+    let (entity, account) =
+        wrong_accounts.min_by_key(|(_, account)| last_divergence(account).map(|(at, _)| at))?;
+    let (at, event) = last_divergence(account)?;
     let request = event.and_then(|id| id.checked_sub(written_by(0)));
     let store = &facts.plan.shape.topology.nodes[history.node];
-    let how = match request {
+    let origin = match request {
         Some(request) => format!("since the event of request {request}"),
         None => "since a restart".to_owned(),
     };
@@ -382,7 +398,7 @@ fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
         requests: request.into_iter().collect(),
         processes: vec![store.first],
         says: format!(
-            "{}, entity {entity}: the sum of {} is {}, but the balance is {}. The balance has been wrong {how} at {:.3} s.",
+            "{}, entity {entity}: the sum of {} is {}, but the balance is {}. The balance has been wrong {origin} at {:.3} s.",
             store.label,
             counted(account.events, "event"),
             account.sum,

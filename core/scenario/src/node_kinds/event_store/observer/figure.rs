@@ -32,7 +32,7 @@ fn changes<'a>(
     })
 }
 
-fn before(at: Instant, span: Span) -> Instant {
+fn time_before(at: Instant, span: Span) -> Instant {
     Instant(at.0.saturating_sub(span.0))
 }
 
@@ -42,27 +42,28 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
         return;
     };
     let store = &facts.plan.shape.topology.nodes[node];
-    let (mut published, mut applied, mut snapshots) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut append_times, mut state_offsets, mut snapshots) = (Vec::new(), Vec::new(), Vec::new());
     let mut replaying = Series::default();
     for (at, change) in changes(facts, store.first) {
-        let end = published.len() as u32;
+        let log_length = append_times.len() as u32;
         match change {
             SourceChange::Appended { .. } => {
-                published.push(at);
-                applied.push((at, end + 1));
+                append_times.push(at);
+                state_offsets.push((at, log_length + 1));
             }
             SourceChange::Snapshot { events } => snapshots.push((at, events)),
             SourceChange::Replayed { events, took } => {
-                let start = before(at, took.into());
+                let start = time_before(at, took.into());
                 replaying.set(start, 1);
                 replaying.set(at, 0);
-                applied.push((start, end.saturating_sub(events)));
-                // Every event takes the same time, so the progress follows from the end of the replay.
-                applied.extend((0..REPLAY_STEPS).rev().map(|step| {
-                    let left =
+                state_offsets.push((start, log_length.saturating_sub(events)));
+                // Every event takes the same time to replay, so the progress is computed backwards from the end of the replay.
+                state_offsets.extend((0..REPLAY_STEPS).rev().map(|step| {
+                    let remaining_events =
                         (u64::from(events) * u64::from(step) / u64::from(REPLAY_STEPS)) as u32;
-                    let at = before(at, settings.replay * u64::from(left)).max(start);
-                    (at, end.saturating_sub(left))
+                    let at =
+                        time_before(at, settings.replay * u64::from(remaining_events)).max(start);
+                    (at, log_length.saturating_sub(remaining_events))
                 }));
             }
             _ => {}
@@ -71,17 +72,24 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
     let reader = |subscriber: &str, offsets: &[(Instant, u32)]| SubscriptionHistory {
         topic: store.label.clone(),
         subscriber: subscriber.to_owned(),
-        partitions: vec![PartitionHistory::read(&published, offsets)],
+        partitions: vec![PartitionHistory::read(&append_times, offsets)],
         ..SubscriptionHistory::default()
     };
-    let is_followed = index_projections(facts, node, log, &reader);
-    let wrong = wrong_balances(facts, node);
-    if !is_followed || !wrong.is_empty() || applied.len() > published.len() {
+    let has_projections = index_projections(facts, node, log, &reader);
+    let wrong_balance_deltas = wrong_balances(facts, node);
+    if !has_projections
+        || !wrong_balance_deltas.is_empty()
+        || state_offsets.len() > append_times.len()
+    {
         log.add(SubscriptionHistory {
             processes: store.first..store.first + 1,
             replaying,
-            counters: vec![Counter::new(("wrong balance", Tone::Bad, wrong))],
-            ..reader("Current state", &applied)
+            counters: vec![Counter::new((
+                "wrong balance",
+                Tone::Bad,
+                wrong_balance_deltas,
+            ))],
+            ..reader("Current state", &state_offsets)
         });
     }
     if settings.snapshots.is_some() {
@@ -93,21 +101,21 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
 }
 
 /// Creates the history of a reader from its name and offsets.
-type Reader<'a> = dyn Fn(&str, &[(Instant, u32)]) -> SubscriptionHistory + 'a;
+type ReaderFactory<'a> = dyn Fn(&str, &[(Instant, u32)]) -> SubscriptionHistory + 'a;
 
 /// Adds the projections of the event store `node`. Returns true if it has any.
 fn index_projections(
     facts: &Facts<'_>,
     node: usize,
     log: &mut LogHistory,
-    reader: &Reader<'_>,
+    reader: &ReaderFactory<'_>,
 ) -> bool {
-    let mut is_followed = false;
+    let mut has_projections = false;
     for (projection, settings) in facts.plan.nodes_with::<ProjectionSettings>() {
         if facts.plan.shape.routes[settings.route as usize].to as usize != node {
             continue;
         }
-        is_followed = true;
+        has_projections = true;
         log.omitted += projection.replicas.saturating_sub(MAX_REPLICAS);
         for process in projection.processes().take(MAX_REPLICAS as usize) {
             let (mut offsets, mut replaying) = (Vec::new(), Series::default());
@@ -115,7 +123,7 @@ fn index_projections(
                 match change {
                     SourceChange::Shown { events } => offsets.push((at, events)),
                     SourceChange::Rebuilt { took } => {
-                        replaying.set(before(at, took.into()), 1);
+                        replaying.set(time_before(at, took.into()), 1);
                         replaying.set(at, 0);
                     }
                     _ => {}
@@ -130,5 +138,5 @@ fn index_projections(
             });
         }
     }
-    is_followed
+    has_projections
 }

@@ -27,7 +27,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             text: "Projection lag (p99): the time from appending an event until a projection instance applied it. If the projection never applies an event, that event's lag is measured until the run ends.",
             applies: has_projections,
             measure: |facts| {
-                let [p99] = quantiles(&mut waits(facts), [0.99]);
+                let [p99] = quantiles(&mut event_lags(facts), [0.99]);
                 p99.map(Span::as_secs)
             },
             note: no_note,
@@ -41,7 +41,7 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             line: Some(("projections", "maximum")),
             text: "The mean time from appending an event until a projection instance applied it.",
             applies: has_projections,
-            measure: |facts| mean(&waits(facts)),
+            measure: |facts| mean(&event_lags(facts)),
             note: no_note,
         },
         MetricDefinition {
@@ -67,11 +67,11 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             applies: has_projections,
             measure: |facts| {
                 let observations = facts.recording.observations.iter();
-                let took = observations.filter_map(|observation| match observation.what {
+                let durations = observations.filter_map(|observation| match observation.what {
                     Observed::Source(SourceChange::Rebuilt { took }) => Some(Span::from(took)),
                     _ => None,
                 });
-                took.max().map(Span::as_secs)
+                durations.max().map(Span::as_secs)
             },
             note: no_note,
         },
@@ -123,19 +123,21 @@ impl Derived for ProjectionHistories {
         let stores: Vec<_> = facts.plan.nodes_with::<Settings>().collect();
         let events = stores.iter().map(|(store, _)| {
             let observations = facts.observations_of(store);
-            let appended = observations.filter_map(|observation| match observation.what {
+            let appends = observations.filter_map(|observation| match observation.what {
                 Observed::Source(SourceChange::Appended { id, .. }) => Some((observation.at, id)),
                 _ => None,
             });
-            appended.collect::<(Vec<_>, Vec<_>)>()
+            appends.collect::<(Vec<_>, Vec<_>)>()
         });
         let (appended, ids) = events.unzip();
         let shape = &facts.plan.shape;
         let mut followers = Vec::new();
         for (node, settings) in facts.plan.nodes_with::<ProjectionSettings>() {
-            let followed = shape.routes[settings.route as usize].to as usize;
-            let first = shape.topology.nodes[followed].first;
-            let store = stores.iter().position(|(store, _)| store.first == first);
+            let store_node = shape.routes[settings.route as usize].to as usize;
+            let store_process = shape.topology.nodes[store_node].first;
+            let store = stores
+                .iter()
+                .position(|(store, _)| store.first == store_process);
             let instances = node.processes().map(|process| Follower {
                 process,
                 route: settings.route,
@@ -143,11 +145,11 @@ impl Derived for ProjectionHistories {
                 shown: Vec::new(),
                 steps: Vec::new(),
             });
-            let from = followers.len();
+            let first_follower = followers.len();
             followers.extend(instances);
             for observation in facts.observations_of(node) {
                 if let Observed::Source(SourceChange::Shown { events }) = observation.what {
-                    followers[from + (observation.process - node.first) as usize]
+                    followers[first_follower + (observation.process - node.first) as usize]
                         .take(observation.at, events);
                 }
             }
@@ -163,15 +165,15 @@ impl Derived for ProjectionHistories {
 impl Follower {
     fn take(&mut self, at: Instant, events: u32) {
         self.steps.push((at, events));
-        let max = self.shown.len().max(events as usize);
-        self.shown.resize(max, at);
+        let highest_offset = self.shown.len().max(events as usize);
+        self.shown.resize(highest_offset, at);
     }
 
-    /// True if it made no progress in the cool-down, nor for twice its longest earlier pause.
+    /// True if the projection made no progress during the cool-down, and has been idle for more than twice its longest earlier pause.
     fn has_stalled(&self, cool_down: Instant, end: Instant) -> bool {
-        let last = self.steps.last().map_or(Instant::ZERO, |(at, _)| *at);
+        let last_progress = self.steps.last().map_or(Instant::ZERO, |(at, _)| *at);
         let pauses = self.steps.windows(2).map(|pair| pair[1].0 - pair[0].0);
-        last < cool_down && end - last > pauses.max().unwrap_or(Span::ZERO) * 2
+        last_progress < cool_down && end - last_progress > pauses.max().unwrap_or(Span::ZERO) * 2
     }
 
     /// The projection's offset at an instant.
@@ -181,91 +183,100 @@ impl Follower {
     }
 }
 
-/// Time until each event of the measured window was shown, or until the end of the run for those that were not.
-fn waits(facts: &Facts<'_>) -> Vec<Span> {
+/// For each event in the measurement window, the time until a projection applied it, or until the end of the run if it never did.
+fn event_lags(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
-    let views = facts.get::<ProjectionHistories>();
-    let of_follower = |follower: &Follower| {
-        let appended = views.appended[follower.store].iter().enumerate();
-        let measured = appended.filter(|(_, at)| (from..to).contains(*at));
-        let wait =
-            |(event, at): (usize, &Instant)| *follower.shown.get(event).unwrap_or(&end) - *at;
-        measured.map(wait).collect::<Vec<_>>()
+    let histories = facts.get::<ProjectionHistories>();
+    let follower_lags = |follower: &Follower| {
+        let append_times = histories.appended[follower.store].iter().enumerate();
+        let measured_events = append_times.filter(|(_, at)| (from..to).contains(*at));
+        let lag = |(event, at): (usize, &Instant)| *follower.shown.get(event).unwrap_or(&end) - *at;
+        measured_events.map(lag).collect::<Vec<_>>()
     };
-    views.followers.iter().flat_map(of_follower).collect()
+    histories.followers.iter().flat_map(follower_lags).collect()
 }
 
 fn max_lag(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), views) = (facts.window(), facts.get::<ProjectionHistories>());
-    let of_follower = |follower: &Follower| {
-        let appended = (1_u32..).zip(&views.appended[follower.store]);
-        let measured = appended.filter(|(_, at)| (from..to).contains(*at));
-        let behind = measured.map(|(events, at)| events.saturating_sub(follower.at(*at)));
-        behind.max()
+    let ((from, to), histories) = (facts.window(), facts.get::<ProjectionHistories>());
+    let peak_backlog = |follower: &Follower| {
+        let append_times = (1_u32..).zip(&histories.appended[follower.store]);
+        let measured_events = append_times.filter(|(_, at)| (from..to).contains(*at));
+        let backlogs = measured_events.map(|(events, at)| events.saturating_sub(follower.at(*at)));
+        backlogs.max()
     };
-    let max = views.followers.iter().filter_map(of_follower).max();
+    let max = histories.followers.iter().filter_map(peak_backlog).max();
     max.map(f64::from)
 }
 
 /// The lag of the slowest projection instance over time, in events.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, views) = (
+    let (course, histories) = (
         Course::of(facts.recording),
         facts.get::<ProjectionHistories>(),
     );
     let bin = facts.recording.bin.0;
-    let behind = |follower: &Follower, at: Instant| {
-        let appended = views.appended[follower.store].partition_point(|event| *event <= at);
-        appended as f64 - f64::from(follower.at(at))
+    let backlog = |follower: &Follower, at: Instant| {
+        let log_length = histories.appended[follower.store].partition_point(|event| *event <= at);
+        log_length as f64 - f64::from(follower.at(at))
     };
-    let max = |moment: usize| {
-        let at = Instant(moment as u64 * bin).min(facts.recording.end);
-        let lags = views.followers.iter().map(|follower| behind(follower, at));
+    let max_backlog = |sample: usize| {
+        let at = Instant(sample as u64 * bin).min(facts.recording.end);
+        let lags = histories
+            .followers
+            .iter()
+            .map(|follower| backlog(follower, at));
         lags.fold(0.0, f64::max)
     };
-    vec![Line::new("maximum", course.moments().map(max).collect())]
+    vec![Line::new(
+        "maximum",
+        course.moments().map(max_backlog).collect(),
+    )]
 }
 
 /// Compares the final state of each projection with the log of its event store.
 ///
-/// A projection that is behind at the end fails only if it has stalled. One that still makes progress has a backlog.
+/// A projection that is behind at the end fails the check only if it has stalled. If it is still making progress, it counts as unfinished.
 fn check(facts: &Facts<'_>) -> Judgement {
-    let (views, (_, to)) = (facts.get::<ProjectionHistories>(), facts.window());
-    let wanted =
-        |follower: &Follower| views.appended[follower.store].partition_point(|at| *at < to);
+    let (histories, (_, to)) = (facts.get::<ProjectionHistories>(), facts.window());
+    let expected_events =
+        |follower: &Follower| histories.appended[follower.store].partition_point(|at| *at < to);
     let end = facts.recording.end;
-    let behind = views.followers.iter().filter_map(|follower| {
+    let lagging_followers = histories.followers.iter().filter_map(|follower| {
         let is_missing = |id: &u32| {
             !facts
                 .recording
                 .unfinished
                 .stores_event(follower.process, follower.route, *id)
         };
-        let first = views.ids[follower.store][..wanted(follower)]
+        let first_missing = histories.ids[follower.store][..expected_events(follower)]
             .iter()
             .position(is_missing)?;
-        Some((follower, first))
+        Some((follower, first_missing))
     });
-    let behind: Vec<_> = behind.collect();
-    let Some(&(follower, shown)) = behind
+    let lagging_followers: Vec<_> = lagging_followers.collect();
+    let Some(&(follower, applied_count)) = lagging_followers
         .iter()
         .find(|(follower, _)| follower.has_stalled(to, end))
     else {
-        let says = "Every projection applied all events of the measurement window.".to_owned();
-        let events = views.followers.iter().map(wanted).sum();
-        return Judgement::checked(events, "events to project", says, None)
-            .unless_unfinished(behind.len(), "projections")
+        let summary = "Every projection applied all events of the measurement window.".to_owned();
+        let events = histories.followers.iter().map(expected_events).sum();
+        return Judgement::checked(events, "events to project", summary, None)
+            .unless_unfinished(lagging_followers.len(), "projections")
             .of_final_state(facts);
     };
     let name = facts.plan.process_label(follower.process);
-    let wanted = wanted(follower);
-    let says = format!("{name} had stalled at event {shown} of {wanted} when the run ended.");
-    let first = views.appended[follower.store][shown];
+    let expected_count = expected_events(follower);
+    let summary = format!(
+        "{name} had stalled at event {applied_count} of {expected_count} when the run ended."
+    );
+    let appended_at = histories.appended[follower.store][applied_count];
     let evidence = Evidence {
-        at: first.as_secs(),
+        at: appended_at.as_secs(),
         requests: Vec::new(),
         processes: vec![follower.process],
-        says: format!("The first event that the projection did not apply was appended at {first}."),
+        says: format!(
+            "The first event that the projection did not apply was appended at {appended_at}."
+        ),
     };
-    Judgement::failed(says, evidence).of_final_state(facts)
+    Judgement::failed(summary, evidence).of_final_state(facts)
 }

@@ -17,7 +17,7 @@ const MAX_ENTITIES: usize = 12;
 /// The maximum number of events shown per entity.
 const MAX_EVENTS: usize = 8;
 
-/// Balances of an event store, as they changed.
+/// The history of an event store's balances.
 #[derive(Debug)]
 struct Balances {
     /// The changes in time order.
@@ -26,7 +26,7 @@ struct Balances {
     places: SortedMap<u32, Vec<u32>>,
 }
 
-/// A balance has changed.
+/// One change to an entity's balance.
 #[derive(Clone, Copy, Debug)]
 struct Change {
     at: Instant,
@@ -61,48 +61,51 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
         })
     });
     let changes: Vec<_> = changes.collect();
-    let mut places: SortedMap<_, Vec<u32>> = SortedMap::new();
-    for (place, change) in (0..).zip(&changes) {
-        places.entry(change.entity).or_default().push(place);
+    let mut indices: SortedMap<_, Vec<u32>> = SortedMap::new();
+    for (index, change) in (0..).zip(&changes) {
+        indices.entry(change.entity).or_default().push(index);
     }
-    Some(Box::new(Balances { changes, places }))
+    Some(Box::new(Balances {
+        changes,
+        places: indices,
+    }))
 }
 
 impl NodeTable for Balances {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let known = self
+        let change_count = self
             .changes
             .partition_point(|change| change.at <= moment.at);
-        let mut shown: Vec<u32> = Vec::new();
-        for change in self.changes[..known].iter().rev() {
-            if !shown.contains(&change.entity) {
-                shown.push(change.entity);
+        let mut shown_entities: Vec<u32> = Vec::new();
+        for change in self.changes[..change_count].iter().rev() {
+            if !shown_entities.contains(&change.entity) {
+                shown_entities.push(change.entity);
             }
-            if shown.len() == MAX_ENTITIES.min(self.places.len()) {
+            if shown_entities.len() == MAX_ENTITIES.min(self.places.len()) {
                 break;
             }
         }
-        let row = |entity: &u32| self.row(*entity, known as u32);
+        let row = |entity: &u32| self.row(*entity, change_count as u32);
         StateTable {
             title: "Entities".to_owned(),
             help: "Each row shows a recently changed entity and its latest events, newest first. A highlighted event was applied incorrectly: the balance did not change by the event's amount.".to_owned(),
-            rows: shown.iter().map(row).collect(),
+            rows: shown_entities.iter().map(row).collect(),
         }
     }
 }
 
 impl Balances {
-    /// The last events of an entity, among the first `known` changes.
-    fn row(&self, entity: u32, known: u32) -> StateTableRow {
-        let places = &self.places[&entity];
-        let until = places.partition_point(|place| *place < known);
-        let from = until.saturating_sub(MAX_EVENTS);
-        let cells = (from..until).rev().map(|index| {
-            let change = &self.changes[places[index] as usize];
-            let before = index.checked_sub(1).map(|last| places[last] as usize);
+    /// The table row with an entity's latest events, considering only the first `change_count` changes.
+    fn row(&self, entity: u32, change_count: u32) -> StateTableRow {
+        let indices = &self.places[&entity];
+        let end = indices.partition_point(|index| *index < change_count);
+        let start = end.saturating_sub(MAX_EVENTS);
+        let cells = (start..end).rev().map(|index| {
+            let change = &self.changes[indices[index] as usize];
+            let previous_change = index.checked_sub(1).map(|last| indices[last] as usize);
             cell(
                 change,
-                before.map_or(0, |place| self.changes[place].balance),
+                previous_change.map_or(0, |previous| self.changes[previous].balance),
             )
         });
         StateTableRow {
@@ -112,7 +115,7 @@ impl Balances {
     }
 }
 
-fn cell(change: &Change, before: i32) -> Cell {
+fn cell(change: &Change, old_balance: i32) -> Cell {
     let (at, balance) = (change.at.as_secs(), change.balance);
     let Some((id, amount)) = change.event else {
         return Cell {
@@ -123,8 +126,8 @@ fn cell(change: &Change, before: i32) -> Cell {
         };
     };
     let request = id - written_by(0);
-    let is_right = balance - before == amount;
-    let wrong = if is_right {
+    let is_correct = balance - old_balance == amount;
+    let mismatch_note = if is_correct {
         ""
     } else {
         ", which does not match the event"
@@ -132,9 +135,9 @@ fn cell(change: &Change, before: i32) -> Cell {
     Cell {
         text: format!("+{amount}"),
         says: format!(
-            "+{amount} by request {request} at {at:.3} s: the balance is {balance}{wrong}"
+            "+{amount} by request {request} at {at:.3} s: the balance is {balance}{mismatch_note}"
         ),
         group: 0,
-        tone: if is_right { Tone::Plain } else { Tone::Bad },
+        tone: if is_correct { Tone::Plain } else { Tone::Bad },
     }
 }

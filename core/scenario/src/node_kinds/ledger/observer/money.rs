@@ -8,28 +8,33 @@ use super::{Order, Orders, Settings};
 
 /// The maximum number of units that a ledger takes for an order on any legal path through its states.
 fn price(ledger: &Settings) -> u32 {
-    let mut max_in: Vec<Option<u32>> = vec![None; ledger.states.len()];
-    max_in[0] = Some(0);
-    let mut pass = || {
+    let mut max_units_by_state: Vec<Option<u32>> = vec![None; ledger.states.len()];
+    max_units_by_state[0] = Some(0);
+    let mut relax_once = || {
         for transition in &ledger.transitions {
-            let sources = max_in.iter().enumerate();
+            let sources = max_units_by_state.iter().enumerate();
             let sources = sources.filter(|(state, _)| transition.from & 1 << state != 0);
-            let before = sources.filter_map(|(_, units)| *units).max();
-            let after = before.map(|units| match transition.does {
+            let units_before = sources.filter_map(|(_, units)| *units).max();
+            let units_after = units_before.map(|units| match transition.does {
                 Some(Effect::Take) => units + 1,
                 Some(Effect::Return) => units.saturating_sub(1),
                 None => units,
             });
-            let target = &mut max_in[usize::from(transition.into)];
-            *target = after.max(*target);
+            let target = &mut max_units_by_state[usize::from(transition.into)];
+            *target = units_after.max(*target);
         }
-        max_in.iter().flatten().copied().max().unwrap_or(0)
+        max_units_by_state
+            .iter()
+            .flatten()
+            .copied()
+            .max()
+            .unwrap_or(0)
     };
-    let mut passes = || ledger.states.iter().fold(0, |_, _| pass());
-    // Only a cycle that takes units raises the maximum any further.
-    let acyclic = passes();
-    if passes() == acyclic {
-        acyclic
+    let mut relax_all = || ledger.states.iter().fold(0, |_, _| relax_once());
+    // The first round covers every acyclic path. A second round raises the maximum only if a cycle reserves units.
+    let acyclic_max = relax_all();
+    if relax_all() == acyclic_max {
+        acyclic_max
     } else {
         u32::MAX
     }
@@ -47,28 +52,33 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
             .clone()
             .all(|((_, price), order_state)| *price == 0 || order_state.taken > 0);
         order_states.find_map(|((node, price), order_state)| {
-            let due = if is_completed { *price } else { 0 };
-            (order_state.taken > due).then_some((*number, *node, *order_state, due))
+            let allowed_units = if is_completed { *price } else { 0 };
+            (order_state.taken > allowed_units).then_some((
+                *number,
+                *node,
+                *order_state,
+                allowed_units,
+            ))
         })
     };
-    let wrong: Vec<_> = orders.0.iter().filter_map(excess).collect();
-    let says = format!(
+    let overcharges: Vec<_> = orders.0.iter().filter_map(excess).collect();
+    let summary = format!(
         "Orders for which a ledger took funds or stock twice, or kept them although the order did not complete: {} of {}.",
-        wrong.len(),
+        overcharges.len(),
         orders.0.len()
     );
-    let evidence = wrong
+    let evidence = overcharges
         .first()
-        .map(|(number, node, order_state, due)| Evidence {
+        .map(|(number, node, order_state, allowed_units)| Evidence {
             at: order_state.at.as_secs(),
             requests: vec![*number],
             processes: vec![node.first],
             says: format!(
-                "{} has taken too much for order {number} (units taken: {}, due: {due}).",
+                "{} has taken too much for order {number} (units taken: {}, due: {allowed_units}).",
                 node.label, order_state.taken
             ),
         });
-    Judgement::checked(orders.0.len(), "orders", says, evidence)
+    Judgement::checked(orders.0.len(), "orders", summary, evidence)
         .unless_unfinished(orders.1, "orders")
         .of_final_state(facts)
 }

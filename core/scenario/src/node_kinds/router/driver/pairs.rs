@@ -7,28 +7,33 @@ use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
 use netsplit_machines::traffic::Move;
 use netsplit_machines::transactions::pairs::{Output, Pair, Pairs, Part, Record, Work};
 
-use super::{CallPurpose, Forwarded, KeyOperation, LogRecord, RouterDriver, Timer};
+use super::{CallPurpose, ForwardedRequest, KeyOperation, LogRecord, RouterDriver, Timer};
 
 /// The retry delay for a failed transaction write.
 const RETRY_DELAY: Span = Span::from_millis(100);
 
 impl RouterDriver {
     /// Admits a request. It takes locks only if the router has cross-shard transactions.
-    pub(super) fn admit(&mut self, passed: Forwarded, request: u32, run: &mut dyn Runtime) {
-        let Some(second) = self.settings.second_key(passed.key) else {
-            return self.route_to_shard(KeyOperation::Request(passed), run);
+    pub(super) fn admit(
+        &mut self,
+        forwarded_request: ForwardedRequest,
+        request: u32,
+        run: &mut dyn Runtime,
+    ) {
+        let Some(second_key) = self.settings.second_key(forwarded_request.key) else {
+            return self.route_to_shard(KeyOperation::Request(forwarded_request), run);
         };
-        let keys = [passed.key, second];
-        let work = match passed.reach {
-            Reach::One | Reach::All => Work::Single(passed.key),
-            Reach::Two if passed.verb.mutates() => Work::Write(Pair { request, keys }),
+        let keys = [forwarded_request.key, second_key];
+        let work = match forwarded_request.reach {
+            Reach::One | Reach::All => Work::Single(forwarded_request.key),
+            Reach::Two if forwarded_request.verb.mutates() => Work::Write(Pair { request, keys }),
             Reach::Two => Work::Read(Pair { request, keys }),
         };
-        self.step(run, |pairs, out| pairs.begin(passed, work, out));
+        self.step(run, |pairs, out| pairs.begin(forwarded_request, work, out));
     }
 
     /// Releases the lock of a finished single-key request.
-    pub(super) fn leave(&mut self, request: Forwarded, run: &mut dyn Runtime) {
+    pub(super) fn leave(&mut self, request: ForwardedRequest, run: &mut dyn Runtime) {
         self.release_key(request.key, run);
         if let Some(ticket) = request.ticket {
             self.step(run, |pairs, out| pairs.leave(ticket, out));
@@ -36,10 +41,14 @@ impl RouterDriver {
     }
 
     pub(super) fn recover_pairs(&mut self, run: &mut dyn Runtime) {
-        let records = self.disk.durable().iter().filter_map(|note| match note {
-            LogRecord::Pair(record, _) => Some(*record),
-            LogRecord::Moved(_) => None,
-        });
+        let records = self
+            .disk
+            .durable()
+            .iter()
+            .filter_map(|log_record| match log_record {
+                LogRecord::Pair(record, _) => Some(*record),
+                LogRecord::Moved(_) => None,
+            });
         let log: Vec<_> = records.collect();
         self.step(run, |pairs, out| *pairs = Pairs::recover(&log, out));
     }
@@ -51,26 +60,27 @@ impl RouterDriver {
         ticket: u32,
         run: &mut dyn Runtime,
     ) {
-        let apart =
+        let is_cross_shard =
             self.durable_placement[keys[0] as usize] != self.durable_placement[keys[1] as usize];
         run.observe(Observed::Paired {
             request,
             keys,
-            apart,
+            apart: is_cross_shard,
         });
         self.step(run, |pairs, out| pairs.durable(ticket, out));
     }
 
-    /// A call of a transaction has ended. After a conflict the key has its value from an earlier attempt, or a newer one.
+    /// Handles the result of a transaction's read or write. A conflict counts as success, because the key then holds the value from an earlier attempt
+    /// or a newer write.
     pub(super) fn part_ended(
         &mut self,
         part: Part,
-        errand: Errand,
+        call: Errand,
         (outcome, value): (Outcome, u32),
         run: &mut dyn Runtime,
     ) {
         self.release_key(part.key, run);
-        if !errand.verb.mutates() {
+        if !call.verb.mutates() {
             let value = (outcome == Outcome::Success).then_some(value);
             self.step(run, |pairs, out| pairs.read(part, value, out));
         } else if matches!(outcome, Outcome::Success | Outcome::Conflict) {
@@ -78,39 +88,48 @@ impl RouterDriver {
         } else {
             self.call_count += 1;
             self.failed
-                .insert(self.call_count, KeyOperation::Part(part, errand));
+                .insert(self.call_count, KeyOperation::Part(part, call));
             run.wake_after(RETRY_DELAY, Timer::Retry.key(self.call_count));
         }
     }
 
     /// Writes a migrating key by compare-and-set: a plain write that has timed out could arrive late, and undo half of a transaction.
-    pub(super) fn replace(&mut self, next: Move, current: u32, value: u32, run: &mut dyn Runtime) {
-        if current == value {
-            return self.copied(next, run);
+    pub(super) fn replace(
+        &mut self,
+        migration: Move,
+        current_value: u32,
+        value: u32,
+        run: &mut dyn Runtime,
+    ) {
+        if current_value == value {
+            return self.log_migration(migration, run);
         }
-        let Move { key, to, .. } = next;
+        let Move { key, to, .. } = migration;
         run.observe(Observed::Copied { key, to });
-        let errand = swap(value - written_by(0), key, current);
-        self.call(to, CallPurpose::Write(next), errand, run);
+        let call = compare_and_set(value - written_by(0), key, current_value);
+        self.call(to, CallPurpose::Write(migration), call, run);
     }
 
     fn step(
         &mut self,
         run: &mut dyn Runtime,
-        input: impl FnOnce(&mut Pairs<Forwarded>, &mut Vec<Output<Forwarded>>),
+        input: impl FnOnce(&mut Pairs<ForwardedRequest>, &mut Vec<Output<ForwardedRequest>>),
     ) {
-        let mut out = Vec::new();
-        input(&mut self.pairs, &mut out);
-        for output in out {
-            self.perform(output, run);
+        let mut outputs = Vec::new();
+        input(&mut self.pairs, &mut outputs);
+        for output in outputs {
+            self.execute_output(output, run);
         }
     }
 
-    fn perform(&mut self, output: Output<Forwarded>, run: &mut dyn Runtime) {
+    fn execute_output(&mut self, output: Output<ForwardedRequest>, run: &mut dyn Runtime) {
         match output {
             Output::Admit(request, ticket) => {
                 let ticket = Some(ticket);
-                self.route_to_shard(KeyOperation::Request(Forwarded { ticket, ..request }), run);
+                self.route_to_shard(
+                    KeyOperation::Request(ForwardedRequest { ticket, ..request }),
+                    run,
+                );
             }
             Output::Read(request, part) => self.route_to_shard(read(request, part), run),
             Output::Found(Pair { request, keys }, values) => {
@@ -124,37 +143,37 @@ impl RouterDriver {
             }
             Output::Persist(record, ticket) => self.persist(record, ticket, run),
             Output::Swap(pair, part, expected) => {
-                let errand = swap(pair.request, part.key, expected);
-                self.route_to_shard(KeyOperation::Part(part, errand), run);
+                let call = compare_and_set(pair.request, part.key, expected);
+                self.route_to_shard(KeyOperation::Part(part, call), run);
             }
             Output::Reply(request, Some(value)) => run.reply(request.task, Outcome::Success, value),
             Output::Reply(request, None) => run.reply(request.task, Outcome::Error, 0),
         }
     }
 
-    /// The end of a transaction needs no sync of its own: if it is lost, the writes are repeated.
+    /// Logs a transaction record. Only a commit forces an fsync: if an end record is lost, recovery just repeats the writes.
     fn persist(&mut self, record: Record, ticket: u32, run: &mut dyn Runtime) {
-        let note = LogRecord::Pair(record, ticket);
-        self.disk.append(note);
+        let log_record = LogRecord::Pair(record, ticket);
+        self.disk.append(log_record);
         if let Record::Committed(..) = record {
-            self.disk.wait(note);
+            self.disk.wait(log_record);
             begin_sync(&mut self.disk, run);
         }
     }
 }
 
-fn read(request: Forwarded, part: Part) -> KeyOperation {
-    let errand = Errand {
+fn read(request: ForwardedRequest, part: Part) -> KeyOperation {
+    let call = Errand {
         verb: Verb::Read,
         key: part.key,
         value: 0,
         ..request.errand()
     };
-    KeyOperation::Part(part, errand)
+    KeyOperation::Part(part, call)
 }
 
 /// Builds a compare-and-set call. It belongs to no task, because it must outlast the request's deadline.
-fn swap(request: u32, key: u32, expected: u32) -> Errand {
+fn compare_and_set(request: u32, key: u32, expected: u32) -> Errand {
     Errand {
         number: 0,
         route: 0,

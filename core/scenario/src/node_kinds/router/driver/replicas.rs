@@ -1,5 +1,5 @@
-//! Routers with several replicas. All forward requests. The first one also migrates keys, and hands each over with the others; see
-//! [`Handovers`].
+//! Replicated routers. Every replica forwards requests. The first replica also migrates keys, and coordinates each migration with the other replicas;
+//! see [`Handovers`].
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Runtime;
@@ -15,7 +15,7 @@ const COORDINATOR: u32 = 0;
 const DRAIN_TIMEOUT: Span = Span::from_millis(1_000);
 
 /// The interval at which a replica asks about a key that is still frozen.
-const POLL: Span = Span::from_millis(500);
+const POLL_INTERVAL: Span = Span::from_millis(500);
 
 /// The state with which a router replica coordinates migrations with its peers.
 #[derive(Default)]
@@ -24,7 +24,7 @@ pub(super) struct Replicas {
     count: u32,
     pub(super) handovers: Handovers,
     frozen: FrozenKeys,
-    /// Messages sent so far.
+    /// The number of messages sent so far.
     sent: u32,
 }
 
@@ -52,8 +52,8 @@ impl Replicas {
             _ => MessageKind::Acknowledge,
         };
         self.sent += 1;
-        let letter = run.letters().post(message);
-        run.send(to, self.sent, kind, letter);
+        let payload = run.letters().post(message);
+        run.send(to, self.sent, kind, payload);
     }
 
     fn broadcast(&mut self, message: HandoverMessage, run: &mut dyn Runtime) {
@@ -64,16 +64,19 @@ impl Replicas {
 }
 
 impl RouterDriver {
-    /// This replica has no request in flight for a key that is to move.
-    pub(super) fn drained(&mut self, next: Move, run: &mut dyn Runtime) {
+    /// Continues a migration once this replica has no request in flight for the key.
+    pub(super) fn drained(&mut self, migration: Move, run: &mut dyn Runtime) {
         if !self.replicas.coordinates() {
-            return self.report_drained(next.key, run);
+            return self.report_drained(migration.key, run);
         }
-        if self.replicas.is_alone() || next.from == next.to {
-            return self.begin(next, run);
+        if self.replicas.is_alone() || migration.from == migration.to {
+            return self.begin(migration, run);
         }
-        let number = self.replicas.handovers.start(next, 1..self.replicas.count);
-        let freeze = HandoverMessage::new(number, next.key, HandoverStep::Freeze);
+        let number = self
+            .replicas
+            .handovers
+            .start(migration, 1..self.replicas.count);
+        let freeze = HandoverMessage::new(number, migration.key, HandoverStep::Freeze);
         self.replicas.broadcast(freeze, run);
         run.wake_after(DRAIN_TIMEOUT, Timer::Drain.key(number));
     }
@@ -101,16 +104,16 @@ impl RouterDriver {
             HandoverStep::Thaw(shard) => {
                 if self.replicas.frozen.thaw(number, key) {
                     self.durable_placement[key as usize] = shard;
-                    let waiting = self.directory.thaw(key, shard);
-                    self.route_waiting(waiting, run);
+                    let blocked_operations = self.directory.thaw(key, shard);
+                    self.route_waiting(blocked_operations, run);
                 }
             }
             _ if !self.replicas.handovers.is_open(number) => {
                 self.replicas.send(from, self.thaw(number, key), run);
             }
             _ => {
-                if let Some(next) = self.replicas.handovers.drained(number, from) {
-                    self.begin(next, run);
+                if let Some(migration) = self.replicas.handovers.drained(number, from) {
+                    self.begin(migration, run);
                 }
             }
         }
@@ -145,9 +148,9 @@ impl RouterDriver {
 
     fn report_drained(&mut self, key: u32, run: &mut dyn Runtime) {
         if let Some(number) = self.replicas.frozen.number_of(key) {
-            let drained = HandoverMessage::new(number, key, HandoverStep::Drained);
-            self.replicas.send(COORDINATOR, drained, run);
-            run.wake_after(POLL, Timer::Poll.key(key));
+            let message = HandoverMessage::new(number, key, HandoverStep::Drained);
+            self.replicas.send(COORDINATOR, message, run);
+            run.wake_after(POLL_INTERVAL, Timer::Poll.key(key));
         }
     }
 

@@ -31,7 +31,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     super::pairs::BOTH_OR_NEITHER,
 ];
 
-/// Storing data in another region is a failure only if an SLO or geo-partitioning says that it must stay.
+/// True if an SLO or geo-partitioning requires data to stay in its region.
 fn requires_residency(plan: &Plan) -> bool {
     plan.wants("data-at-home") || routers(plan).any(|(_, router)| router.by == Division::Region)
 }
@@ -39,14 +39,14 @@ fn requires_residency(plan: &Plan) -> bool {
 /// True if the shards of a router are not all in one region.
 fn spans_regions(plan: &Plan) -> bool {
     let mut regions = shards(plan).into_iter().map(|shard| region_of(plan, shard));
-    let first = regions.next();
-    regions.any(|region| Some(region) != first)
+    let first_region = regions.next();
+    regions.any(|region| Some(region) != first_region)
 }
 
 /// The region of a node's first process.
 fn region_of(plan: &Plan, node: usize) -> &str {
-    let first = plan.shape.topology.nodes[node].first;
-    region(&plan.shape.topology.processes[first as usize].zone)
+    let first_process = plan.shape.topology.nodes[node].first;
+    region(&plan.shape.topology.processes[first_process as usize].zone)
 }
 
 /// An event of a key at one of the shards.
@@ -65,26 +65,28 @@ fn writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a Store
 }
 
 fn check_single_owner(facts: &Facts<'_>) -> Judgement {
-    let mut written = 0_u32;
+    let mut write_count = 0_u32;
     for (_, router) in routers(facts.plan) {
         let key_events = key_events(facts, router);
-        let mut places: SortedMap<u32, usize> = SortedMap::new();
-        for (_, key, shard, turn) in key_events {
-            let before = places.insert(key, shard).filter(|before| *before != shard);
-            let KeyEvent::Written(call) = turn else {
+        let mut shard_by_key: SortedMap<u32, usize> = SortedMap::new();
+        for (_, key, shard, event) in key_events {
+            let other_owner = shard_by_key
+                .insert(key, shard)
+                .filter(|owner| *owner != shard);
+            let KeyEvent::Written(call) = event else {
                 continue;
             };
-            written += 1;
-            if let Some(before) = before {
-                return two_owners_failure(facts.plan, call, [before, shard]);
+            write_count += 1;
+            if let Some(owner) = other_owner {
+                return two_owners_failure(facts.plan, call, [owner, shard]);
             }
         }
     }
-    let says = format!(
+    let summary = format!(
         "Every write went to the shard that owned its key (writes checked: {}).",
-        Unit::Count.print(f64::from(written))
+        Unit::Count.print(f64::from(write_count))
     );
-    Judgement::checked(written as usize, "acknowledged writes", says, None)
+    Judgement::checked(write_count as usize, "acknowledged writes", summary, None)
 }
 
 /// The migrations and writes at a router's shards, in order, including migrations by other routers.
@@ -92,21 +94,22 @@ fn key_events<'a>(
     facts: &Facts<'a>,
     settings: &RouterSettings,
 ) -> Vec<(Instant, u32, usize, KeyEvent<'a>)> {
-    let place = |index: usize| shard_node(facts.plan, settings, index as u16);
-    let nodes: SortedSet<usize> = (0..settings.routes.len()).map(place).collect();
+    let node_of_shard = |index: usize| shard_node(facts.plan, settings, index as u16);
+    let nodes: SortedSet<usize> = (0..settings.routes.len()).map(node_of_shard).collect();
     let mut key_events = Vec::new();
     for (node, router) in routers(facts.plan) {
         key_events
             .extend(moves(facts, node, router).filter(|(_, _, shard, _)| nodes.contains(shard)));
     }
     for shard in nodes {
-        let written = writes(facts, shard);
-        key_events
-            .extend(written.map(|call| (call.invoked, call.key, shard, KeyEvent::Written(call))));
+        let shard_writes = writes(facts, shard);
+        key_events.extend(
+            shard_writes.map(|call| (call.invoked, call.key, shard, KeyEvent::Written(call))),
+        );
     }
     // At the same instant, a migration precedes a write.
-    sort::by_key(&mut key_events, |(at, _, _, turn)| {
-        (*at, matches!(turn, KeyEvent::Written(_)))
+    sort::by_key(&mut key_events, |(at, _, _, event)| {
+        (*at, matches!(event, KeyEvent::Written(_)))
     });
     key_events
 }
@@ -132,16 +135,16 @@ fn moves<'a>(
 
 fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
     let nodes = &plan.shape.topology.nodes;
-    let [before, now] = shards.map(|shard| nodes[shard].label.as_str());
-    let says = format!(
-        "Request {} wrote key {} to {now}, but the key still belonged to {before} because it had not been migrated.",
+    let [owner, target] = shards.map(|shard| nodes[shard].label.as_str());
+    let description = format!(
+        "Request {} wrote key {} to {target}, but the key still belonged to {owner} because it had not been migrated.",
         call.request, call.key
     );
     let evidence = Evidence {
         at: call.invoked.as_secs(),
         requests: vec![call.request],
         processes: shards.iter().map(|shard| nodes[*shard].first).collect(),
-        says,
+        says: description,
     };
     Judgement::failed(
         "Writes to one key went to two different shards.".to_owned(),
@@ -151,29 +154,31 @@ fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judg
 
 fn check_residency(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
-    let (mut total, mut abroad) = (0_u32, 0_u32);
-    let mut first: Option<(&StoreCall, usize)> = None;
+    let (mut total, mut out_of_region) = (0_u32, 0_u32);
+    let mut first_violation: Option<(&StoreCall, usize)> = None;
     for shard in shards(plan) {
         let shard_region = region_of(plan, shard);
         for call in writes(facts, shard) {
             let client = facts.recording.operations[call.request as usize].client;
             total += 1;
             if region_of(plan, client as usize) != shard_region {
-                abroad += 1;
-                first = first
-                    .filter(|(first, _)| first.invoked <= call.invoked)
+                out_of_region += 1;
+                first_violation = first_violation
+                    .filter(|(earliest_call, _)| earliest_call.invoked <= call.invoked)
                     .or(Some((call, shard)));
             }
         }
     }
     let count = total as usize;
-    let [total, abroad] = [total, abroad].map(|count| Unit::Count.print(f64::from(count)));
-    let says = format!("Writes stored outside their client's region: {abroad} of {total}.");
+    let [total, out_of_region] =
+        [total, out_of_region].map(|count| Unit::Count.print(f64::from(count)));
+    let summary =
+        format!("Writes stored outside their client's region: {out_of_region} of {total}.");
     Judgement::checked(
         count,
         "acknowledged writes",
-        says,
-        first.map(|(call, shard)| residency_evidence(plan, call, shard)),
+        summary,
+        first_violation.map(|(call, shard)| residency_evidence(plan, call, shard)),
     )
 }
 

@@ -37,11 +37,11 @@ pub struct Read {
 #[derive(Default)]
 pub struct History {
     pub reads: Vec<Read>,
-    /// By key: the commits in order, each with its request.
+    /// The commits of each key in order, each with its time and request.
     pub commits: SortedMap<u32, Vec<(Instant, u32)>>,
-    /// By key and value of a transaction: the request, and the moment of its commit, which may be never.
+    /// The request and commit time of the transaction that writes each (key, value) pair. The time is `Instant::NEVER` if it never commits.
     pub transactions: SortedMap<(u32, u32), (u32, Instant)>,
-    /// By key and value: the earliest time by which the value is known to have been written.
+    /// The earliest time by which each (key, value) pair is known to have been written.
     pub known: SortedMap<(u32, u32), Instant>,
 }
 
@@ -109,40 +109,41 @@ impl History {
     }
 
     pub fn know(&mut self, key: u32, value: u32, at: Instant) {
-        let first = self.known.entry((key, value)).or_insert(at);
-        *first = at.min(*first);
+        let earliest_time = self.known.entry((key, value)).or_insert(at);
+        *earliest_time = at.min(*earliest_time);
     }
 
-    /// The committed transaction that a read misses. A single write that was `repeated` may have come again after it.
-    pub fn missed(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<u32> {
+    /// The committed transaction that a read fails to see. `retried_values` are the values of retried single-key writes, which may legitimately
+    /// reappear after the transaction.
+    pub fn missed(&self, read: &Read, retried_values: &SortedSet<u32>) -> Option<u32> {
         let (commits, version) = (self.commits.get(&read.key)?, (read.key, read.value));
         let (at, request) =
             *commits[..commits.partition_point(|(at, _)| *at < read.began)].last()?;
-        let may_return =
-            repeated.contains(&read.value) && !self.transactions.contains_key(&version);
-        let is_older = read.value == 0 || self.known[&version] <= at && !may_return;
+        let may_reappear =
+            retried_values.contains(&read.value) && !self.transactions.contains_key(&version);
+        let is_older = read.value == 0 || self.known[&version] <= at && !may_reappear;
         (is_older && read.value != written_by(request)).then_some(request)
     }
 
-    /// The transaction whose value a read finds before its commit.
+    /// The transaction whose value a read returned before that transaction committed.
     pub fn foreseen(&self, read: &Read) -> Option<u32> {
-        let (request, committed) = *self.transactions.get(&(read.key, read.value))?;
-        (read.ended < committed).then_some(request)
+        let (request, committed_at) = *self.transactions.get(&(read.key, read.value))?;
+        (read.ended < committed_at).then_some(request)
     }
 
-    pub fn fault(&self, read: &Read, repeated: &SortedSet<u32>) -> Option<Evidence> {
-        let missed = self
-            .missed(read, repeated)
-            .map(|other| (other, "a value older than the write", "had"));
-        let (other, result, auxiliary) =
-            missed.or_else(|| Some((self.foreseen(read)?, "the write", "had not")))?;
+    pub fn fault(&self, read: &Read, retried_values: &SortedSet<u32>) -> Option<Evidence> {
+        let stale_read = self
+            .missed(read, retried_values)
+            .map(|writer| (writer, "a value older than the write", "had"));
+        let (writer, result, auxiliary) =
+            stale_read.or_else(|| Some((self.foreseen(read)?, "the write", "had not")))?;
         let Read { request, key, .. } = *read;
         Some(Evidence {
             at: read.ended.as_secs(),
-            requests: vec![other, request],
+            requests: vec![writer, request],
             processes: Vec::new(),
             says: format!(
-                "Request {request} read key {key} and got {result} of request {other}, whose transaction {auxiliary} committed."
+                "Request {request} read key {key} and got {result} of request {writer}, whose transaction {auxiliary} committed."
             ),
         })
     }
@@ -150,43 +151,44 @@ impl History {
 
 fn first_violation(facts: &Facts<'_>) -> Option<Evidence> {
     let calls = facts.recording.store_calls.iter();
-    let repeated = calls.filter(|call| call.kind == Verb::Write && call.attempts > 1);
-    let repeated = &repeated.map(|call| call.value).collect();
+    let retried_writes = calls.filter(|call| call.kind == Verb::Write && call.attempts > 1);
+    let retried_values = &retried_writes.map(|call| call.value).collect();
     let histories: Vec<_> = routers(facts.plan)
         .map(|(node, _)| History::of(facts, node))
         .collect();
-    let faults = histories.iter().flat_map(|history| {
+    let violations = histories.iter().flat_map(|history| {
         history
             .reads
             .iter()
-            .filter_map(|read| history.fault(read, repeated))
+            .filter_map(|read| history.fault(read, retried_values))
     });
-    faults.min_by(|left, right| left.at.total_cmp(&right.at))
+    violations.min_by(|left, right| left.at.total_cmp(&right.at))
 }
 
 /// The numbers of all commits and of cross-shard commits.
 fn commits(facts: &Facts<'_>) -> [u32; 2] {
-    let observed = facts.recording.observations.iter();
-    observed.fold([0; 2], |[total, across], observation| {
-        match observation.what {
-            Observed::Paired { apart, .. } => [total + 1, across + u32::from(apart)],
-            _ => [total, across],
-        }
-    })
+    let observations = facts.recording.observations.iter();
+    observations.fold(
+        [0; 2],
+        |[total, cross_shard], observation| match observation.what {
+            Observed::Paired { apart, .. } => [total + 1, cross_shard + u32::from(apart)],
+            _ => [total, cross_shard],
+        },
+    )
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    if let Some(fault) = first_violation(facts) {
-        let says = "A two-key transaction was not atomic.".to_owned();
-        return Judgement::failed(says, fault);
+    if let Some(violation) = first_violation(facts) {
+        let summary = "A two-key transaction was not atomic.".to_owned();
+        return Judgement::failed(summary, violation);
     }
     let counts = commits(facts);
-    let [total, across] = counts.map(|count| Unit::Count.print(f64::from(count)));
+    let [total, cross_shard] = counts.map(|count| Unit::Count.print(f64::from(count)));
     Judgement::checked(
         counts[0] as usize,
         "committed two-key transactions",
         format!(
-            "No read saw a partially applied transaction (committed transactions: {total}; cross-shard: {across})."
+            "No read saw a partially applied transaction (committed transactions: {total}; cross-shard: {cross_shard})."
         ),
         None,
     )

@@ -27,20 +27,22 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
 
 /// A shard's current and target key counts.
 #[derive(Clone, Copy, Default)]
-struct Keys {
+struct KeyCounts {
     has: i64,
     wanted: i64,
 }
 
 impl Shards {
     /// The keys of each shard at a moment.
-    fn keys(&self, moment: &Moment<'_>) -> Vec<Keys> {
-        let mut shards = vec![Keys::default(); self.router.routes.len()];
+    fn keys(&self, moment: &Moment<'_>) -> Vec<KeyCounts> {
+        let mut shards = vec![KeyCounts::default(); self.router.routes.len()];
         let observations = moment.recording.observations.iter();
-        let known = observations.take_while(|observation| observation.at <= moment.at);
+        let past_observations = observations.take_while(|observation| observation.at <= moment.at);
         // A shard's first observation gives its initial key count.
         let mut is_initialised = vec![false; shards.len()];
-        for observation in known.filter(|observation| observation.process == self.process) {
+        for observation in
+            past_observations.filter(|observation| observation.process == self.process)
+        {
             match observation.what {
                 Observed::Placed { shard, keys } => {
                     let counts = &mut shards[shard as usize];
@@ -62,8 +64,8 @@ impl Shards {
 
 impl NodeTable for Shards {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let row = |(place, keys): (u16, Keys)| StateTableRow {
-            label: self.router.shard(moment.plan, place).label.clone(),
+        let row = |(index, keys): (u16, KeyCounts)| StateTableRow {
+            label: self.router.shard(moment.plan, index).label.clone(),
             cells: cells(keys),
         };
         StateTable {
@@ -75,7 +77,7 @@ impl NodeTable for Shards {
     }
 }
 
-fn cells(keys: Keys) -> Vec<Cell> {
+fn cells(keys: KeyCounts) -> Vec<Cell> {
     let count = |keys: i64| Unit::Count.print(keys as f64);
     let current = count(keys.has);
     let change = keys.wanted - keys.has;

@@ -42,7 +42,7 @@ pub(super) enum Anomaly {
 pub(super) enum UnknownReason {
     /// The compensation makes the same change as the action, which is right only for a toggle or an audit record.
     Repeated,
-    /// The compensation writes to another database than the action.
+    /// The compensation and the action write to different databases.
     OtherDatabase,
     /// A store has lost a plain write of the step. A retry may have written it again.
     LostWrite,
@@ -56,7 +56,7 @@ pub(super) enum UnknownReason {
 pub(super) struct Effects<'a> {
     facts: &'a Facts<'a>,
     pairings: Pairings,
-    /// By orchestrator process, step and request type.
+    /// The untracked effects, cached by orchestrator process, step and request type.
     untracked: SortedMap<(u32, u32, RequestKind), Untracked>,
     surviving: SortedSet<(u16, u32)>,
     executions: SortedMap<Key, Executions>,
@@ -72,9 +72,9 @@ struct Executions {
 }
 
 impl Executions {
-    /// Checks a rolled-back action without transactions, whose compensation took effect `undone` times.
-    fn check(self, undone: usize) -> Option<Anomaly> {
-        check_balance(self.done, undone).or(self.is_late.then_some(Anomaly::Late))
+    /// Checks a rolled-back action without transactions, whose compensation took effect `undo_count` times.
+    fn check(self, undo_count: usize) -> Option<Anomaly> {
+        check_balance(self.done, undo_count).or(self.is_late.then_some(Anomaly::Late))
     }
 }
 
@@ -115,14 +115,14 @@ impl<'a> Effects<'a> {
     }
 
     fn check(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
-        let tracked = self.check_tracked(saga, step);
+        let tracked_anomaly = self.check_tracked(saga, step);
         let Some(call) = self
             .facts
             .plan
             .orchestrator(saga.process)
             .and_then(|settings| settings.call(step))
         else {
-            return tracked;
+            return tracked_anomaly;
         };
         let kind = self
             .facts
@@ -134,35 +134,35 @@ impl<'a> Effects<'a> {
         let untracked = self.untracked.entry((saga.process, step, kind));
         let untracked = untracked.or_insert_with(|| Untracked::of(self.facts.plan, call, kind));
         let effect = saga.steps[step as usize].effect.map(|(effect, _)| effect);
-        // An event may supply the half that the tracked commits lack.
-        let undoes = untracked.undoes_by_event && effect == Some(Effect::Compensated);
-        let acts = untracked.acts_by_event && effect.is_some();
+        // An event may perform the action or compensation that is missing from the tracked commits.
+        let undone_by_event = untracked.undoes_by_event && effect == Some(Effect::Compensated);
+        let acted_by_event = untracked.acts_by_event && effect.is_some();
         let is_lost = |store: &u16| {
             self.facts
                 .get::<LostWrites>()
                 .0
                 .contains(&(*store, saga.request()))
         };
-        let by_event = Some(Anomaly::Unknown(UnknownReason::Event));
-        match tracked {
-            Some(Anomaly::NotUndone) if undoes => by_event,
-            Some(Anomaly::Overcompensated) if acts => by_event,
-            None if acts || undoes => by_event,
+        let unknown_due_to_event = Some(Anomaly::Unknown(UnknownReason::Event));
+        match tracked_anomaly {
+            Some(Anomaly::NotUndone) if undone_by_event => unknown_due_to_event,
+            Some(Anomaly::Overcompensated) if acted_by_event => unknown_due_to_event,
+            None if acted_by_event || undone_by_event => unknown_due_to_event,
             None => untracked
                 .stores
                 .iter()
                 .any(is_lost)
                 .then_some(Anomaly::Unknown(UnknownReason::LostWrite)),
-            Some(_) => tracked,
+            Some(_) => tracked_anomaly,
         }
     }
 
     fn check_tracked(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
         let is_completed = saga.outcome() == Some(SagaOutcome::Completed);
-        let by_state = check_state(&saga.steps[step as usize], is_completed);
+        let state_anomaly = check_state(&saga.steps[step as usize], is_completed);
         let orchestrator = self.facts.plan.orchestrator(saga.process);
         let Some(call) = orchestrator.and_then(|settings| settings.call(step)) else {
-            return by_state;
+            return state_anomaly;
         };
         let key = Key {
             saga: saga.number,
@@ -176,30 +176,32 @@ impl<'a> Effects<'a> {
             .get(saga.request() as usize)
             .copied();
         let saga_writes = self.facts.recording.saga_writes();
-        let from = &saga_writes[saga_writes.partition_point(|write| write.step < key)..];
+        let remaining_writes =
+            &saga_writes[saga_writes.partition_point(|write| write.step < key)..];
         let data = StepData {
             pairing: self
                 .pairings
                 .get(self.facts.plan, key, kind.unwrap_or_default()),
-            writes: &from[..from.partition_point(|write| write.step == key)],
+            writes: &remaining_writes
+                [..remaining_writes.partition_point(|write| write.step == key)],
             surviving: &self.surviving,
             executions,
         };
-        let writes = !data.pairing.actions.is_empty();
-        if is_completed && writes {
+        let action_writes = !data.pairing.actions.is_empty();
+        if is_completed && action_writes {
             let is_pending = self.facts.recording.unfinished.has(saga.request());
-            by_state.or(data.check_completed(is_pending))
-        } else if !is_completed && (writes || !data.pairing.compensations.is_empty()) {
-            let late = || data.is_late(self.facts.plan).then_some(Anomaly::Late);
+            state_anomaly.or(data.check_completed(is_pending))
+        } else if !is_completed && (action_writes || !data.pairing.compensations.is_empty()) {
+            let late_anomaly = || data.is_late(self.facts.plan).then_some(Anomaly::Late);
             data.check_rolled_back()
                 .into_iter()
-                .chain(late())
+                .chain(late_anomaly())
                 .min()
                 .or_else(|| data.doubt(self.facts.plan).map(Anomaly::Unknown))
         } else if call.idempotent {
-            by_state
+            state_anomaly
         } else if is_completed {
-            by_state.or((executions.done > 1).then_some(Anomaly::Duplicated))
+            state_anomaly.or((executions.done > 1).then_some(Anomaly::Duplicated))
         } else {
             executions.check(executions.undone)
         }
@@ -219,13 +221,13 @@ fn check_state(step: &SagaStep, is_completed: bool) -> Option<Anomaly> {
     }
 }
 
-fn check_balance(done: usize, undone: usize) -> Option<Anomaly> {
-    let anomaly = if done > undone {
+fn check_balance(action_count: usize, undo_count: usize) -> Option<Anomaly> {
+    let anomaly = if action_count > undo_count {
         Anomaly::NotUndone
     } else {
         Anomaly::Overcompensated
     };
-    (done != undone).then_some(anomaly)
+    (action_count != undo_count).then_some(anomaly)
 }
 
 /// The transactions of one step.
@@ -237,7 +239,7 @@ struct StepData<'a> {
 }
 
 impl StepData<'_> {
-    fn kept(&self, write: &SagaWrite) -> usize {
+    fn surviving_count(&self, write: &SagaWrite) -> usize {
         let commits = write.commits.iter();
         commits
             .filter(|commit| self.surviving.contains(commit))
@@ -251,62 +253,64 @@ impl StepData<'_> {
         select: impl Fn(&Procedure) -> bool,
     ) -> impl Iterator<Item = usize> {
         let writes = self.writes.iter();
-        let selected = writes
+        let selected_writes = writes
             .filter(move |write| write.compensates == compensates && select(&write.procedure));
-        selected.map(|write| self.kept(write))
+        selected_writes.map(|write| self.surviving_count(write))
     }
 
     /// True if a transaction of the action committed after a compensating one, and their order affects the row.
     fn is_late(&self, plan: &Plan) -> bool {
-        let last = |compensates: bool| {
+        let last_commits = |compensates: bool| {
             let writes = self.writes.iter();
             let writes = writes.filter(move |write| write.compensates == compensates);
             writes.filter_map(|write| {
                 let mut commits = write.commits.iter();
-                let last = commits.rfind(|commit| self.surviving.contains(commit))?;
-                Some((*last, transaction_index(write)))
+                let last_commit = commits.rfind(|commit| self.surviving.contains(commit))?;
+                Some((*last_commit, transaction_index(write)))
             })
         };
-        last(false).any(|((node, commit), action)| {
+        last_commits(false).any(|((node, commit), action)| {
             let database = &plan.settings[0].nodes[usize::from(node)];
-            let conflicts = last(true).filter(|(undo_commit, undo)| {
+            let conflicts = last_commits(true).filter(|(undo_commit, undo)| {
                 undo_commit.0 == node && !commute(database, action, *undo)
             });
-            let undone = conflicts.map(|((_, undo_commit), _)| undo_commit).max();
-            undone.is_some_and(|undone| undone < commit)
+            let last_undo = conflicts.map(|((_, undo_commit), _)| undo_commit).max();
+            last_undo.is_some_and(|undo_commit| undo_commit < commit)
         })
     }
 
-    /// Finds a committed transaction whose only compensations cannot be expected to undo it.
+    /// The reason why a committed transaction's compensations cannot be expected to undo it, if there is such a transaction.
     fn doubt(&self, plan: &Plan) -> Option<UnknownReason> {
-        let committed = self
+        let committed_actions = self
             .writes
             .iter()
-            .filter(|write| !write.compensates && self.kept(write) > 0);
-        committed.map(|write| write.procedure).find_map(|action| {
-            let compensations = self.pairing.compensations.keys();
-            let mut local = compensations
-                .filter(|undo| undo.node == action.node)
-                .peekable();
-            if local.peek().is_none() {
-                return Some(UnknownReason::OtherDatabase);
-            }
-            let mut paired = local.filter(|undo| {
-                let undo = &self.pairing.compensations[undo];
-                undo.scope != Scope::Auxiliary && undo.actions.contains(&action)
-            });
-            paired
-                .any(|undo| repeats(plan, *undo, action))
-                .then_some(UnknownReason::Repeated)
-        })
+            .filter(|write| !write.compensates && self.surviving_count(write) > 0);
+        committed_actions
+            .map(|write| write.procedure)
+            .find_map(|action| {
+                let compensations = self.pairing.compensations.keys();
+                let mut local_undos = compensations
+                    .filter(|undo| undo.node == action.node)
+                    .peekable();
+                if local_undos.peek().is_none() {
+                    return Some(UnknownReason::OtherDatabase);
+                }
+                let mut matching_undos = local_undos.filter(|undo| {
+                    let undo = &self.pairing.compensations[undo];
+                    undo.scope != Scope::Auxiliary && undo.actions.contains(&action)
+                });
+                matching_undos
+                    .any(|undo| repeats(plan, *undo, action))
+                    .then_some(UnknownReason::Repeated)
+            })
     }
 
     fn has_lost_write(&self) -> bool {
         let mut writes = self.writes.iter();
-        writes.any(|write| !write.commits.is_empty() && self.kept(write) == 0)
+        writes.any(|write| !write.commits.is_empty() && self.surviving_count(write) == 0)
     }
 
-    /// `is_pending` is true if an asynchronous transaction may still commit.
+    /// Checks a step of a completed saga. `is_pending` is true if an asynchronous transaction may still commit.
     fn check_completed(&self, is_pending: bool) -> Option<Anomaly> {
         match self.commits(false, |_| true).max()? {
             2.. => Some(Anomaly::Duplicated),
@@ -317,39 +321,43 @@ impl StepData<'_> {
 
     fn check_rolled_back(&self) -> Option<Anomaly> {
         let compensations = self.pairing.compensations.iter();
-        let essential = compensations.filter(|(_, undo)| undo.scope != Scope::Auxiliary);
+        let required_undos = compensations.filter(|(_, undo)| undo.scope != Scope::Auxiliary);
         let has_no_undo = |action: &Procedure| {
-            !essential
+            !required_undos
                 .clone()
                 .any(|(_, undo)| undo.actions.contains(action))
         };
         if self.commits(false, has_no_undo).any(|count| count > 0) {
             return Some(Anomaly::NotUndone);
         }
-        essential
+        required_undos
             .filter_map(|(compensation, undo)| self.check_undo(*compensation, undo))
             .min()
     }
 
     fn check_undo(&self, procedure: Procedure, undo: &Undo) -> Option<Anomaly> {
-        let done = self.commits(false, |action| undo.actions.contains(action));
+        let action_commits = self.commits(false, |action| undo.actions.contains(action));
         if undo.scope == Scope::Commit {
             let is_equivalent = |compensation: &Procedure| {
                 self.pairing.compensations.get(compensation) == Some(undo)
             };
-            return check_balance(done.sum(), self.commits(true, is_equivalent).sum());
+            return check_balance(
+                action_commits.sum(),
+                self.commits(true, is_equivalent).sum(),
+            );
         }
-        let undone = self
+        let undo_count = self
             .commits(true, |compensation| *compensation == procedure)
             .max()
             .unwrap_or(0);
         if undo.actions.is_empty() {
-            return self.executions.check(undone);
+            return self.executions.check(undo_count);
         }
-        let done: Vec<_> = done.collect();
-        let is_interrupted = self.executions.done == 0 && done.len() < undo.actions.len();
-        let is_partial = is_interrupted || done.iter().any(|count| *count != undone);
-        let balance = check_balance(done.into_iter().max().unwrap_or(0), undone);
-        balance.or((undone > 0 && is_partial).then_some(Anomaly::Unknown(UnknownReason::Partial)))
+        let action_commits: Vec<_> = action_commits.collect();
+        let is_interrupted = self.executions.done == 0 && action_commits.len() < undo.actions.len();
+        let is_partial = is_interrupted || action_commits.iter().any(|count| *count != undo_count);
+        let imbalance = check_balance(action_commits.into_iter().max().unwrap_or(0), undo_count);
+        imbalance
+            .or((undo_count > 0 && is_partial).then_some(Anomaly::Unknown(UnknownReason::Partial)))
     }
 }

@@ -78,7 +78,7 @@ impl Saga {
             Phase::Compensating { left } if self.at_once => {
                 step < left && effect != Some(Effect::Compensated)
             }
-            Phase::Acting { step: present } => step == present,
+            Phase::Acting { step: current_step } => step == current_step,
             Phase::Compensating { left } => step + 1 == left,
             Phase::Ended(_) => false,
         }
@@ -92,9 +92,9 @@ impl Saga {
     fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let orchestrator = plan.orchestrator(process);
         let steps = orchestrator.map_or(&[][..], |settings| &settings.steps);
-        let step = |order: &OrderPlan| SagaStep {
-            participant: plan.participant(*order),
-            moves: order.moves,
+        let step = |command: &OrderPlan| SagaStep {
+            participant: plan.participant(*command),
+            moves: command.moves,
             effect: None,
             moved: 0,
         };
@@ -136,8 +136,8 @@ impl Saga {
 pub fn sagas(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Saga> {
     let mut sagas = SortedMap::new();
     let observations = &recording.observations;
-    let known = observations.partition_point(|observation| observation.at <= until);
-    for Observation { at, process, what } in observations[..known].iter().copied() {
+    let past_count = observations.partition_point(|observation| observation.at <= until);
+    for Observation { at, process, what } in observations[..past_count].iter().copied() {
         if let Observed::Saga { saga, change } = what {
             // A saga's first observation comes from its orchestrator, which logs before it sends any command.
             let begin = || Saga::begin(plan, at, process, saga);

@@ -1,7 +1,7 @@
 //! Saga guarantees: atomicity, conservation of money, and no stuck sagas.
 //!
-//! All three use durable state: the orchestrator's log and the lasting effect of each step. Money debited by a running saga is in transit;
-//! money that a saga left behind is lost.
+//! All three checks use durable state: the orchestrator's log and the lasting effect of each step. Money that a running saga has debited is in
+//! transit. It counts as lost if the saga stops without crediting or refunding it.
 
 use netsplit_base::summary::{Evidence, Holds};
 use netsplit_base::time::Span;
@@ -44,14 +44,14 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 ];
 
 /// The maximum duration of three attempts with backoff and jitter, in step timeouts.
-const THREE_ATTEMPTS: f64 = (1.0 + 2.0 + 4.0) * 1.5;
+const STALL_TIMEOUT_FACTOR: f64 = (1.0 + 2.0 + 4.0) * 1.5;
 
-/// Withholds a pass if the run ends with sagas that may never finish: cut off from a participant, or failing again and again.
+/// Makes a pass inconclusive if the run ends with sagas that may never finish, because they cannot reach a participant or keep failing.
 fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     if result.holds != Holds::Yes {
         return result;
     }
-    let (plan, separated) = (facts.plan, separated(facts));
+    let (plan, unreachable_pairs) = (facts.plan, separated(facts));
     let node = |process: u32| plan.shape.processes[process as usize].node;
     let is_stalled = |saga: &&Saga| {
         let Some(orchestrator) = plan
@@ -60,56 +60,58 @@ fn unless_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
         else {
             return false;
         };
-        let (waited, timeout) = (
+        let (idle_time, timeout) = (
             facts.recording.end - saga.progress,
             orchestrator.patience.timeout,
         );
         let mut callees = saga.steps.iter().map(|step| node(step.participant));
-        let is_cut_off = callees.any(|callee| separated.contains(&(orchestrator.node, callee)));
-        let is_overdue = saga.begun < facts.window().1 && waited > timeout.scaled(THREE_ATTEMPTS);
-        is_overdue || is_cut_off && waited > timeout
+        let is_cut_off =
+            callees.any(|callee| unreachable_pairs.contains(&(orchestrator.node, callee)));
+        let is_overdue =
+            saga.begun < facts.window().1 && idle_time > timeout.scaled(STALL_TIMEOUT_FACTOR);
+        is_overdue || is_cut_off && idle_time > timeout
     };
-    let stalled = facts.get::<AllSagas>().0.iter().filter(is_stalled).count();
-    if stalled == 0 {
+    let stalled_count = facts.get::<AllSagas>().0.iter().filter(is_stalled).count();
+    if stalled_count == 0 {
         return unless_failing_over(facts, result);
     }
     Judgement::inconclusive(format!(
-        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled}). To let them finish, end the faults earlier or raise `cool_down`."
+        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled_count}). To let them finish, end the faults earlier or raise `cool_down`."
     ))
 }
 
 pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     let mut effects = Effects::of(facts);
-    let finished = sagas.iter().filter(|saga| !saga.is_under_way());
-    let anomalies = finished
+    let finished_sagas = sagas.iter().filter(|saga| !saga.is_under_way());
+    let anomalies = finished_sagas
         .clone()
         .filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
-    let (unknown, torn): (Vec<_>, Vec<_>) =
+    let (unchecked_sagas, violations): (Vec<_>, Vec<_>) =
         anomalies.partition(|(_, (anomaly, _))| matches!(anomaly, Anomaly::Unknown(_)));
-    if let Some(&(saga, anomaly)) = torn.first() {
-        let says = format!(
+    if let Some(&(saga, anomaly)) = violations.first() {
+        let summary = format!(
             "Some saga steps were neither applied once nor fully undone (sagas affected: {} of {}).",
-            torn.len(),
+            violations.len(),
             sagas.len()
         );
-        return Judgement::failed(says, evidence(saga, describe(facts.plan, saga, anomaly)));
+        return Judgement::failed(summary, evidence(saga, describe(facts.plan, saga, anomaly)));
     }
-    if let Some(&(saga, anomaly)) = unknown.first() {
+    if let Some(&(saga, anomaly)) = unchecked_sagas.first() {
         return Judgement::inconclusive(describe(facts.plan, saga, anomaly));
     }
-    let [completed, compensated] =
+    let [completed, compensation_rate] =
         [SagaOutcome::Completed, SagaOutcome::Compensated].map(|outcome| {
             sagas
                 .iter()
                 .filter(|saga| saga.outcome() == Some(outcome))
                 .count()
         });
-    let says = format!(
-        "Sagas: {} started, {} finished ({completed} completed, {compensated} compensated).",
+    let summary = format!(
+        "Sagas: {} started, {} finished ({completed} completed, {compensation_rate} compensated).",
         sagas.len(),
-        completed + compensated
+        completed + compensation_rate
     );
-    Judgement::checked(finished.count(), "finished sagas", says, None)
+    Judgement::checked(finished_sagas.count(), "finished sagas", summary, None)
 }
 
 fn describe(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
@@ -160,42 +162,42 @@ fn check_money_in_all_protocols(facts: &Facts<'_>) -> Judgement {
     let ledgers = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
     let transfers = two_phase::has_transfers(plan).then(|| two_phase::money_conserved(facts));
     let results = accounts.into_iter().chain(ledgers).chain(transfers);
-    let worst =
+    let worst_result =
         results.min_by_key(|result| (result.holds != Holds::No, result.holds == Holds::Yes));
-    worst.unwrap_or_else(|| Judgement::empty("finished sagas"))
+    worst_result.unwrap_or_else(|| Judgement::empty("finished sagas"))
 }
 
 pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
-    let opened: i64 = plan
+    let opening_balance: i64 = plan
         .nodes_with::<ParticipantSettings>()
         .map(|(_, participant)| i64::from(participant.accounts) * i64::from(participant.balance))
         .sum();
-    let (under_way, finished): (Vec<_>, Vec<_>) =
+    let (running_sagas, finished_sagas): (Vec<_>, Vec<_>) =
         sagas.iter().partition(|saga| saga.is_under_way());
     let sum = |sagas: &[&Saga]| sagas.iter().map(|saga| saga.moved()).sum::<i64>();
-    let (waiting, wrong) = (sum(&under_way), sum(&finished));
+    let (running_net, finished_net) = (sum(&running_sagas), sum(&finished_sagas));
     // Money that one saga creates does not make up for money that another loses.
-    let unaccounted = finished.iter().map(|saga| saga.moved().abs()).sum();
-    let first = finished.iter().find(|saga| saga.moved() != 0);
+    let unaccounted = finished_sagas.iter().map(|saga| saga.moved().abs()).sum();
+    let first_unbalanced = finished_sagas.iter().find(|saga| saga.moved() != 0);
     let balance = format!(
         "The accounts held {} at the start and {} at the end, and unfinished sagas are still transferring {}",
-        dollars(opened),
-        dollars(opened + waiting + wrong),
-        dollars(-waiting)
+        dollars(opening_balance),
+        dollars(opening_balance + running_net + finished_net),
+        dollars(-running_net)
     );
-    let says = match first {
+    let summary = match first_unbalanced {
         None => format!("{balance}."),
         Some(_) => format!("{balance}: {} is unaccounted for.", dollars(unaccounted)),
     };
-    let evidence = first.map(|saga| {
-        let says = format!(
+    let evidence = first_unbalanced.map(|saga| {
+        let description = format!(
             "The saga of request {} has stopped, leaving {} unaccounted for.",
             saga.request(),
             dollars(-saga.moved())
         );
-        evidence(saga, says)
+        evidence(saga, description)
     });
-    Judgement::checked(finished.len(), "finished sagas", says, evidence)
+    Judgement::checked(finished_sagas.len(), "finished sagas", summary, evidence)
 }
 
 /// Formats an amount in dollars.
@@ -206,18 +208,18 @@ pub fn dollars(amount: i64) -> String {
 }
 
 pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgement {
-    let patience = |saga: &Saga| {
+    let max_step_time = |saga: &Saga| {
         plan.orchestrator(saga.process)
             .map_or(Span::ZERO, OrchestratorSettings::patience_with_an_action)
     };
     let is_stuck = |saga: &&Saga| {
-        saga.given_up || saga.is_under_way() && saga.progress + patience(saga) < recording.end
+        saga.given_up || saga.is_under_way() && saga.progress + max_step_time(saga) < recording.end
     };
-    let stuck: Vec<_> = sagas.iter().filter(is_stuck).collect();
-    let under_way = sagas.iter().filter(|saga| saga.is_under_way()).count();
-    let says = match stuck.len() {
+    let stuck_sagas: Vec<_> = sagas.iter().filter(is_stuck).collect();
+    let in_flight = sagas.iter().filter(|saga| saga.is_under_way()).count();
+    let summary = match stuck_sagas.len() {
         0 => format!(
-            "No saga was abandoned, and none stalled for longer than the maximum duration of one step, including retries (started: {}, still in flight: {under_way}).",
+            "No saga was abandoned, and none stalled for longer than the maximum duration of one step, including retries (started: {}, still in flight: {in_flight}).",
             sagas.len()
         ),
         count => format!(
@@ -225,19 +227,19 @@ pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judg
             sagas.len()
         ),
     };
-    let evidence = stuck.first().map(|saga| {
-        let whom = saga.waits_for().map_or_else(String::new, |step| {
+    let evidence = stuck_sagas.first().map(|saga| {
+        let participant = saga.waits_for().map_or_else(String::new, |step| {
             participant_label(plan, saga, step)
         });
         let (request, since) = (saga.request(), saga.progress.as_secs());
-        let says = if saga.given_up {
-            format!("The saga of request {request} was abandoned at {since:.3} s: {whom} had not acknowledged the compensation command.")
+        let description = if saga.given_up {
+            format!("The saga of request {request} was abandoned at {since:.3} s: {participant} had not acknowledged the compensation command.")
         } else {
-            format!("The saga of request {request} has been waiting for {whom} since {since:.3} s.")
+            format!("The saga of request {request} has been waiting for {participant} since {since:.3} s.")
         };
-        evidence(saga, says)
+        evidence(saga, description)
     });
-    Judgement::checked(sagas.len() - under_way, "finished sagas", says, evidence)
+    Judgement::checked(sagas.len() - in_flight, "finished sagas", summary, evidence)
 }
 
 fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
@@ -246,15 +248,15 @@ fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
     plan.shape.topology.nodes[node as usize].label.clone()
 }
 
-fn evidence(saga: &Saga, says: String) -> Evidence {
-    let waits_for = saga.waits_for();
+fn evidence(saga: &Saga, description: String) -> Evidence {
+    let awaited_step = saga.waits_for();
     let participant = |step: u32| saga.steps.get(step as usize).map(|step| step.participant);
     Evidence {
         at: saga.progress.as_secs(),
         requests: vec![saga.request()],
         processes: std::iter::once(saga.process)
-            .chain(waits_for.and_then(participant))
+            .chain(awaited_step.and_then(participant))
             .collect(),
-        says,
+        says: description,
     }
 }

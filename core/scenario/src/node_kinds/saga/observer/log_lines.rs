@@ -9,7 +9,7 @@ pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, 
     let Observed::Saga { saga, change } = observation.what else {
         return None;
     };
-    let (verb, bad) = match change {
+    let (verb, is_problem) = match change {
         SagaChange::Phase(Phase::Acting { step: 0 }) => ("starts", false),
         SagaChange::Phase(Phase::Compensating { .. }) => ("compensates", true),
         SagaChange::Phase(Phase::Ended(SagaOutcome::Completed)) => ("has completed", false),
@@ -18,5 +18,5 @@ pub(super) fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, 
         SagaChange::Phase(Phase::Acting { .. }) | SagaChange::Step { .. } => return None,
     };
     let request = saga as u32;
-    Some((format!("{verb} the saga of request {request}"), bad))
+    Some((format!("{verb} the saga of request {request}"), is_problem))
 }

@@ -44,7 +44,7 @@ const METRICS: [MetricDefinition; 2] = [
         line: None,
         text: "Compensation rate: the percentage of finished sagas that were compensated (rolled back), counting only sagas started in the measurement window.",
         applies: Plan::has_sagas,
-        measure: compensated,
+        measure: compensation_rate,
         note: no_note,
     },
     MetricDefinition {
@@ -74,32 +74,32 @@ impl AllSagas {
     /// The sagas that started in the measured window and have ended.
     fn ended(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
         let (from, to) = facts.window();
-        let ended = self.0.iter().filter(|saga| saga.outcome().is_some());
-        ended.filter(move |saga| (from..to).contains(&saga.begun))
+        let ended_sagas = self.0.iter().filter(|saga| saga.outcome().is_some());
+        ended_sagas.filter(move |saga| (from..to).contains(&saga.begun))
     }
 }
 
 /// The client requests whose saga has neither ended nor been abandoned at the end of the run.
 pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet<u32> {
     let sagas = facts.get::<AllSagas>();
-    let open = sagas.0.iter().filter(|saga| saga.is_under_way());
-    open.map(Saga::request).collect()
+    let running_sagas = sagas.0.iter().filter(|saga| saga.is_under_way());
+    running_sagas.map(Saga::request).collect()
 }
 
-fn compensated(facts: &Facts<'_>) -> Option<f64> {
+fn compensation_rate(facts: &Facts<'_>) -> Option<f64> {
     let sagas = facts.get::<AllSagas>();
     let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
-    let compensated = sagas.ended(facts).filter(is_compensated).count();
-    share(compensated as u64, sagas.ended(facts).count() as u64)
+    let compensated_count = sagas.ended(facts).filter(is_compensated).count();
+    share(compensated_count as u64, sagas.ended(facts).count() as u64)
 }
 
 /// The compensated sagas, each at its orchestrator.
 pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
     let sagas = facts.get::<AllSagas>();
-    let compensated = sagas
+    let compensated_sagas = sagas
         .ended(facts)
         .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
-    let parts = compensated.map(|saga| {
+    let parts = compensated_sagas.map(|saga| {
         Mechanism::Unknown
             .at(saga.process)
             .hits(saga.request(), saga.begun)
@@ -112,13 +112,13 @@ pub(crate) fn slow_saga(facts: &Facts<'_>) -> Option<Part> {
     let sagas = facts.get::<AllSagas>();
     let ((from, to), end) = (facts.window(), cut_off(facts));
     let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
-    let mut measured = sagas
+    let mut measured_sagas = sagas
         .0
         .iter()
         .filter(|saga| (from..to).contains(&saga.begun));
-    let mut spans: Vec<Span> = measured.clone().map(duration).collect();
-    let [p99] = quantiles(&mut spans, [0.99]);
-    let saga = measured.find(|saga| Some(duration(saga)) == p99)?;
+    let mut durations: Vec<Span> = measured_sagas.clone().map(duration).collect();
+    let [p99] = quantiles(&mut durations, [0.99]);
+    let saga = measured_sagas.find(|saga| Some(duration(saga)) == p99)?;
     Some(Part {
         amount: p99?.as_secs(),
         ..Mechanism::Unknown
@@ -127,7 +127,7 @@ pub(crate) fn slow_saga(facts: &Facts<'_>) -> Option<Part> {
     })
 }
 
-/// The sagas that gave up, each at the participant whose compensation was due.
+/// The abandoned sagas, each attributed to the participant whose compensation was outstanding.
 pub(crate) fn abandoned_sagas(facts: &Facts<'_>) -> Vec<Part> {
     let part = |saga: &Saga| {
         let process = saga

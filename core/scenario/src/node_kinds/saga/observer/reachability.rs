@@ -5,7 +5,7 @@ use netsplit_engine::kernel::Conditions;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::RoutePlan;
 
-/// True if a majority of the caller's replicas can each exchange messages with half of the callee's.
+/// True if a majority of the caller's replicas can each exchange messages with at least half of the callee's replicas.
 fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> bool {
     let nodes = &facts.plan.shape.topology.nodes;
     let (from, to) = (&nodes[route.from as usize], &nodes[route.to as usize]);
@@ -24,22 +24,22 @@ fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> b
         let link = route.link(caller, callee);
         is_up(from.first + caller) && is_up(to.first + callee) && is_open(link) && is_open(link ^ 1)
     };
-    let connected = (0..from.members()).filter(|caller| {
-        let reached = (0..to.members()).filter(|callee| reaches(*caller, *callee));
-        reached.count() as u32 * 2 >= to.members()
+    let connected_callers = (0..from.members()).filter(|caller| {
+        let reachable_callees = (0..to.members()).filter(|callee| reaches(*caller, *callee));
+        reachable_callees.count() as u32 * 2 >= to.members()
     });
-    connected.count() as u32 * 2 > from.members()
+    connected_callers.count() as u32 * 2 > from.members()
 }
 
-/// The pairs of a calling and a called node that faults separate at the end of the run.
+/// The (caller, callee) node pairs that cannot communicate at the end of the run because of faults.
 pub(in crate::node_kinds) fn separated(facts: &Facts<'_>) -> SortedSet<(u16, u16)> {
     let (plan, recording) = (facts.plan, facts.recording);
     let is_active = |fault: usize| {
-        let planned = &plan.faults[fault];
-        planned.from < recording.end && recording.end <= planned.to
+        let fault_plan = &plan.faults[fault];
+        fault_plan.from < recording.end && recording.end <= fault_plan.to
     };
     let conditions = plan.conditions(is_active, &recording.resolved_targets);
     let routes = plan.shape.routes.iter();
-    let broken = routes.filter(|route| !is_usable(facts, &conditions, route));
-    broken.map(|route| (route.from, route.to)).collect()
+    let broken_routes = routes.filter(|route| !is_usable(facts, &conditions, route));
+    broken_routes.map(|route| (route.from, route.to)).collect()
 }

@@ -29,15 +29,15 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
 
 impl NodeTable for Orchestrator {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let mut started = sagas(moment.plan, moment.recording, moment.at);
+        let mut own_sagas = sagas(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
-        started.retain(|saga| node(saga.process) == node(self.process));
+        own_sagas.retain(|saga| node(saga.process) == node(self.process));
         let row = |saga: &Saga| saga_row(moment, saga);
         StateTable {
             title: "Sagas".to_owned(),
             help: "Each row is a saga, and each cell is a step: A = applied, R = rejected, C = compensated, dots = in progress. The table lists sagas in progress first, oldest at the top, and then the most recently finished sagas."
                 .to_owned(),
-            rows: shown(started).iter().map(row).collect(),
+            rows: select_rows(own_sagas).iter().map(row).collect(),
         }
     }
 }
@@ -47,16 +47,16 @@ fn saga_row(moment: &Moment<'_>, saga: &Saga) -> StateTableRow {
     let cells = steps.map(|(index, step)| saga_step(moment, saga, index as u32, step));
     StateTableRow {
         label: format!("request {}", saga.request()),
-        cells: cells.chain([end(saga)]).collect(),
+        cells: cells.chain([status_cell(saga)]).collect(),
     }
 }
 
 fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> Cell {
-    let place = moment.name(step.participant);
+    let participant = moment.name(step.participant);
     let verb = step.moves.word();
-    let description = format!("step {}, {verb} at {place}", index + 1);
-    let awaited = saga.awaits(index);
-    let (text, says, tone) = match step.effect {
+    let description = format!("step {}, {verb} at {participant}", index + 1);
+    let is_awaited = saga.awaits(index);
+    let (text, status, tone) = match step.effect {
         Some((Effect::Compensated, at)) => (
             "C",
             format!("compensated at {:.3} s", at.as_secs()),
@@ -71,21 +71,21 @@ fn saga_step(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> C
             Tone::Bad,
         ),
         Some((Effect::Acted, at)) => ("A", format!("done at {:.3} s", at.as_secs()), Tone::Good),
-        None if awaited => ("\u{2026}", "not confirmed yet".to_owned(), Tone::Busy),
+        None if is_awaited => ("\u{2026}", "not confirmed yet".to_owned(), Tone::Busy),
         None => ("", "not started".to_owned(), Tone::Plain),
     };
     Cell {
         text: text.to_owned(),
-        says: format!("{description}: {says}"),
+        says: format!("{description}: {status}"),
         group: index,
         tone,
     }
 }
 
 /// The state of the whole saga.
-fn end(saga: &Saga) -> Cell {
+fn status_cell(saga: &Saga) -> Cell {
     let since = saga.progress.as_secs();
-    let (text, says, tone) = match saga.phase {
+    let (text, status, tone) = match saga.phase {
         Phase::Ended(SagaOutcome::Completed) => (
             "completed",
             format!("completed at {since:.3} s"),
@@ -112,21 +112,21 @@ fn end(saga: &Saga) -> Cell {
     };
     Cell {
         text: text.to_owned(),
-        says,
+        says: status,
         group: u32::MAX,
         tone,
     }
 }
 
-/// Sagas in flight, the oldest first, then those that ended last.
-fn shown(sagas: Vec<Saga>) -> Vec<Saga> {
-    let (ended, mut shown): (Vec<_>, Vec<_>) =
+/// Selects the sagas to show: unfinished sagas, oldest first, followed by the most recently finished sagas.
+fn select_rows(sagas: Vec<Saga>) -> Vec<Saga> {
+    let (finished_sagas, mut rows): (Vec<_>, Vec<_>) =
         sagas.into_iter().partition(|saga| saga.outcome().is_some());
-    sort::by_key(&mut shown, |saga| saga.begun);
-    shown.truncate(MAX_ROWS);
-    let mut ended = ended;
-    sort::by_key(&mut ended, |saga| Reverse(saga.progress));
-    let free = MAX_ROWS - shown.len();
-    shown.extend(ended.into_iter().take(free));
-    shown
+    sort::by_key(&mut rows, |saga| saga.begun);
+    rows.truncate(MAX_ROWS);
+    let mut finished_sagas = finished_sagas;
+    sort::by_key(&mut finished_sagas, |saga| Reverse(saga.progress));
+    let free_rows = MAX_ROWS - rows.len();
+    rows.extend(finished_sagas.into_iter().take(free_rows));
+    rows
 }

@@ -1,4 +1,4 @@
-//! The effects of a saga step that no commit is attributed to: those of events, and plain writes to stores.
+//! The effects of a saga step that cannot be traced to a commit: changes caused by events, and plain writes to stores.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::internal::Footprint;
@@ -59,10 +59,10 @@ impl Derived for LostWrites {
     fn of(facts: &Facts<'_>) -> Self {
         let node = |process: u32| facts.plan.shape.processes[process as usize].node;
         let losses = facts.get::<StoreLosses>();
-        let lost = losses
+        let lost_writes = losses
             .0
             .iter()
             .filter_map(|loss| Some((node(loss.process), loss.request()?)));
-        Self(lost.collect())
+        Self(lost_writes.collect())
     }
 }

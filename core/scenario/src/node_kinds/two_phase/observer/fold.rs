@@ -15,7 +15,7 @@ use crate::node_kinds::saga::OrderPlan;
 pub struct Transaction {
     /// The transaction id.
     pub number: u64,
-    /// The process of its coordinator.
+    /// The coordinator's process index.
     pub process: u32,
     /// Start time.
     pub begun: Instant,
@@ -29,11 +29,11 @@ pub struct Transaction {
 /// A transaction branch at one instant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Part {
-    /// The process of its participant.
+    /// The participant's process index.
     pub participant: u32,
-    /// The time of its yes vote.
+    /// The time at which the participant voted yes.
     pub promised: Option<Instant>,
-    /// The time of its pre-commit.
+    /// The time at which the branch was pre-committed.
     pub ready: Option<Instant>,
     /// The branch's outcome and its time.
     pub end: Option<(Turn, Instant)>,
@@ -53,7 +53,7 @@ impl Part {
         }
     }
 
-    /// Its period in doubt, which ends at `until` if it has no outcome.
+    /// The branch's in-doubt period. If the branch has no outcome yet, the period ends at `until`.
     pub fn doubt(&self, until: Instant) -> Option<Doubt> {
         Some(Doubt {
             since: self.promised?,
@@ -84,9 +84,9 @@ impl Transaction {
     }
 
     /// True if any branch ended in this state.
-    pub fn has(&self, turn: Turn) -> bool {
+    pub fn has(&self, state: Turn) -> bool {
         let mut ends = self.parts.iter().filter_map(|part| part.end);
-        ends.any(|(end, _)| end == turn)
+        ends.any(|(end, _)| end == state)
     }
 
     /// True if the coordinator has decided, or a participant has decided without it.
@@ -96,13 +96,13 @@ impl Transaction {
 
     /// The coordinator's decision, or the presumed abort after its crash.
     pub(super) fn outcome(&self) -> Option<Decision> {
-        let presumed = self.has(Turn::Aborted).then_some(Decision::Aborted);
-        self.decision.or(presumed)
+        let presumed_abort = self.has(Turn::Aborted).then_some(Decision::Aborted);
+        self.decision.or(presumed_abort)
     }
 
     pub fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let parts = coordinator(plan, process).map_or(&[][..], |settings| &settings.parts);
-        let part = |order: &OrderPlan| Part::at(plan.participant(*order));
+        let part = |step: &OrderPlan| Part::at(plan.participant(*step));
         Self {
             number,
             process,
@@ -121,7 +121,7 @@ impl Transaction {
         }
     }
 
-    pub fn take(&mut self, at: Instant, part: u16, turn: Turn) {
+    pub fn take(&mut self, at: Instant, part: u16, state: Turn) {
         let Some(part) = self.parts.get_mut(part as usize) else {
             return;
         };
@@ -129,7 +129,7 @@ impl Transaction {
         if part.lost.take().is_some() {
             part.promised = Some(at);
         }
-        match turn {
+        match state {
             // A rewritten record keeps the time of the first write.
             Turn::Prepared => {
                 part.promised.get_or_insert(at);
@@ -139,7 +139,7 @@ impl Transaction {
                 part.ready.get_or_insert(at);
             }
             Turn::Committed | Turn::Aborted => {
-                part.end.get_or_insert((turn, at));
+                part.end.get_or_insert((state, at));
             }
         }
     }
@@ -153,10 +153,10 @@ pub(in crate::node_kinds) fn transactions(
 ) -> Vec<Transaction> {
     let mut transactions: SortedMap<(u64, u16), Transaction> = SortedMap::new();
     let observations = &recording.observations;
-    let known = observations.partition_point(|observation| observation.at <= until);
+    let past_count = observations.partition_point(|observation| observation.at <= until);
     // The incarnation in which each process last began each transaction. A deposed leader may still run its own attempt.
     let mut incarnations: SortedMap<(u64, u32), u16> = SortedMap::new();
-    for Observation { at, process, what } in observations[..known].iter().copied() {
+    for Observation { at, process, what } in observations[..past_count].iter().copied() {
         let Observed::Commitment {
             transaction,
             change,
@@ -173,8 +173,8 @@ pub(in crate::node_kinds) fn transactions(
         match change {
             CommitmentChange::Begun { life } => {
                 incarnations.insert((transaction, process), life);
-                let begun = Transaction::begin(plan, at, process, transaction);
-                transactions.insert((transaction, life), begun);
+                let attempt = Transaction::begin(plan, at, process, transaction);
+                transactions.insert((transaction, life), attempt);
             }
             // Only the newest incarnation can log a commit, and any later leader may report it.
             CommitmentChange::Decided(Decision::Committed) => {

@@ -32,72 +32,75 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
 
 /// True if a transaction committed although a branch aborted or has no durable vote, or although the decision was to abort.
 pub fn is_torn(transaction: &Transaction) -> bool {
-    let missing = |part: &Part| part.promised.is_none();
+    let lacks_vote = |part: &Part| part.promised.is_none();
     (transaction.has(Turn::Committed) || transaction.decision == Some(Decision::Committed))
         && (transaction.has(Turn::Aborted)
-            || transaction.parts.iter().any(missing)
+            || transaction.parts.iter().any(lacks_vote)
             || transaction.decision == Some(Decision::Aborted))
 }
 
-/// Evidence that a committed transaction has lost a branch, if it has.
-fn loss(plan: &Plan, transaction: &Transaction) -> Option<Evidence> {
+/// Evidence that a committed transaction has lost a branch, or `None` if it has not.
+fn lost_branch_evidence(plan: &Plan, transaction: &Transaction) -> Option<Evidence> {
     let mut parts = transaction.parts.iter();
     let (at, participant) = parts.find_map(|part| Some((part.lost?, part.participant)))?;
-    let says = format!(
+    let description = format!(
         "The transaction of request {} committed, but {} no longer has its write: the participant's store acknowledged the write and then lost it.",
         transaction.request(),
         label(plan, participant)
     );
-    (transaction.decision == Some(Decision::Committed)).then(|| evidence(transaction, at, says))
+    (transaction.decision == Some(Decision::Committed))
+        .then(|| evidence(transaction, at, description))
 }
 
 fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
     let mut losses = transactions
         .iter()
-        .filter_map(|transaction| loss(plan, transaction));
-    if let Some(first) = losses.next() {
+        .filter_map(|transaction| lost_branch_evidence(plan, transaction));
+    if let Some(first_loss) = losses.next() {
         let (count, total) = (losses.count() + 1, transactions.len());
-        let says = format!(
+        let summary = format!(
             "A participant lost a committed write (transactions affected: {count} of {total})."
         );
-        return Judgement::failed(says, first);
+        return Judgement::failed(summary, first_loss);
     }
-    let torn = transactions.iter().find(|transaction| is_torn(transaction));
-    let decided = |decision| {
+    let violation = transactions.iter().find(|transaction| is_torn(transaction));
+    let with_outcome = |decision| {
         transactions
             .iter()
             .filter(move |transaction| transaction.outcome() == Some(decision))
     };
-    let says = format!(
+    let summary = format!(
         "Transactions: {} started, {} committed, {} aborted, {} undecided.",
         transactions.len(),
-        decided(Decision::Committed).count(),
-        decided(Decision::Aborted).count(),
+        with_outcome(Decision::Committed).count(),
+        with_outcome(Decision::Aborted).count(),
         transactions
             .iter()
             .filter(|transaction| transaction.outcome().is_none())
             .count(),
     );
-    let evidence = torn.map(|transaction| {
-        let is_done = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
-        let done = transaction.parts.iter().filter(is_done);
-        let names: Vec<_> = done.map(|part| label(plan, part.participant)).collect();
-        let index = if names.is_empty() {
+    let evidence = violation.map(|transaction| {
+        let is_committed = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
+        let committed_parts = transaction.parts.iter().filter(is_committed);
+        let names: Vec<_> = committed_parts
+            .map(|part| label(plan, part.participant))
+            .collect();
+        let committers = if names.is_empty() {
             label(plan, transaction.process)
         } else {
             names.join(", ")
         };
-        let says = format!(
-            "The transaction of request {} was not atomic: it committed only at {index}.",
+        let description = format!(
+            "The transaction of request {} was not atomic: it committed only at {committers}.",
             transaction.request()
         );
-        evidence(transaction, transaction.begun, says)
+        evidence(transaction, transaction.begun, description)
     });
     let count = transactions
         .iter()
         .filter(|transaction| transaction.is_decided())
         .count();
-    Judgement::checked(count, "decided transactions", says, evidence)
+    Judgement::checked(count, "decided transactions", summary, evidence)
 }
 
 pub(super) fn label(plan: &Plan, process: u32) -> String {
@@ -105,7 +108,7 @@ pub(super) fn label(plan: &Plan, process: u32) -> String {
     plan.shape.topology.nodes[node as usize].label.clone()
 }
 
-pub(super) fn evidence(transaction: &Transaction, at: Instant, says: String) -> Evidence {
+pub(super) fn evidence(transaction: &Transaction, at: Instant, description: String) -> Evidence {
     let participants = transaction.parts.iter().map(|part| part.participant);
     Evidence {
         at: at.as_secs(),
@@ -113,6 +116,6 @@ pub(super) fn evidence(transaction: &Transaction, at: Instant, says: String) -> 
         processes: std::iter::once(transaction.process)
             .chain(participants)
             .collect(),
-        says,
+        says: description,
     }
 }

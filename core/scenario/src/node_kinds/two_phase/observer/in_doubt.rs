@@ -12,72 +12,77 @@ use super::{AllTransactions, coordinator};
 use crate::node_kinds::saga::observer::separated;
 
 /// The participants of a transaction that are in doubt, each with the time of its vote.
-fn waiting(transaction: &Transaction) -> impl Iterator<Item = (u32, Instant)> {
-    let open = transaction.parts.iter().filter(|part| part.end.is_none());
-    open.filter_map(|part| Some((part.participant, part.promised?)))
+fn in_doubt_participants(transaction: &Transaction) -> impl Iterator<Item = (u32, Instant)> {
+    let undecided_parts = transaction.parts.iter().filter(|part| part.end.is_none());
+    undecided_parts.filter_map(|part| Some((part.participant, part.promised?)))
 }
 
 /// The client requests with a branch in doubt at the end of the run.
 pub(in crate::node_kinds) fn requests_in_doubt(facts: &Facts<'_>) -> Vec<u32> {
     let transactions = facts.get::<AllTransactions>();
-    let open = transactions
+    let in_doubt = transactions
         .0
         .iter()
-        .filter(|transaction| waiting(transaction).next().is_some());
-    open.map(Transaction::request).collect()
+        .filter(|transaction| in_doubt_participants(transaction).next().is_some());
+    in_doubt.map(Transaction::request).collect()
 }
 
-/// The time for all attempts at the vote, and for the longest wait before the decision is sent again.
+/// The total time of all prepare attempts, plus the longest wait before the coordinator resends its decision.
 fn retry_horizon(timeouts: Patience) -> Span {
-    let votes = (1..=timeouts.attempts).map(|attempt| timeouts.wait(attempt).1);
-    votes.fold(timeouts.wait(u32::MAX).1, |sum, wait| sum + wait)
+    let vote_timeouts = (1..=timeouts.attempts).map(|attempt| timeouts.wait(attempt).1);
+    vote_timeouts.fold(timeouts.wait(u32::MAX).1, |sum, wait| sum + wait)
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (transactions, separated) = (facts.get::<AllTransactions>(), separated(facts));
+    let (transactions, unreachable_pairs) = (facts.get::<AllTransactions>(), separated(facts));
     let node = |process: u32| facts.plan.shape.processes[process as usize].node;
-    let (mut blocked, mut slow) = (Vec::new(), 0);
+    let (mut blocked_transactions, mut slow_count) = (Vec::new(), 0);
     for transaction in &transactions.0 {
         let Some(timeouts) =
             coordinator(facts.plan, transaction.process).map(|settings| settings.patience)
         else {
             continue;
         };
-        let waited = |since: Instant| facts.recording.end - since;
-        let late = || waiting(transaction).filter(|(_, since)| waited(*since) > timeouts.timeout);
-        let is_blocked = |&(participant, since): &(u32, Instant)| {
-            separated.contains(&(node(transaction.process), node(participant)))
-                || waited(since) > retry_horizon(timeouts)
+        let time_since = |since: Instant| facts.recording.end - since;
+        let overdue_participants = || {
+            in_doubt_participants(transaction)
+                .filter(|(_, since)| time_since(*since) > timeouts.timeout)
         };
-        blocked.extend(
-            late()
+        let is_blocked = |&(participant, since): &(u32, Instant)| {
+            unreachable_pairs.contains(&(node(transaction.process), node(participant)))
+                || time_since(since) > retry_horizon(timeouts)
+        };
+        blocked_transactions.extend(
+            overdue_participants()
                 .find(is_blocked)
                 .map(|(_, since)| (transaction, since)),
         );
-        slow += usize::from(transaction.begun < facts.window().1 && late().next().is_some());
+        slow_count += usize::from(
+            transaction.begun < facts.window().1 && overdue_participants().next().is_some(),
+        );
     }
-    let says = match blocked.len() {
+    let summary = match blocked_transactions.len() {
         0 => "At the end of the run, no participant is blocked in doubt (waiting for the commit or abort decision).".to_owned(),
         1 => "1 transaction is still in doubt and holds locks at the end of the run.".to_owned(),
         count => {
             format!("{count} transactions are still in doubt and hold locks at the end of the run.")
         }
     };
-    let evidence = blocked.first().map(|(transaction, since)| {
-        let says = format!(
+    let evidence = blocked_transactions.first().map(|(transaction, since)| {
+        let description = format!(
             "The transaction of request {} has been in doubt since {:.3} s, waiting for the decision of {}.",
             transaction.request(),
             since.as_secs(),
             label(facts.plan, transaction.process)
         );
-        evidence(transaction, *since, says)
+        evidence(transaction, *since, description)
     });
     let parts = transactions
         .0
         .iter()
         .flat_map(|transaction| &transaction.parts);
-    let prepared = parts.filter(|part| part.promised.is_some()).count();
-    Judgement::checked(prepared, "prepared transactions", says, evidence)
-        .unless_unfinished(slow, "transactions")
+    let prepared_count = parts.filter(|part| part.promised.is_some()).count();
+    Judgement::checked(prepared_count, "prepared transactions", summary, evidence)
+        .unless_unfinished(slow_count, "transactions")
         .of_final_state(facts)
 }

@@ -77,7 +77,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Blocked transactions: the number of transactions in which a participant waited longer than the coordinator's timeout for the commit or abort decision.",
         applies: has_transactions,
-        measure: |facts| Some(left_in_doubt(facts) as f64),
+        measure: |facts| Some(blocked_count(facts) as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -109,7 +109,7 @@ const METRICS: [MetricDefinition; 7] = [
         line: None,
         text: "Abort rate: aborted transactions as a percentage of committed plus aborted transactions, counting only those started in the measurement window.",
         applies: has_transactions,
-        measure: aborted,
+        measure: abort_rate,
         note: no_note,
     },
     MetricDefinition {
@@ -169,48 +169,48 @@ impl Doubt {
     }
 }
 
-fn left_in_doubt(facts: &Facts<'_>) -> usize {
+fn blocked_count(facts: &Facts<'_>) -> usize {
     let transactions = facts.get::<AllTransactions>();
-    let is_left = |transaction: &&Transaction| {
-        let patience =
+    let is_blocked = |transaction: &&Transaction| {
+        let timeout =
             coordinator(facts.plan, transaction.process).map(|settings| settings.patience.timeout);
         let mut doubts = transaction.doubts();
-        doubts.any(|doubt| Some(doubt.span(facts)) > patience)
+        doubts.any(|doubt| Some(doubt.span(facts)) > timeout)
     };
-    transactions.0.iter().filter(is_left).count()
+    transactions.0.iter().filter(is_blocked).count()
 }
 
-fn aborted(facts: &Facts<'_>) -> Option<f64> {
+fn abort_rate(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
-    let measured = transactions
+    let in_window = transactions
         .0
         .iter()
         .filter(|transaction| (from..to).contains(&transaction.begun));
-    let decisions: Vec<_> = measured.filter_map(Transaction::outcome).collect();
-    let aborted = decisions
+    let decisions: Vec<_> = in_window.filter_map(Transaction::outcome).collect();
+    let aborts = decisions
         .iter()
         .filter(|decision| **decision == Decision::Aborted);
-    share(aborted.count() as u64, decisions.len() as u64)
+    share(aborts.count() as u64, decisions.len() as u64)
 }
 
 fn cross_shard(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
-    let measured = transactions
+    let in_window = transactions
         .0
         .iter()
         .filter(|transaction| (from..to).contains(&transaction.begun));
-    let across = measured.clone().filter(|transaction| {
+    let multi_shard = in_window.clone().filter(|transaction| {
         let mut pairs = transaction.parts.windows(2);
         pairs.any(|pair| pair[0].participant != pair[1].participant)
     });
-    share(across.count() as u64, measured.count() as u64)
+    share(multi_shard.count() as u64, in_window.count() as u64)
 }
 
-/// The messages of ended transactions, divided by the sum of `counts` over those transactions.
-fn messages(facts: &Facts<'_>, counts: fn(&CoordinatorSettings) -> u64) -> Option<f64> {
-    let ended = facts
+/// The number of messages of all ended transactions, divided by the sum of `weight_of` over those transactions.
+fn messages(facts: &Facts<'_>, weight_of: fn(&CoordinatorSettings) -> u64) -> Option<f64> {
+    let samples = facts
         .recording
         .observations
         .iter()
@@ -220,11 +220,11 @@ fn messages(facts: &Facts<'_>, counts: fn(&CoordinatorSettings) -> u64) -> Optio
                 ..
             } => Some((
                 u64::from(messages),
-                counts(coordinator(facts.plan, observation.process)?),
+                weight_of(coordinator(facts.plan, observation.process)?),
             )),
             _ => None,
         });
-    let (sum, count) = ended.fold((0, 0), |(sum, count), (messages, weight)| {
+    let (sum, count) = samples.fold((0, 0), |(sum, count), (messages, weight)| {
         (sum + messages, count + weight)
     });
     share(sum, count)
@@ -241,12 +241,12 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
             changes[course.bin_of(until)] -= 1;
         }
     }
-    let mut now = 0;
+    let mut level = 0;
     let in_doubt = course.moments().map(|moment| {
         if let Some(bin) = moment.checked_sub(1) {
-            now += changes[bin];
+            level += changes[bin];
         }
-        now as f64
+        level as f64
     });
     vec![Line::new("in doubt", in_doubt.collect())]
 }
@@ -260,24 +260,27 @@ fn tell(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     else {
         return None;
     };
-    let (verb, bad) = match decision {
+    let (verb, is_problem) = match decision {
         Decision::Committed => ("commits", false),
         Decision::Aborted => ("aborts", true),
     };
     let request = transaction as u32;
-    Some((format!("{verb} the transaction of request {request}"), bad))
+    Some((
+        format!("{verb} the transaction of request {request}"),
+        is_problem,
+    ))
 }
 
-/// The aborted transactions, each at its coordinator.
+/// The aborted transactions, each attributed to its coordinator.
 pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
     let ((from, to), transactions) = (facts.window(), facts.get::<AllTransactions>());
-    let decided = transactions.0.iter().filter(|transaction| {
+    let decided_transactions = transactions.0.iter().filter(|transaction| {
         (from..to).contains(&transaction.begun) && transaction.outcome().is_some()
     });
-    let aborted = decided
+    let aborts = decided_transactions
         .clone()
         .filter(|transaction| transaction.outcome() == Some(Decision::Aborted));
-    let parts = aborted.map(|transaction| {
+    let parts = aborts.map(|transaction| {
         let mechanism = transaction
             .decision
             .map_or(Mechanism::PresumedAbort, |_| Mechanism::Unknown);
@@ -285,10 +288,10 @@ pub(crate) fn commit_aborts(facts: &Facts<'_>) -> Vec<Part> {
             .at(transaction.process)
             .hits(transaction.request(), transaction.begun)
     });
-    out_of(decided.count(), parts.collect())
+    out_of(decided_transactions.count(), parts.collect())
 }
 
-/// The longest period in doubt, at the coordinator whose decision was awaited.
+/// The longest in-doubt period, attributed to the coordinator whose decision was awaited.
 pub(crate) fn longest_doubt(facts: &Facts<'_>) -> Option<Part> {
     let transactions = facts.get::<AllTransactions>();
     let doubts = transactions

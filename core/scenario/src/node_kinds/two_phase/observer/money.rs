@@ -40,7 +40,7 @@ fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
 
 pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
     let transactions = facts.get::<AllTransactions>();
-    let (mut decided, mut unbalanced) = (0, Vec::new());
+    let (mut decided_count, mut violations) = (0, Vec::new());
     for transfer in transactions
         .0
         .iter()
@@ -49,20 +49,20 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
         if let Some(settings) =
             coordinator(facts.plan, transfer.process).filter(|settings| moves_money(settings))
         {
-            decided += 1;
+            decided_count += 1;
             if !is_balanced(transfer, &settings.parts) {
-                unbalanced.push(transfer);
+                violations.push(transfer);
             }
         }
     }
-    let says = format!(
-        "Transfers whose committed debits and credits differ: {} of {decided}.",
-        unbalanced.len()
+    let summary = format!(
+        "Transfers whose committed debits and credits differ: {} of {decided_count}.",
+        violations.len()
     );
-    let first = unbalanced.first().map(|transfer| {
+    let first_violation = violations.first().map(|transfer| {
         let request = transfer.request();
-        let says = format!("The transfer of request {request} changed the total balance.");
-        evidence(transfer, transfer.begun, says)
+        let description = format!("The transfer of request {request} changed the total balance.");
+        evidence(transfer, transfer.begun, description)
     });
-    Judgement::checked(decided, "decided transfers", says, first)
+    Judgement::checked(decided_count, "decided transfers", summary, first_violation)
 }

@@ -31,25 +31,25 @@ pub(super) fn of(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTa
 
 impl NodeTable for Transactions {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let mut shown = transactions(moment.plan, moment.recording, moment.at);
+        let mut own_transactions = transactions(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
-        shown.retain(|transaction| node(transaction.process) == node(self.process));
+        own_transactions.retain(|transaction| node(transaction.process) == node(self.process));
         // In-doubt transactions come first, oldest on top; the others follow, newest on top.
-        sort::by_key(&mut shown, |transaction| {
-            let waits = is_in_doubt(transaction);
-            let order = if waits {
+        sort::by_key(&mut own_transactions, |transaction| {
+            let in_doubt = is_in_doubt(transaction);
+            let order = if in_doubt {
                 transaction.begun.0
             } else {
                 u64::MAX - transaction.begun.0
             };
-            (Reverse(waits), order)
+            (Reverse(in_doubt), order)
         });
-        shown.truncate(MAX_ROWS);
+        own_transactions.truncate(MAX_ROWS);
         StateTable {
             title: "Transactions".to_owned(),
             help: "Each row is a transaction, and each cell is a participant: P = prepared and locked, R = pre-committed (3PC), C = committed, A = aborted, L = lost by the participant's store. The table lists in-doubt transactions first, oldest at the top, and then the most recent transactions."
                 .to_owned(),
-            rows: shown.iter().map(|transaction| row(moment, transaction)).collect(),
+            rows: own_transactions.iter().map(|transaction| row(moment, transaction)).collect(),
         }
     }
 }
@@ -69,23 +69,30 @@ fn row(moment: &Moment<'_>, transaction: &Transaction) -> StateTableRow {
 }
 
 fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
-    let place = moment.name(part.participant);
-    let at = |at: Instant| format!("{:.3} s", at.as_secs());
-    let (text, says, tone) = match (part.end, part.ready.or(part.promised)) {
-        (Some((Turn::Committed, when)), _) => {
-            ("C", format!("committed at {}", at(when)), Tone::Good)
-        }
-        (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => {
-            ("A", format!("aborted at {}", at(when)), Tone::Plain)
-        }
+    let participant = moment.name(part.participant);
+    let format_time = |at: Instant| format!("{:.3} s", at.as_secs());
+    let (text, status, tone) = match (part.end, part.ready.or(part.promised)) {
+        (Some((Turn::Committed, when)), _) => (
+            "C",
+            format!("committed at {}", format_time(when)),
+            Tone::Good,
+        ),
+        (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => (
+            "A",
+            format!("aborted at {}", format_time(when)),
+            Tone::Plain,
+        ),
         (None, Some(when)) if part.ready.is_some() => (
             "R",
-            format!("pre-committed at {}: all participants voted yes", at(when)),
+            format!(
+                "pre-committed at {}: all participants voted yes",
+                format_time(when)
+            ),
             Tone::Busy,
         ),
         (None, Some(when)) => (
             "P",
-            format!("prepared at {}; its account is locked", at(when)),
+            format!("prepared at {}; its account is locked", format_time(when)),
             Tone::Busy,
         ),
         (None, None) if part.lost.is_some() => ("L", "lost by its store".to_owned(), Tone::Bad),
@@ -93,21 +100,21 @@ fn part_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
     };
     Cell {
         text: text.to_owned(),
-        says: format!("part {} at {place}: {says}", index + 1),
+        says: format!("part {} at {participant}: {status}", index + 1),
         group: index,
         tone,
     }
 }
 
 fn decision(transaction: &Transaction) -> Cell {
-    let (text, says, tone) = match transaction.decision {
+    let (text, description, tone) = match transaction.decision {
         Some(Decision::Committed) => ("committed", "the coordinator decided to commit", Tone::Good),
         Some(Decision::Aborted) => ("aborted", "the coordinator decided to abort", Tone::Plain),
         None => ("open", "not decided", Tone::Busy),
     };
     Cell {
         text: text.to_owned(),
-        says: says.to_owned(),
+        says: description.to_owned(),
         group: u32::MAX,
         tone,
     }

@@ -42,40 +42,40 @@ fn mark(moment: &Moment<'_>, route: u32) -> Option<Mark> {
     }
     let from = plan.shape.routes[route as usize].from;
     let caller = &plan.shape.topology.nodes[from as usize];
-    let count = |wanted| {
+    let count = |target_state| {
         let states = caller
             .processes()
             .map(|process| moment.breaker(process, route as u16));
-        states.filter(|state| *state == wanted).count()
+        states.filter(|state| *state == target_state).count()
     };
     let (open, half_open) = (count(BreakerState::Open), count(BreakerState::HalfOpen));
-    let breakers = |count: usize, word: &str| match caller.replicas {
-        1 => format!("breaker {word}"),
-        total => format!("{count} of {total} breakers {word}"),
+    let describe = |count: usize, state_name: &str| match caller.replicas {
+        1 => format!("breaker {state_name}"),
+        total => format!("{count} of {total} breakers {state_name}"),
     };
     match (open, half_open) {
         (0, 0) => None,
         (0, half_open) => Some(Mark {
             letter: "H".to_owned(),
-            says: breakers(half_open, "half-open"),
+            says: describe(half_open, "half-open"),
             tone: Tone::Busy,
         }),
         (open, _) => Some(Mark {
             letter: "O".to_owned(),
-            says: breakers(open, "open"),
+            says: describe(open, "open"),
             tone: Tone::Bad,
         }),
     }
 }
 
-/// A change of state, as a line of the log.
+/// The log line for a breaker's state change.
 fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Breaker { route, to, .. } = observation.what else {
         return None;
     };
     let name = &facts.plan.shape.topology.routes[route as usize].label;
-    let says = format!("circuit breaker for {name} is {}", to.word());
-    Some((says, to == BreakerState::Open))
+    let message = format!("circuit breaker for {name} is {}", to.word());
+    Some((message, to == BreakerState::Open))
 }
 
 /// A row for each breaker of a process.

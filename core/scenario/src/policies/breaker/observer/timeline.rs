@@ -15,7 +15,7 @@ const MAX_ROWS: usize = 24;
 /// The maximum number of spans of a row.
 const MAX_SPANS: usize = 200;
 
-/// Changes of state of one breaker, each with its moment.
+/// The time and new state of each state change of one breaker.
 type Changes = Vec<(Instant, BreakerState)>;
 
 /// The state timeline of all breakers.
@@ -26,18 +26,18 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     // Breakers that changed state come first, so that truncation drops the least informative rows.
     sort::by_key(&mut breakers, |(_, changes)| changes.is_empty());
     breakers.truncate(MAX_ROWS);
-    let longest = breakers.iter().map(|(_, changes)| changes.len()).max();
+    let max_changes = breakers.iter().map(|(_, changes)| changes.len()).max();
     let description =
         "The state of the circuit breaker in each calling replica: closed, open or half-open.";
-    let rows = (total > MAX_ROWS).then(|| {
+    let rows_note = (total > MAX_ROWS).then(|| {
         format!(
             "Showing {MAX_ROWS} of {total} circuit breakers, starting with those that changed state."
         )
     });
-    let spans = (longest >= Some(MAX_SPANS)).then(|| {
+    let spans_note = (max_changes >= Some(MAX_SPANS)).then(|| {
         format!("Each row shows only the first {MAX_SPANS} states of its circuit breaker.")
     });
-    let definition = [Some(description.to_owned()), rows, spans];
+    let definition = [Some(description.to_owned()), rows_note, spans_note];
     vec![StateTimeline {
         id: "breakers".to_owned(),
         title: "Circuit breakers".to_owned(),
@@ -55,13 +55,19 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
 
 /// Every breaker, by the name of its process and route, with its changes.
 fn changes(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
-    let mut observed: SortedMap<(u16, u32), Changes> = SortedMap::new();
+    let mut changes_by_breaker: SortedMap<(u16, u32), Changes> = SortedMap::new();
     for observation in &recording.observations {
         if let Observed::Breaker { route, to, .. } = observation.what {
-            let of = observed.entry((route, observation.process)).or_default();
-            // A crash resets the breaker to closed, which may be no change.
-            if of.last().map_or(BreakerState::Closed, |(_, state)| *state) != to {
-                of.push((observation.at, to));
+            let history = changes_by_breaker
+                .entry((route, observation.process))
+                .or_default();
+            // A crash resets the breaker to closed, even if it was closed already.
+            if history
+                .last()
+                .map_or(BreakerState::Closed, |(_, state)| *state)
+                != to
+            {
+                history.push((observation.at, to));
             }
         }
     }
@@ -75,7 +81,7 @@ fn changes(plan: &Plan, recording: &Recording) -> Vec<(String, Changes)> {
         .map(|(route, process)| {
             let callee = &topology.nodes[plan.shape.routes[route].to as usize].label;
             let caller = &topology.processes[process as usize].label;
-            let changes = observed.remove(&(route as u16, process));
+            let changes = changes_by_breaker.remove(&(route as u16, process));
             (format!("{caller} to {callee}"), changes.unwrap_or_default())
         })
         .collect()

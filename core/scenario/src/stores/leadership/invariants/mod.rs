@@ -50,19 +50,19 @@ pub enum How {
 }
 
 /// An entry that was committed.
-struct Committed {
+struct CommittedEntry {
     entry: LogEntry,
-    /// The process that applied it first.
+    /// The process that first applied the entry.
     by: u32,
     /// A term by which the entry is known to have been committed.
     known_in: u32,
 }
 
-/// The first entry that was put into a log at an index in a term.
-struct Original {
+/// The first entry that any replica appended for a given index and term.
+struct FirstAppend {
     by: u32,
     entry: LogEntry,
-    /// The term of the entry before it.
+    /// The term of the preceding entry.
     after: u32,
 }
 
@@ -74,11 +74,11 @@ pub struct InvariantChecker {
     agreed: Vec<u32>,
     /// The leader of each term.
     leaders: SortedMap<u32, u32>,
-    /// Elections won.
+    /// The number of elections won.
     elections: u32,
     /// The first entry seen for each index and term.
-    originals: SortedMap<(u32, u32), Original>,
-    committed: Vec<Committed>,
+    originals: SortedMap<(u32, u32), FirstAppend>,
+    committed: Vec<CommittedEntry>,
     two_leaders: Option<Breach>,
     mismatch: Option<Breach>,
     incomplete: Option<Breach>,
@@ -113,7 +113,7 @@ impl InvariantChecker {
 
     pub fn watch(&mut self, observation: &Observation) {
         let replica = observation.process.wrapping_sub(self.first) as usize;
-        let applied = self.logs.all().get(replica).map_or(0, |log| log.applied);
+        let previous_applied = self.logs.all().get(replica).map_or(0, |log| log.applied);
         if self.logs.take(observation).is_none() {
             return;
         }
@@ -125,7 +125,9 @@ impl InvariantChecker {
                 term,
             } => self.elected(observation.at, replica, term),
             Observed::Appended { index, .. } => self.appended(observation.at, replica, index),
-            Observed::Applied { index } => self.applied(observation.at, replica, applied, index),
+            Observed::Applied { index } => {
+                self.applied(observation.at, replica, previous_applied, index)
+            }
             _ => {}
         }
     }
@@ -143,8 +145,8 @@ impl InvariantChecker {
         }
         self.agree(replica);
         let index = self.agreed[replica];
-        let missing = self.committed.get(index as usize);
-        if let Some(committed) = missing.filter(|committed| committed.known_in < term) {
+        let first_missing = self.committed.get(index as usize);
+        if let Some(committed) = first_missing.filter(|committed| committed.known_in < term) {
             self.incomplete.get_or_insert(Breach {
                 at,
                 processes: vec![process, committed.by],
@@ -159,11 +161,11 @@ impl InvariantChecker {
 
     /// Extends the prefix of a replica's log that is known to match the committed entries.
     pub fn agree(&mut self, replica: usize) {
-        let agreed = &mut self.agreed[replica];
-        let rest = self.committed.iter().skip(*agreed as usize);
+        let matching_length = &mut self.agreed[replica];
+        let unchecked_commits = self.committed.iter().skip(*matching_length as usize);
         let entries = self.logs.all()[replica].entries.iter();
-        let same = rest.zip(entries.skip(*agreed as usize));
-        *agreed += same
+        let pairs = unchecked_commits.zip(entries.skip(*matching_length as usize));
+        *matching_length += pairs
             .take_while(|(committed, entry)| committed.entry == **entry)
             .count() as u32;
     }
@@ -172,14 +174,14 @@ impl InvariantChecker {
         let process = self.first + replica as u32;
         let log = &self.logs.all()[replica];
         let Some(entry) = log.get(index) else { return };
-        let after = log.get(index - 1).map_or(0, |before| before.term);
-        let place = (index, entry.term);
-        let original = self.originals.entry(place).or_insert(Original {
+        let previous_term = log.get(index - 1).map_or(0, |previous| previous.term);
+        let position = (index, entry.term);
+        let original = self.originals.entry(position).or_insert(FirstAppend {
             by: process,
             entry,
-            after,
+            after: previous_term,
         });
-        if (original.entry, original.after) != (entry, after) {
+        if (original.entry, original.after) != (entry, previous_term) {
             self.mismatch.get_or_insert(Breach {
                 at,
                 processes: vec![original.by, process],
@@ -191,12 +193,12 @@ impl InvariantChecker {
         }
     }
 
-    pub fn applied(&mut self, at: Instant, replica: usize, before: u32, index: u32) {
+    pub fn applied(&mut self, at: Instant, replica: usize, previous_index: u32, index: u32) {
         // A restarted replica applies its whole log again; the part that matches the committed entries needs no second check.
-        if index > before + 1 {
+        if index > previous_index + 1 {
             self.agree(replica);
         }
-        for index in before.max(self.agreed[replica]) + 1..=index {
+        for index in previous_index.max(self.agreed[replica]) + 1..=index {
             self.check_applied_entry(at, replica, index);
         }
     }
@@ -206,24 +208,24 @@ impl InvariantChecker {
         let log = &self.logs.all()[replica];
         let entry = log.get(index);
         match (self.committed.get(index as usize - 1), entry) {
-            (Some(first), entry) if entry != Some(first.entry) => {
+            (Some(committed_entry), entry) if entry != Some(committed_entry.entry) => {
                 self.differs.get_or_insert(Breach {
                     at,
-                    processes: vec![first.by, process],
+                    processes: vec![committed_entry.by, process],
                     how: How::Differs {
                         index,
-                        first: first.entry,
+                        first: committed_entry.entry,
                         other: entry,
                     },
                 });
             }
             (None, Some(entry)) => {
-                let before = self.committed.last().map_or(0, |last| last.known_in);
+                let previous_term = self.committed.last().map_or(0, |last| last.known_in);
                 let term = log.role.map_or(0, |(_, term)| term);
-                self.committed.push(Committed {
+                self.committed.push(CommittedEntry {
                     entry,
                     by: process,
-                    known_in: before.max(term),
+                    known_in: previous_term.max(term),
                 });
             }
             (Some(_) | None, _) => {}
@@ -273,8 +275,8 @@ impl InvariantChecker {
     }
 }
 
-fn counted(count: usize, singular: &str, many: &str) -> String {
-    format!("{count} {}", if count == 1 { singular } else { many })
+fn counted(count: usize, singular: &str, plural: &str) -> String {
+    format!("{count} {}", if count == 1 { singular } else { plural })
 }
 
 impl How {
@@ -304,11 +306,11 @@ impl How {
                 first,
                 other: entry,
             } => {
-                let says = entry.map_or("no entry".to_owned(), |entry| {
+                let description = entry.map_or("no entry".to_owned(), |entry| {
                     format!("{} of term {}", entry.says(), entry.term)
                 });
                 format!(
-                    "{second_process} applies {says} at index {index}, where {first_process} applied {} of term {}",
+                    "{second_process} applies {description} at index {index}, where {first_process} applied {} of term {}",
                     first.says(),
                     first.term
                 )

@@ -5,7 +5,7 @@ use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 
 use super::guarantees::request;
-use super::updates::Undone;
+use super::updates::UndoneUpdates;
 use super::writes::{AcceptedWrite, AllWrites, Writes};
 use crate::cause::{Mechanism, Part, out_of};
 
@@ -17,11 +17,11 @@ pub(super) fn part(mechanism: Mechanism, store: &Writes, write: &AcceptedWrite) 
 }
 
 pub(crate) fn lost_updates(facts: &Facts<'_>) -> Vec<Part> {
-    facts.get::<Undone>().lost.clone()
+    facts.get::<UndoneUpdates>().lost.clone()
 }
 
 pub(crate) fn resurrected_items(facts: &Facts<'_>) -> Vec<Part> {
-    facts.get::<Undone>().resurrected.clone()
+    facts.get::<UndoneUpdates>().resurrected.clone()
 }
 
 pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
@@ -47,26 +47,28 @@ pub(crate) struct OutrankedWrites(pub(crate) SortedSet<u32>);
 
 impl Derived for OutrankedWrites {
     fn of(facts: &Facts<'_>) -> Self {
-        let (mut accepted, mut current, mut outranked) =
+        let (mut accepted_at, mut current_values, mut outranked_values) =
             (SortedMap::new(), SortedMap::new(), SortedSet::new());
         for observation in &facts.recording.observations {
             if let Observed::Written { value, .. } = observation.what {
-                accepted.insert(value, observation.at);
+                accepted_at.insert(value, observation.at);
             } else if let Observed::Merged {
                 key, value, counts, ..
             } = observation.what
             {
-                let winner = current.entry((observation.process, key)).or_insert(value);
+                let winner = current_values
+                    .entry((observation.process, key))
+                    .or_insert(value);
                 let loser = if counts {
                     std::mem::replace(winner, value)
                 } else {
                     value
                 };
-                if accepted.get(&*winner) < accepted.get(&loser) {
-                    outranked.insert(loser);
+                if accepted_at.get(&*winner) < accepted_at.get(&loser) {
+                    outranked_values.insert(loser);
                 }
             }
         }
-        Self(outranked)
+        Self(outranked_values)
     }
 }

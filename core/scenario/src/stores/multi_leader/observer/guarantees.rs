@@ -13,33 +13,48 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let writes = facts.get::<AllWrites>();
     let mut stores = writes.0.iter();
-    let diverged = stores.find_map(|store| store.unequal.map(|(key, at)| unequal(store, key, at)));
-    if let Some(evidence) = diverged {
+    let divergence = stores.find_map(|store| {
+        store
+            .unequal
+            .map(|(key, at)| divergence_evidence(store, key, at))
+    });
+    if let Some(evidence) = divergence {
         return Judgement::failed(evidence.says.clone(), evidence);
     }
-    let (mut count, mut replicating, mut overdue) = (0, 0, None);
-    let healed = last_repair(facts);
+    let (mut converged_count, mut pending_count, mut first_overdue) = (0, 0, None);
+    let healed_at = last_repair(facts);
     let settings = facts.plan.nodes_with::<MultiLeaderSettings>();
     for (store, (_, settings)) in writes.0.iter().zip(settings) {
-        // The replication lag, and two rounds of anti-entropy. A period beyond the run means that there is none.
-        let has_rounds = settings.exchange < facts.plan.duration;
-        let allowed = settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_rounds));
+        // Allow for the replication lag and two rounds of anti-entropy. An interval that is at least as long as the run disables anti-entropy.
+        let has_anti_entropy = settings.exchange < facts.plan.duration;
+        let allowed_delay =
+            settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_anti_entropy));
         for (write, accepted) in store.durable().take_while(|(_, accepted)| accepted.at < to) {
             match store.lacking(write) {
-                None => count += 1,
-                Some(_) if accepted.at.max(healed) + allowed > facts.recording.end => {
-                    replicating += 1
+                None => converged_count += 1,
+                Some(_) if accepted.at.max(healed_at) + allowed_delay > facts.recording.end => {
+                    pending_count += 1
                 }
-                Some(replica) => overdue = overdue.or(Some((store.first + replica, accepted))),
+                Some(replica) => {
+                    first_overdue = first_overdue.or(Some((store.first + replica, accepted)))
+                }
             }
         }
     }
-    let violation = overdue.map(|(process, accepted)| missing(facts, process, accepted));
-    let says = "The replicas converged: every write in the measurement window reached every replica, and replicas with the same writes had the same values.";
-    let says = violation.as_ref().map_or(says, |evidence| &evidence.says);
-    Judgement::checked(count, "stored writes", says.to_owned(), violation)
-        .unless_unfinished(replicating, "replication of writes")
-        .of_final_state(facts)
+    let violation =
+        first_overdue.map(|(process, accepted)| missing_write_evidence(facts, process, accepted));
+    let pass_summary = "The replicas converged: every write in the measurement window reached every replica, and replicas with the same writes had the same values.";
+    let summary = violation
+        .as_ref()
+        .map_or(pass_summary, |evidence| &evidence.says);
+    Judgement::checked(
+        converged_count,
+        "stored writes",
+        summary.to_owned(),
+        violation,
+    )
+    .unless_unfinished(pending_count, "replication of writes")
+    .of_final_state(facts)
 }
 
 /// The latest time at which a fault ends within the run.
@@ -49,7 +64,7 @@ fn last_repair(facts: &Facts<'_>) -> Instant {
     ends.max().unwrap_or(Instant::ZERO)
 }
 
-fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
+fn divergence_evidence(store: &Writes, key: u32, at: Instant) -> Evidence {
     Evidence {
         at: at.as_secs(),
         requests: Vec::new(),
@@ -62,7 +77,7 @@ fn unequal(store: &Writes, key: u32, at: Instant) -> Evidence {
 }
 
 /// Evidence that a replica never received a write.
-fn missing(facts: &Facts<'_>, process: u32, write: &AcceptedWrite) -> Evidence {
+fn missing_write_evidence(facts: &Facts<'_>, process: u32, write: &AcceptedWrite) -> Evidence {
     let name = facts.plan.process_label(process);
     Evidence {
         at: facts.recording.end.as_secs(),
@@ -85,37 +100,41 @@ pub(super) fn request(write: &AcceptedWrite) -> Option<u32> {
 pub(super) fn check_order(facts: &Facts<'_>) -> Judgement {
     let writes = facts.get::<AllWrites>();
     let count: usize = writes.0.iter().map(|store| store.disorders.len()).sum();
-    let first = writes.0.iter().find_map(|store| {
-        let first = store.disorders.first()?;
-        Some(causal_violation(facts, store, first))
+    let first_evidence = writes.0.iter().find_map(|store| {
+        let violation = store.disorders.first()?;
+        Some(causal_violation(facts, store, violation))
     });
-    let says = match &first {
+    let summary = match &first_evidence {
         None => {
             "Every replica made each write visible only after the writes that it causally depends on.".to_owned()
         }
-        Some(first) if count == 1 => first.says.clone(),
-        Some(first) => format!("Found {count} causal order violations. {}", first.says),
+        Some(evidence) if count == 1 => evidence.says.clone(),
+        Some(evidence) => format!("Found {count} causal order violations. {}", evidence.says),
     };
     let write_count = writes.0.iter().map(|store| store.accepted.len()).sum();
-    Judgement::checked(write_count, "stored writes", says, first)
+    Judgement::checked(write_count, "stored writes", summary, first_evidence)
 }
 
 fn causal_violation(facts: &Facts<'_>, store: &Writes, violation: &CausalViolation) -> Evidence {
-    let [shown, missing] =
+    let [visible_write, dependency] =
         [violation.shown, violation.missing].map(|index| &store.accepted[index as usize]);
-    let processes = [violation.replica, shown.dot.replica].map(|replica| store.first + replica);
+    let processes =
+        [violation.replica, visible_write.dot.replica].map(|replica| store.first + replica);
     let [replica_name, origin_name] = processes.map(|process| facts.plan.process_label(process));
     Evidence {
         at: violation.at.as_secs(),
-        requests: [missing, shown].into_iter().filter_map(request).collect(),
+        requests: [dependency, visible_write]
+            .into_iter()
+            .filter_map(request)
+            .collect(),
         processes: processes.to_vec(),
         says: format!(
             "At {:.3} s, {replica_name} made the write of {} to key {} visible before the write of {} to key {}, although {origin_name} had applied them in the opposite order.",
             violation.at.as_secs(),
-            shown.value,
-            shown.key,
-            missing.value,
-            missing.key
+            visible_write.value,
+            visible_write.key,
+            dependency.value,
+            dependency.key
         ),
     }
 }

@@ -21,7 +21,7 @@ use netsplit_engine::observer::{
 use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 
-use updates::Undone;
+use updates::UndoneUpdates;
 use writes::{AcceptedWrite, AllWrites, Writes};
 
 use crate::censoring::cut_off;
@@ -77,7 +77,7 @@ const METRICS: [MetricDefinition; 6] = [
         line: None,
         text: "Number of counter increments and set additions that were lost in a merge, over the whole run. An update counts as lost if a replica received it but the merged value does not include it.",
         applies: has_updates,
-        measure: |facts| Some(facts.get::<Undone>().lost.len() as f64),
+        measure: |facts| Some(facts.get::<UndoneUpdates>().lost.len() as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -89,7 +89,7 @@ const METRICS: [MetricDefinition; 6] = [
         line: None,
         text: "Number of times that a merge of replica states brought a deleted item back into a set (a resurrected item), over the whole run.",
         applies: has_updates,
-        measure: |facts| Some(facts.get::<Undone>().resurrected.len() as f64),
+        measure: |facts| Some(facts.get::<UndoneUpdates>().resurrected.len() as f64),
         note: no_note,
     },
     MetricDefinition {
@@ -142,7 +142,7 @@ const METRICS: [MetricDefinition; 6] = [
         shown: Shown::Later,
         line: Some(("differing", "keys")),
         text: "Convergence time: the time from the last fault until every replica of a multi-leader store had received all earlier writes. Convergence time is not reported if the replicas never caught up.",
-        applies: |plan| has_multi_leader_store(plan) && healed(plan).is_some(),
+        applies: |plan| has_multi_leader_store(plan) && last_fault_end(plan).is_some(),
         measure: |facts| convergence(facts).map(Span::as_secs),
         note: no_note,
     },
@@ -174,14 +174,14 @@ fn conflicts(facts: &Facts<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
     let (mut conflicting, mut total, mut detected) = (0, 0, 0);
     for store in &facts.get::<AllWrites>().0 {
-        let measured = store
+        let measured_writes = store
             .durable()
             .filter(|(_, write)| (from..to).contains(&write.at));
-        for (write, accepted) in measured {
-            let conflicts = store.concurrent_write(write).is_some();
+        for (write, accepted) in measured_writes {
+            let has_conflict = store.concurrent_write(write).is_some();
             total += 1;
-            conflicting += u64::from(conflicts);
-            detected += u64::from(conflicts && accepted.had_sibling);
+            conflicting += u64::from(has_conflict);
+            detected += u64::from(has_conflict && accepted.had_sibling);
         }
     }
     (conflicting, total, detected)
@@ -191,51 +191,58 @@ fn everywhere(facts: &Facts<'_>) -> Option<f64> {
     let ((from, to), end) = (facts.window(), cut_off(facts));
     let mut spans = Vec::new();
     for store in &facts.get::<AllWrites>().0 {
-        let measured = store
+        let measured_writes = store
             .durable()
             .filter(|(_, write)| (from..to).contains(&write.at));
-        spans.extend(measured.map(|(write, accepted)| {
-            let until = store.everywhere(write).min(end);
-            until - accepted.at
+        spans.extend(measured_writes.map(|(write, accepted)| {
+            let replicated_at = store.everywhere(write).min(end);
+            replicated_at - accepted.at
         }));
     }
     let [p99] = quantiles(&mut spans, [0.99]);
     p99.map(Span::as_secs)
 }
 
-/// End of the last fault that does not go on until the end of the run.
-fn healed(plan: &Plan) -> Option<Instant> {
+/// The end time of the last fault that ends before the run does.
+fn last_fault_end(plan: &Plan) -> Option<Instant> {
     let faults = plan.faults.iter();
-    let harmful = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
-    let ends = harmful.map(|fault| fault.to);
+    let effective_faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
+    let ends = effective_faults.map(|fault| fault.to);
     ends.filter(|end| *end < Instant::ZERO + plan.duration)
         .max()
 }
 
 /// The time from the end of the last fault until every replica had all earlier writes.
 fn convergence(facts: &Facts<'_>) -> Option<Span> {
-    let healed = healed(facts.plan)?;
+    let healed_at = last_fault_end(facts.plan)?;
     let writes = facts.get::<AllWrites>();
-    let last = |store: &Writes| {
-        let before = store.durable().filter(|(_, write)| write.at < healed);
-        before.map(|(write, _)| store.everywhere(write)).max()
+    let catch_up_time = |store: &Writes| {
+        let earlier_writes = store.durable().filter(|(_, write)| write.at < healed_at);
+        earlier_writes
+            .map(|(write, _)| store.everywhere(write))
+            .max()
     };
-    let last = writes.0.iter().filter_map(last).max().unwrap_or(healed);
-    (last != Instant::NEVER).then(|| last.max(healed) - healed)
+    let converged_at = writes
+        .0
+        .iter()
+        .filter_map(catch_up_time)
+        .max()
+        .unwrap_or(healed_at);
+    (converged_at != Instant::NEVER).then(|| converged_at.max(healed_at) - healed_at)
 }
 
-/// Keys that differ between replicas at each moment, over all stores.
+/// The number of keys that differ between replicas over time, summed over all stores.
 fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let course = Course::of(facts.recording);
     let mut keys = vec![0.0; course.bins() + 1];
     for store in &facts.get::<AllWrites>().0 {
         let mut changes = store.differing.iter().peekable();
-        let mut differing = 0;
+        let mut divergent_keys = 0;
         for moment in course.moments().skip(1) {
-            while let Some((_, now)) = changes.next_if(|(at, _)| course.bin_of(*at) < moment) {
-                differing = *now;
+            while let Some((_, count)) = changes.next_if(|(at, _)| course.bin_of(*at) < moment) {
+                divergent_keys = *count;
             }
-            keys[moment] += f64::from(differing);
+            keys[moment] += f64::from(divergent_keys);
         }
     }
     vec![Line::new("keys", keys)]
@@ -253,16 +260,18 @@ fn losses(facts: &Facts<'_>) -> Vec<Loss> {
 }
 
 fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
-    let confirmed = confirmed_values(facts, store);
+    let acknowledged_values = confirmed_values(facts, store);
     // All attempts of a request write the same value, which survives if any attempt does.
     let mut by_value: Vec<&AcceptedWrite> = store.durable().map(|(_, write)| write).collect();
     sort::by_key(&mut by_value, |write| write.value);
     let attempts = by_value.chunk_by(|left, right| left.value == right.value);
-    let lost = attempts.filter_map(|attempts| {
-        let gone = attempts.iter().map(|attempt| attempt.lost());
-        let at = gone.collect::<Option<Vec<_>>>()?.into_iter().max()?;
+    let lost_writes = attempts.filter_map(|attempts| {
+        let loss_times = attempts.iter().map(|attempt| attempt.lost());
+        let at = loss_times.collect::<Option<Vec<_>>>()?.into_iter().max()?;
         let first_attempt = attempts[0];
-        confirmed.binary_search(&first_attempt.value).ok()?;
+        acknowledged_values
+            .binary_search(&first_attempt.value)
+            .ok()?;
         Some(Loss {
             at,
             process: store.first + first_attempt.dot.replica,
@@ -270,17 +279,17 @@ fn lost(facts: &Facts<'_>, store: &Writes) -> Vec<Loss> {
             value: first_attempt.value,
         })
     });
-    lost.collect()
+    lost_writes.collect()
 }
 
 /// The values of a store's acknowledged writes, sorted.
 fn confirmed_values(facts: &Facts<'_>, store: &Writes) -> Vec<u32> {
     let node = facts.plan.shape.processes[store.first as usize].node;
     let calls = facts.calls_of(node as usize);
-    let confirmed = calls.iter().filter(|call| is_acknowledged_write(call));
-    let mut confirmed: Vec<_> = confirmed.map(|call| call.value).collect();
-    sort::ascending(&mut confirmed);
-    confirmed
+    let acknowledged_calls = calls.iter().filter(|call| is_acknowledged_write(call));
+    let mut values: Vec<_> = acknowledged_calls.map(|call| call.value).collect();
+    sort::ascending(&mut values);
+    values
 }
 
 /// The number of acknowledged writes that exist only on replicas that are down at the end of the run.
@@ -288,17 +297,23 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
     let count = |store: &Writes| {
         let is_stranded = |(write, _): &(u32, &AcceptedWrite)| store.holders(*write).all(is_down);
-        let (stranded, safe): (Vec<_>, Vec<_>) = store.durable().partition(is_stranded);
-        if stranded.is_empty() {
+        let (at_risk_writes, safe_writes): (Vec<_>, Vec<_>) =
+            store.durable().partition(is_stranded);
+        if at_risk_writes.is_empty() {
             return 0;
         }
         // A retry at another replica writes the same value.
-        let mut values: SortedSet<_> = stranded.iter().map(|(_, write)| write.value).collect();
-        for (_, write) in safe {
+        let mut values: SortedSet<_> = at_risk_writes
+            .iter()
+            .map(|(_, write)| write.value)
+            .collect();
+        for (_, write) in safe_writes {
             values.remove(&write.value);
         }
-        let confirmed = confirmed_values(facts, store).into_iter();
-        confirmed.filter(|value| values.contains(value)).count()
+        let acknowledged_values = confirmed_values(facts, store).into_iter();
+        acknowledged_values
+            .filter(|value| values.contains(value))
+            .count()
     };
     facts.get::<AllWrites>().0.iter().map(count).sum()
 }

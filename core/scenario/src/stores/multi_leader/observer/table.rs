@@ -19,8 +19,7 @@ const SCAN_LIMIT: usize = 4096;
 /// The maximum number of siblings listed for a key.
 const MAX_SIBLINGS: usize = 2;
 
-/// Values of the keys that were written last, by key and replica; the value merged last comes first. A counter or a set has its
-/// content in their place.
+/// The values of the most recently written keys, by key and replica, newest first. A counter or set has a single value: its content.
 type Values = SortedMap<u32, Vec<Vec<u32>>>;
 
 #[derive(Debug)]
@@ -61,19 +60,22 @@ impl Store {
     fn values(&self, moment: &Moment<'_>) -> Values {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
-        let until = observations.partition_point(|observation| observation.at <= moment.at);
-        let recent = observations[..until].iter().rev().filter(|observation| {
-            (shape.first..shape.first + shape.members()).contains(&observation.process)
-        });
-        let (mut values, mut replaced) = (Values::new(), SortedSet::new());
-        for observation in recent.take(SCAN_LIMIT) {
+        let past_count = observations.partition_point(|observation| observation.at <= moment.at);
+        let newest_first = observations[..past_count]
+            .iter()
+            .rev()
+            .filter(|observation| {
+                (shape.first..shape.first + shape.members()).contains(&observation.process)
+            });
+        let (mut values, mut replaced_writes) = (Values::new(), SortedSet::new());
+        for observation in newest_first.take(SCAN_LIMIT) {
             let local_replica = observation.process - shape.first;
             let is_register = self.data == Data::Register;
             let (key, value) = match observation.what {
                 Observed::Replaced {
                     number, replica, ..
                 } => {
-                    replaced.insert((local_replica, replica, number));
+                    replaced_writes.insert((local_replica, replica, number));
                     continue;
                 }
                 Observed::Merged {
@@ -83,8 +85,8 @@ impl Store {
                     replica,
                     counts: true,
                 } if is_register => {
-                    let counts = !replaced.contains(&(local_replica, replica, number));
-                    (key, counts.then_some(value))
+                    let is_current = !replaced_writes.contains(&(local_replica, replica, number));
+                    (key, is_current.then_some(value))
                 }
                 Observed::Updated { key, content, .. } => (key, Some(content)),
                 _ => continue,
@@ -116,34 +118,34 @@ fn keys(values: &Values) -> StateTableRow {
 
 fn cell(data: Data, key: u32, by_replica: &[Vec<u32>], replica: usize) -> Cell {
     let sorted = |values: &Vec<u32>| values.iter().copied().collect::<SortedSet<_>>();
-    let local = sorted(&by_replica[replica]);
-    let differs = by_replica.iter().any(|other| sorted(other) != local);
-    let newest = local.last().copied().unwrap_or_default();
-    let listed = |max| {
-        let listed: Vec<_> = local
+    let local_values = sorted(&by_replica[replica]);
+    let differs = by_replica.iter().any(|other| sorted(other) != local_values);
+    let newest = local_values.last().copied().unwrap_or_default();
+    let format_newest = |max| {
+        let labels: Vec<_> = local_values
             .iter()
             .rev()
             .take(max)
             .map(|value| format_value(data, *value))
             .collect();
-        listed.join(", ")
+        labels.join(", ")
     };
-    let rest = local.len().saturating_sub(MAX_SIBLINGS);
-    let more = if rest > 0 {
-        format!(" +{rest}")
+    let hidden_count = local_values.len().saturating_sub(MAX_SIBLINGS);
+    let overflow_suffix = if hidden_count > 0 {
+        format!(" +{hidden_count}")
     } else {
         String::new()
     };
-    let elsewhere = if differs {
+    let divergence_note = if differs {
         "; another replica has a different value"
     } else {
         ""
     };
     Cell {
-        text: listed(MAX_SIBLINGS) + &more,
-        says: match local.len() {
-            0 => format!("key {key} has no recent write on this replica{elsewhere}"),
-            _ => format!("key {key} = {}{elsewhere}", listed(10)),
+        text: format_newest(MAX_SIBLINGS) + &overflow_suffix,
+        says: match local_values.len() {
+            0 => format!("key {key} has no recent write on this replica{divergence_note}"),
+            _ => format!("key {key} = {}{divergence_note}", format_newest(10)),
         },
         group: newest,
         tone: if differs { Tone::Bad } else { Tone::Plain },

@@ -18,27 +18,27 @@ use crate::cause::{Mechanism, Part};
 
 /// Updates that merges have undone, in all stores.
 #[derive(Default)]
-pub(super) struct Undone {
+pub(super) struct UndoneUpdates {
     /// Lost increments and additions.
     pub(super) lost: Vec<Part>,
     /// Undone removals (resurrected items).
     pub(super) resurrected: Vec<Part>,
     first: Option<Evidence>,
-    /// Replicas that still lack a dependency of an update from the measured window, so that it was never checked there.
+    /// The number of replicas that could not be fully checked, because they still lack a dependency of an update from before the cool-down.
     unchecked: usize,
 }
 
-impl Derived for Undone {
+impl Derived for UndoneUpdates {
     fn of(facts: &Facts<'_>) -> Self {
         let mut undone = Self::default();
         for store in &facts.get::<AllWrites>().0 {
             let mut audit = Audit::default();
             for applied in &store.applied {
-                let wrong = audit
+                let first_mismatch = audit
                     .take(store, applied)
                     .filter(|_| undone.first.is_none());
-                if let Some(wrong) = wrong {
-                    undone.first = Some(evidence(facts, store, applied, wrong));
+                if let Some(mismatch) = first_mismatch {
+                    undone.first = Some(evidence(facts, store, applied, mismatch));
                 }
             }
             let part =
@@ -65,17 +65,25 @@ impl Derived for Undone {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let first = facts.get::<Undone>().first.clone();
-    let says = "On every replica, each counter and set reflected all the updates that the replica had received.";
-    let says = first.as_ref().map_or(says, |evidence| &evidence.says);
+    let first_violation = facts.get::<UndoneUpdates>().first.clone();
+    let pass_summary = "On every replica, each counter and set reflected all the updates that the replica had received.";
+    let summary = first_violation
+        .as_ref()
+        .map_or(pass_summary, |evidence| &evidence.says);
     let updates = facts
         .get::<AllWrites>()
         .0
         .iter()
         .map(|store| store.applied.len())
         .sum();
-    Judgement::checked(updates, "counter or set updates", says.to_owned(), first).unless_unfinished(
-        facts.get::<Undone>().unchecked,
+    Judgement::checked(
+        updates,
+        "counter or set updates",
+        summary.to_owned(),
+        first_violation,
+    )
+    .unless_unfinished(
+        facts.get::<UndoneUpdates>().unchecked,
         "replicas with missing updates",
     )
 }
@@ -99,13 +107,13 @@ enum Mismatch {
 /// The updates of a store up to some moment.
 #[derive(Default)]
 struct Audit {
-    /// By replica: the version vector of its writes, and that of their dependencies.
+    /// For each replica, the version vectors of the writes that it has merged and of their dependencies.
     replicas: SortedMap<u32, (Vector, Vector)>,
-    /// By replica: the time since which it has lacked a causal dependency.
+    /// For each replica that lacks a causal dependency, the time since which it has lacked one.
     incomplete: SortedMap<u32, Instant>,
-    /// By replica and key.
-    keys: SortedMap<(u32, u32), Key>,
-    /// By key: the merge that revealed each lost increment, up to the largest deficit of any replica.
+    /// The applied updates, keyed by replica and key.
+    keys: SortedMap<(u32, u32), KeyUpdates>,
+    /// For each key, the write whose merge revealed each lost increment. The list's length is the largest deficit seen at any replica.
     lost_increments: SortedMap<u32, Vec<u32>>,
     /// Additions that were undone.
     gone: SortedSet<u32>,
@@ -115,7 +123,7 @@ struct Audit {
 
 /// The updates of a key at a replica.
 #[derive(Default)]
-struct Key {
+struct KeyUpdates {
     increments: u32,
     /// The last addition, by item and originating replica.
     added: SortedMap<(u8, u32), u32>,
@@ -127,34 +135,34 @@ impl Audit {
     /// Applies an update, and returns the first resulting mismatch of its key.
     fn take(&mut self, store: &Writes, applied: &Applied) -> Option<Mismatch> {
         let accepted = &store.accepted[applied.write as usize];
-        let (merged, needs) = self.replicas.entry(applied.replica).or_default();
-        merged.add(accepted.dot);
-        needs.join(&accepted.dependencies);
+        let (merged_writes, required_writes) = self.replicas.entry(applied.replica).or_default();
+        merged_writes.add(accepted.dot);
+        required_writes.join(&accepted.dependencies);
         let key = self
             .keys
             .entry((applied.replica, accepted.key))
             .or_default();
         key.take(applied, accepted.dot.replica);
-        if !merged.includes(needs) {
+        if !merged_writes.includes(required_writes) {
             self.incomplete.entry(applied.replica).or_insert(applied.at);
             return None;
         }
         self.incomplete.remove(&applied.replica);
-        let wrong = key.wrong(store, applied);
-        for wrong in &wrong {
-            self.note(*wrong, accepted.key, applied);
+        let mismatches = key.wrong(store, applied);
+        for mismatch in &mismatches {
+            self.record_mismatch(*mismatch, accepted.key, applied);
         }
-        wrong.first().copied()
+        mismatches.first().copied()
     }
 
-    fn note(&mut self, wrong: Mismatch, key: u32, applied: &Applied) {
-        match wrong {
-            Mismatch::Count(right) => {
-                let missed = self.lost_increments.entry(key).or_default();
-                let count = missed
+    fn record_mismatch(&mut self, mismatch: Mismatch, key: u32, applied: &Applied) {
+        match mismatch {
+            Mismatch::Count(expected_count) => {
+                let lost_increments = self.lost_increments.entry(key).or_default();
+                let count = lost_increments
                     .len()
-                    .max(right.saturating_sub(applied.content) as usize);
-                missed.resize(count, applied.write);
+                    .max(expected_count.saturating_sub(applied.content) as usize);
+                lost_increments.resize(count, applied.write);
             }
             Mismatch::Missing(_, write) => drop(self.gone.insert(write)),
             Mismatch::Resurrected(_, write) => drop(self.resurrected.insert(write)),
@@ -162,12 +170,12 @@ impl Audit {
     }
 }
 
-impl Key {
-    fn take(&mut self, applied: &Applied, from: u32) {
+impl KeyUpdates {
+    fn take(&mut self, applied: &Applied, origin: u32) {
         match applied.update {
             Update::Increment => self.increments += 1,
-            Update::Add(item) => drop(self.added.insert((item, from), applied.write)),
-            Update::Remove(item) => drop(self.removed.insert((item, from), applied.write)),
+            Update::Add(item) => drop(self.added.insert((item, origin), applied.write)),
+            Update::Remove(item) => drop(self.removed.insert((item, origin), applied.write)),
         }
     }
 
@@ -176,25 +184,25 @@ impl Key {
             let is_wrong = applied.content != self.increments;
             return Vec::from_iter(is_wrong.then_some(Mismatch::Count(self.increments)));
         }
-        let wrong = |item| self.item_mismatch(store, item, applied.content & 1 << item != 0);
-        (0..ITEMS).filter_map(wrong).collect()
+        let mismatch_of = |item| self.item_mismatch(store, item, applied.content & 1 << item != 0);
+        (0..ITEMS).filter_map(mismatch_of).collect()
     }
 
     fn item_mismatch(&self, store: &Writes, item: u8, is_present: bool) -> Option<Mismatch> {
-        let [added, removed] = [&self.added, &self.removed].map(|updates| {
+        let [additions, removals] = [&self.added, &self.removed].map(|updates| {
             updates
                 .range((item, 0)..(item + 1, 0))
                 .map(|(_, write)| *write)
         });
         let write_at = |write: u32| &store.accepted[write as usize];
-        let stands = |addition: &u32| {
-            !removed
+        let is_unremoved = |addition: &u32| {
+            !removals
                 .clone()
                 .any(|removal| causally_follows(write_at(removal), write_at(*addition)))
         };
-        match (added.filter(stands).max(), is_present) {
+        match (additions.filter(is_unremoved).max(), is_present) {
             (Some(addition), false) => Some(Mismatch::Missing(item, addition)),
-            (None, true) => removed
+            (None, true) => removals
                 .max()
                 .map(|removal| Mismatch::Resurrected(item, removal)),
             (Some(_), true) | (None, false) => None,
@@ -208,17 +216,17 @@ fn causally_follows(later: &AcceptedWrite, earlier: &AcceptedWrite) -> bool {
         || later.dot.replica == earlier.dot.replica && later.dot > earlier.dot
 }
 
-fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Mismatch) -> Evidence {
+fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, mismatch: Mismatch) -> Evidence {
     let write_at = |write: u32| &store.accepted[write as usize];
     let (key, process) = (write_at(applied.write).key, store.first + applied.replica);
     let replica_name = facts.plan.process_label(process);
-    let (write, says) = match wrong {
-        Mismatch::Count(right) => {
+    let (write, description) = match mismatch {
+        Mismatch::Count(expected_count) => {
             let count = applied.content;
             (
                 applied.write,
                 format!(
-                    "has a count of {count} for key {key}, but its increments add up to {right}"
+                    "has a count of {count} for key {key}, but its increments add up to {expected_count}"
                 ),
             )
         }
@@ -246,6 +254,9 @@ fn evidence(facts: &Facts<'_>, store: &Writes, applied: &Applied, wrong: Mismatc
         at: applied.at.as_secs(),
         requests: writes.map(write_at).filter_map(request).collect(),
         processes: vec![process],
-        says: format!("At {:.3} s, {replica_name} {says}.", applied.at.as_secs()),
+        says: format!(
+            "At {:.3} s, {replica_name} {description}.",
+            applied.at.as_secs()
+        ),
     }
 }

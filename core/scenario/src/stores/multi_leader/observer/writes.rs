@@ -26,20 +26,20 @@ pub(super) struct AcceptedWrite {
     turn: u32,
     /// The version vector of the writes that the replica had merged when it accepted this write.
     pub(super) dependencies: Vector,
-    /// Number of replicas at which it is a current value.
+    /// The number of replicas at which the write is a current value.
     counts: u32,
-    /// The time since which it is a current value at no replica.
+    /// The time since which no replica has had the write as a current value.
     gone: Instant,
-    /// True if a later write of the key observed it.
+    /// True if a later write to the key observed this write.
     was_seen: bool,
-    /// True if it was ever a sibling of another value.
+    /// True if the write was ever a sibling of another value.
     pub(super) had_sibling: bool,
     /// True if the write was lost in a crash before it was durable.
     lost_in_crash: bool,
 }
 
 impl AcceptedWrite {
-    /// The time at which it was lost: discarded everywhere without any later write having observed it.
+    /// The time at which the write was lost, if every replica discarded it and no later write observed it.
     pub(super) fn lost(&self) -> Option<Instant> {
         let is_lost = self.counts == 0 && !self.was_seen && self.gone != Instant::NEVER;
         is_lost.then_some(self.gone)
@@ -53,7 +53,7 @@ struct Merged {
     at: Instant,
 }
 
-const NOT_YET: Merged = Merged {
+const NOT_MERGED: Merged = Merged {
     turn: u32::MAX,
     at: Instant::NEVER,
 };
@@ -74,7 +74,7 @@ pub(super) struct CausalViolation {
 pub(super) struct Applied {
     pub(super) at: Instant,
     pub(super) replica: u32,
-    /// Index of its write.
+    /// The index of the write that made the update.
     pub(super) write: u32,
     pub(super) update: Update,
     /// The key's value at the replica after the update.
@@ -91,7 +91,7 @@ pub(super) struct Writes {
     merged: Vec<Merged>,
     /// The writes in order, by key and originating replica.
     by_key: SortedMap<(u32, u32), Vec<u32>>,
-    /// Number of keys whose values differ between replicas, from each moment on.
+    /// Each change in the number of keys whose values differ between replicas, as (time, new count).
     pub(super) differing: Vec<(Instant, u32)>,
     pub(super) disorders: Vec<CausalViolation>,
     /// The applied counter and set updates; empty if the keys are registers.
@@ -112,19 +112,23 @@ impl Derived for AllWrites {
 
 impl Writes {
     pub(super) fn of(facts: &Facts<'_>, store: &NodeShape) -> Self {
-        let mut fold = Fold::new(store);
-        for (turn, observation) in facts.observations_of(store).enumerate() {
-            fold.take(turn as u32, observation);
+        let mut builder = WritesBuilder::new(store);
+        for (sequence_number, observation) in facts.observations_of(store).enumerate() {
+            builder.take(sequence_number as u32, observation);
         }
-        let mut writes = fold.writes;
+        let mut writes = builder.writes;
         for (index, write) in writes
             .accepted
             .iter()
             .enumerate()
             .filter(|(_, write)| !write.lost_in_crash)
         {
-            let place = (write.key, write.dot.replica);
-            writes.by_key.entry(place).or_default().push(index as u32);
+            let key_and_origin = (write.key, write.dot.replica);
+            writes
+                .by_key
+                .entry(key_and_origin)
+                .or_default()
+                .push(index as u32);
         }
         writes
     }
@@ -135,8 +139,8 @@ impl Writes {
 
     /// When the last replica received a write; `NEVER` if some replica never did.
     pub(super) fn everywhere(&self, write: u32) -> Instant {
-        let merged = (0..self.members).map(|replica| self.merged_at(write, replica).at);
-        merged.max().unwrap_or(Instant::NEVER)
+        let merge_times = (0..self.members).map(|replica| self.merged_at(write, replica).at);
+        merge_times.max().unwrap_or(Instant::NEVER)
     }
 
     /// The processes that have a write.
@@ -160,28 +164,27 @@ impl Writes {
 
     /// A concurrent write of the same key at another replica, if any.
     ///
-    /// Of the writes that the other replica accepted before it received this one, a prefix was known to this write. The rest conflict with
-    /// it.
+    /// Another replica's write is concurrent if that replica accepted it before receiving this write, and this write's replica had not yet merged it.
     pub(super) fn concurrent_write(&self, write: u32) -> Option<u32> {
         let accepted = &self.accepted[write as usize];
-        let others = (0..self.members).filter(|other| *other != accepted.dot.replica);
-        let mut rivals = others.filter_map(|other| {
-            let theirs = self.by_key.get(&(accepted.key, other))?;
+        let other_replicas = (0..self.members).filter(|other| *other != accepted.dot.replica);
+        let mut conflicts = other_replicas.filter_map(|other| {
+            let other_writes = self.by_key.get(&(accepted.key, other))?;
             let was_known = |candidate: &u32| {
                 self.merged_at(*candidate, accepted.dot.replica).turn < accepted.turn
             };
-            let known = theirs.partition_point(was_known);
-            let first = *theirs.get(known)?;
+            let known_count = other_writes.partition_point(was_known);
+            let first_unknown = *other_writes.get(known_count)?;
             let merged_turn = self.merged_at(write, other).turn;
-            (self.accepted[first as usize].turn < merged_turn).then_some(first)
+            (self.accepted[first_unknown as usize].turn < merged_turn).then_some(first_unknown)
         });
-        rivals.next()
+        conflicts.next()
     }
 
     /// True if a write of that value is lost.
     pub(super) fn loses(&self, value: u32) -> bool {
-        let mut same = self.accepted.iter().filter(|write| write.value == value);
-        same.any(|write| write.lost().is_some())
+        let mut matching_writes = self.accepted.iter().filter(|write| write.value == value);
+        matching_writes.any(|write| write.lost().is_some())
     }
 }
 
@@ -199,14 +202,14 @@ struct KeyState {
 /// The replication progress of a key across all replicas.
 #[derive(Default)]
 struct KeyProgress {
-    /// Replicas that have yet to merge a write, over all writes.
+    /// The number of (write, replica) pairs that are still to be merged.
     missing: u32,
     /// Number of writes that are current at only some replicas.
     partial: u32,
 }
 
 /// The state accumulated from a store's observations so far.
-struct Fold {
+struct WritesBuilder {
     writes: Writes,
     /// Indices of writes by replica and number.
     numbers: Vec<Vec<u32>>,
@@ -220,7 +223,7 @@ struct Fold {
     last: Option<u32>,
 }
 
-impl Fold {
+impl WritesBuilder {
     fn new(store: &NodeShape) -> Self {
         let members = store.members();
         Self {
@@ -254,7 +257,7 @@ impl Fold {
             Observed::Written { key, value, number } => {
                 let replica = local_replica;
                 let dot = Dot { replica, number };
-                self.written((turn, at), dot, key, value);
+                self.record_write((turn, at), dot, key, value);
             }
             Observed::Merged {
                 number,
@@ -264,14 +267,14 @@ impl Fold {
             } => {
                 self.last = index(self, replica, number);
                 if let Some(write) = self.last {
-                    self.merged(Merged { turn, at }, local_replica, write, counts);
+                    self.record_merge(Merged { turn, at }, local_replica, write, counts);
                 }
             }
             Observed::Replaced {
                 number, replica, ..
             } => {
                 if let Some(write) = index(self, replica, number) {
-                    self.replaced(at, local_replica, write);
+                    self.record_replacement(at, local_replica, write);
                 }
             }
             Observed::Updated {
@@ -290,16 +293,16 @@ impl Fold {
         }
     }
 
-    fn written(&mut self, (turn, at): (u32, Instant), dot: Dot, key: u32, value: u32) {
+    fn record_write(&mut self, (turn, at): (u32, Instant), dot: Dot, key: u32, value: u32) {
         let members = self.writes.members;
         let numbers = &mut self.numbers[dot.replica as usize];
-        let gone = numbers.split_off((dot.number as usize - 1).min(numbers.len()));
+        let crashed_writes = numbers.split_off((dot.number as usize - 1).min(numbers.len()));
         let write = self.writes.accepted.len() as u32;
         numbers.push(write);
-        for gone in gone {
-            let gone = &mut self.writes.accepted[gone as usize];
-            gone.lost_in_crash = true;
-            self.spread.entry(gone.key).or_default().missing -= members;
+        for index in crashed_writes {
+            let lost_write = &mut self.writes.accepted[index as usize];
+            lost_write.lost_in_crash = true;
+            self.spread.entry(lost_write.key).or_default().missing -= members;
         }
         self.writes.accepted.push(AcceptedWrite {
             dot,
@@ -314,16 +317,16 @@ impl Fold {
             had_sibling: false,
             lost_in_crash: false,
         });
-        let everywhere = self.writes.merged.len() + members as usize;
-        self.writes.merged.resize(everywhere, NOT_YET);
+        let new_length = self.writes.merged.len() + members as usize;
+        self.writes.merged.resize(new_length, NOT_MERGED);
         self.spread.entry(key).or_default().missing += members;
-        let shown = self.shown.entry((dot.replica, key)).or_default();
-        for observation in std::mem::replace(&mut shown.unseen, vec![write]) {
-            self.writes.accepted[observation as usize].was_seen = true;
+        let state = self.shown.entry((dot.replica, key)).or_default();
+        for seen_write in std::mem::replace(&mut state.unseen, vec![write]) {
+            self.writes.accepted[seen_write as usize].was_seen = true;
         }
     }
 
-    fn merged(&mut self, now: Merged, local_replica: u32, write: u32, counts: bool) {
+    fn record_merge(&mut self, now: Merged, local_replica: u32, write: u32, is_current: bool) {
         let index = write * self.writes.members + local_replica;
         self.writes.merged[index as usize] = now;
         let AcceptedWrite {
@@ -334,41 +337,41 @@ impl Fold {
         } = self.writes.accepted[write as usize];
         self.check_order(now.at, local_replica, write, &dependencies);
         self.has[local_replica as usize].add(dot);
-        let shown = self.shown.entry((local_replica, key)).or_default();
-        if counts {
+        let state = self.shown.entry((local_replica, key)).or_default();
+        if is_current {
             if dot.replica != local_replica {
-                shown.unseen.push(write);
+                state.unseen.push(write);
             }
-            let other = shown.alone.take();
-            shown.counts += 1;
-            if shown.counts == 1 {
-                shown.alone = Some(write);
+            let previous_value = state.alone.take();
+            state.counts += 1;
+            if state.counts == 1 {
+                state.alone = Some(write);
             } else {
-                for beside in other.into_iter().chain([write]) {
-                    self.writes.accepted[beside as usize].had_sibling = true;
+                for sibling in previous_value.into_iter().chain([write]) {
+                    self.writes.accepted[sibling as usize].had_sibling = true;
                 }
             }
             self.count(now.at, write, 1);
         } else {
-            shown.unseen.retain(|other| *other != write);
+            state.unseen.retain(|other| *other != write);
             let accepted = &mut self.writes.accepted[write as usize];
             if accepted.counts == 0 {
                 accepted.gone = now.at;
             }
         }
-        let spread = self.spread.entry(key).or_default();
-        spread.missing -= 1;
-        if spread.missing == 0 && spread.partial > 0 {
+        let progress = self.spread.entry(key).or_default();
+        progress.missing -= 1;
+        if progress.missing == 0 && progress.partial > 0 {
             self.writes.unequal.get_or_insert((key, now.at));
         }
     }
 
-    fn replaced(&mut self, at: Instant, local_replica: u32, write: u32) {
+    fn record_replacement(&mut self, at: Instant, local_replica: u32, write: u32) {
         let key = self.writes.accepted[write as usize].key;
-        let shown = self.shown.entry((local_replica, key)).or_default();
-        shown.unseen.retain(|other| *other != write);
-        shown.counts -= 1;
-        shown.alone = shown.alone.filter(|alone| *alone != write);
+        let state = self.shown.entry((local_replica, key)).or_default();
+        state.unseen.retain(|other| *other != write);
+        state.counts -= 1;
+        state.alone = state.alone.filter(|only_write| *only_write != write);
         self.count(at, write, -1);
     }
 
@@ -376,18 +379,18 @@ impl Fold {
     fn count(&mut self, at: Instant, write: u32, change: i32) {
         let members = self.writes.members;
         let accepted = &mut self.writes.accepted[write as usize];
-        let is_partial = |counts: u32| u32::from((1..members).contains(&counts));
-        let before = is_partial(accepted.counts);
+        let is_partial = |replica_count: u32| u32::from((1..members).contains(&replica_count));
+        let was_partial = is_partial(accepted.counts);
         accepted.counts = accepted.counts.saturating_add_signed(change);
         accepted.gone = if accepted.counts == 0 {
             at
         } else {
             Instant::NEVER
         };
-        let spread = self.spread.entry(accepted.key).or_default();
-        let differed = spread.partial > 0;
-        spread.partial = spread.partial + is_partial(accepted.counts) - before;
-        let differs = spread.partial > 0;
+        let progress = self.spread.entry(accepted.key).or_default();
+        let differed = progress.partial > 0;
+        progress.partial = progress.partial + is_partial(accepted.counts) - was_partial;
+        let differs = progress.partial > 0;
         if differs != differed {
             self.differing = self.differing + u32::from(differs) - u32::from(differed);
             self.writes.differing.push((at, self.differing));
@@ -400,15 +403,15 @@ impl Fold {
         if merged.includes(dependencies) {
             return;
         }
-        let mut others = 0..self.writes.members;
-        let missing = others.find(|other| merged.of(*other) < dependencies.of(*other));
-        let missing = missing.map(|other| {
-            let first = merged.of(other) as usize;
-            self.numbers[other as usize][first]
+        let mut origins = 0..self.writes.members;
+        let lagging_origin = origins.find(|other| merged.of(*other) < dependencies.of(*other));
+        let missing_write = lagging_origin.map(|other| {
+            let first_unmerged = merged.of(other) as usize;
+            self.numbers[other as usize][first_unmerged]
         });
         self.writes
             .disorders
-            .extend(missing.map(|missing| CausalViolation {
+            .extend(missing_write.map(|missing| CausalViolation {
                 at,
                 replica: local_replica,
                 shown: write,

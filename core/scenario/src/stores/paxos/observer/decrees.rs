@@ -11,7 +11,7 @@ pub(super) struct Chosen {
     pub(super) at: Instant,
     pub(super) ballot: BallotId,
     pub(super) value: DecreeValue,
-    /// The processes that have accepted it.
+    /// The processes that have accepted the value.
     pub(super) by: Vec<u32>,
 }
 
@@ -59,23 +59,23 @@ pub struct Decrees {
 }
 
 impl Decree {
-    /// Start of its first ballot, if there is any.
+    /// The start time of the decree's first ballot, if any.
     pub(super) fn begun(&self) -> Option<Instant> {
         self.begun.values().min().copied()
     }
 
-    /// Ballots that began before its value was chosen.
+    /// The number of ballots that began before a value was chosen.
     pub(super) fn ballots(&self) -> usize {
         self.open_ballots().count()
     }
 
     fn open_ballots(&self) -> impl Iterator<Item = BallotId> {
-        let chosen = self
+        let chosen_at = self
             .chosen
             .as_ref()
             .map_or(Instant::NEVER, |chosen| chosen.at);
-        let open = self.begun.iter().filter(move |(_, at)| **at < chosen);
-        open.map(|(ballot, _)| *ballot)
+        let early_ballots = self.begun.iter().filter(move |(_, at)| **at < chosen_at);
+        early_ballots.map(|(ballot, _)| *ballot)
     }
 
     /// True if several proposers competed before the value was chosen.
@@ -84,10 +84,11 @@ impl Decree {
         proposers.len() > 1
     }
 
-    /// Time from its first ballot until its value was chosen, or until the end.
+    /// The time from the first ballot until a value was chosen, or until `end` if none was.
     pub(super) fn time_to_decide(&self, end: Instant) -> Span {
-        let chosen = self.chosen.as_ref().map_or(end, |chosen| chosen.at);
-        self.begun().map_or(Span::ZERO, |begun| chosen.since(begun))
+        let chosen_at = self.chosen.as_ref().map_or(end, |chosen| chosen.at);
+        self.begun()
+            .map_or(Span::ZERO, |started_at| chosen_at.since(started_at))
     }
 }
 
@@ -133,7 +134,7 @@ impl Decrees {
             self.all.resize(index + 1, Decree::default());
         }
         let instance = &mut self.all[index];
-        let broken = match change {
+        let violation = match change {
             DecreeChange::Begun => {
                 instance.begun.entry(ballot).or_insert(observation.at);
                 None
@@ -144,12 +145,12 @@ impl Decrees {
             }
             DecreeChange::Learned(value) => instance.learn(value),
         };
-        if let Some(how) = broken {
+        if let Some(kind) = violation {
             let mut processes = vec![observation.process];
             if let ViolationKind::Changed { first }
             | ViolationKind::WronglyLearned {
                 chosen: Some(first),
-            } = &how
+            } = &kind
             {
                 processes.extend(
                     first
@@ -166,7 +167,7 @@ impl Decrees {
                 decree,
                 value,
                 processes,
-                how,
+                how: kind,
             });
         }
     }
@@ -185,24 +186,24 @@ impl Decree {
         }
         self.accepted.insert((ballot, observation.process));
         let ballot_range = (ballot, 0)..=(ballot, u32::MAX);
-        let by: Vec<_> = self
+        let acceptors: Vec<_> = self
             .accepted
             .range(ballot_range)
             .map(|(_, process)| *process)
             .collect();
-        if by.len() < quorum {
+        if acceptors.len() < quorum {
             return None;
         }
         let chosen = Chosen {
             at: observation.at,
             ballot,
             value,
-            by,
+            by: acceptors,
         };
-        let first = self.chosen.get_or_insert(chosen);
-        let changes = first.value != value;
-        changes.then(|| ViolationKind::Changed {
-            first: first.clone(),
+        let first_choice = self.chosen.get_or_insert(chosen);
+        let is_different = first_choice.value != value;
+        is_different.then(|| ViolationKind::Changed {
+            first: first_choice.clone(),
         })
     }
 

@@ -15,42 +15,42 @@ use super::log_lines::{describe_ballot, describe_value};
 
 pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
     let stores = facts.get::<AllDecrees>();
-    let worst = stores
+    let worst_store = stores
         .0
         .iter()
         .min_by_key(|(_, store)| store.breach.is_none());
-    let Some((label, store)) = worst else {
+    let Some((label, store)) = worst_store else {
         return Judgement::empty("Paxos stores");
     };
     let evidence = store.breach.as_ref();
-    let evidence = evidence.map(|breach| evidence_of(facts.plan, store, breach));
-    let says = match &evidence {
+    let evidence = evidence.map(|violation| evidence_of(facts.plan, store, violation));
+    let summary = match &evidence {
         Some(evidence) => evidence.says.clone(),
-        None => holds(store),
+        None => pass_summary(store),
     };
     let decrees = stores.0.iter().flat_map(|(_, store)| store.all());
-    let chosen = decrees.filter(|decree| decree.chosen.is_some()).count();
+    let chosen_count = decrees.filter(|decree| decree.chosen.is_some()).count();
     Judgement::checked(
-        chosen,
+        chosen_count,
         "chosen values",
-        format!("{label}: {says}"),
+        format!("{label}: {summary}"),
         evidence,
     )
 }
 
-fn holds(store: &Decrees) -> String {
-    let chosen = store.all().filter(|decree| decree.chosen.is_some());
+fn pass_summary(store: &Decrees) -> String {
+    let decided_slots = store.all().filter(|decree| decree.chosen.is_some());
     format!(
         "each decided slot has exactly one chosen value, which was proposed (slots: {}, decided: {}).",
         store.all().count(),
-        chosen.count()
+        decided_slots.count()
     )
 }
 
-fn evidence_of(plan: &Plan, store: &Decrees, breach: &Violation) -> Evidence {
-    let name = plan.process_label(breach.processes[0]);
-    let (decree, value) = (breach.decree, describe_value(breach.value));
-    let how = match &breach.how {
+fn evidence_of(plan: &Plan, store: &Decrees, violation: &Violation) -> Evidence {
+    let name = plan.process_label(violation.processes[0]);
+    let (decree, value) = (violation.decree, describe_value(violation.value));
+    let description = match &violation.how {
         ViolationKind::Changed { first } => format!(
             "{name} completes a majority for {value} in slot {decree}, but {} was already chosen in {}",
             describe_value(first.value),
@@ -70,9 +70,9 @@ fn evidence_of(plan: &Plan, store: &Decrees, breach: &Violation) -> Evidence {
         ),
     };
     Evidence {
-        at: breach.at.as_secs(),
+        at: violation.at.as_secs(),
         requests: Vec::new(),
-        processes: breach.processes.clone(),
-        says: format!("At {:.3} s, {how}.", breach.at.as_secs()),
+        processes: violation.processes.clone(),
+        says: format!("At {:.3} s, {description}.", violation.at.as_secs()),
     }
 }

@@ -1,4 +1,4 @@
-//! Lines of the log: ballots, promises and values, as the paper names them.
+//! Log lines for Paxos ballots, promises and values, in the terminology of Lamport's paper.
 
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
@@ -16,9 +16,9 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
         return None;
     };
     let node = facts.plan.shape.processes[observation.process as usize].node;
-    let first = facts.plan.shape.topology.nodes[node as usize].first;
-    let ballot = describe_ballot(facts.plan, first, ballot);
-    let says = match change {
+    let first_process = facts.plan.shape.topology.nodes[node as usize].first;
+    let ballot = describe_ballot(facts.plan, first_process, ballot);
+    let message = match change {
         DecreeChange::Begun => format!("starts {ballot} for slot {decree}"),
         DecreeChange::Promised => {
             format!("promises {ballot} for slot {decree} and will reject lower ballots")
@@ -36,7 +36,7 @@ pub(super) fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(Stri
             )
         }
     };
-    Some((says, false))
+    Some((message, false))
 }
 
 /// Describes a ballot. `first` is the store's first process.

@@ -43,9 +43,9 @@ const METRICS: [MetricDefinition; 3] = [
         text: "Mean number of Paxos ballots needed to choose the value of a log slot, for slots started in the measurement window. Without competing proposers, each log slot needs only 1 ballot. If a log slot has no chosen value yet, the metric counts the Paxos ballots started for that slot so far.",
         applies: has_paxos_store,
         measure: |facts| {
-            let measured = facts.get::<AllDecrees>().measured(facts);
-            let ballots = measured.iter().map(Decree::ballots).sum::<usize>();
-            share(ballots as u64, measured.len() as u64)
+            let decrees = facts.get::<AllDecrees>().measured(facts);
+            let ballots = decrees.iter().map(Decree::ballots).sum::<usize>();
+            share(ballots as u64, decrees.len() as u64)
         },
         note: no_note,
     },
@@ -59,9 +59,9 @@ const METRICS: [MetricDefinition; 3] = [
         text: "Percentage of the Paxos log slots started in the measurement window for which two or more proposers competed.",
         applies: has_paxos_store,
         measure: |facts| {
-            let measured = facts.get::<AllDecrees>().measured(facts);
-            let contested = measured.iter().filter(|decree| decree.is_contested());
-            share(contested.count() as u64, measured.len() as u64)
+            let decrees = facts.get::<AllDecrees>().measured(facts);
+            let contested_decrees = decrees.iter().filter(|decree| decree.is_contested());
+            share(contested_decrees.count() as u64, decrees.len() as u64)
         },
         note: no_note,
     },
@@ -75,8 +75,8 @@ const METRICS: [MetricDefinition; 3] = [
         text: "Longest time from a log slot's first ballot until its value was chosen. If Paxos never chooses a value for a slot, the time to decide is measured until the run ends.",
         applies: has_paxos_store,
         measure: |facts| {
-            let measured = facts.get::<AllDecrees>().measured(facts);
-            let times = measured
+            let decrees = facts.get::<AllDecrees>().measured(facts);
+            let times = decrees
                 .iter()
                 .map(|decree| decree.time_to_decide(facts.recording.end));
             times.max().map(Span::as_secs)
@@ -114,10 +114,10 @@ impl AllDecrees {
     fn measured(&self, facts: &Facts<'_>) -> Vec<Decree> {
         let (from, to) = facts.window();
         let decrees = self.0.iter().flat_map(|(_, store)| store.all());
-        let measured = decrees.filter(|decree| {
-            let begun = decree.begun();
-            begun.is_some_and(|at| (from..to).contains(&at))
+        let in_window = decrees.filter(|decree| {
+            let started_at = decree.begun();
+            started_at.is_some_and(|at| (from..to).contains(&at))
         });
-        measured.cloned().collect()
+        in_window.cloned().collect()
     }
 }

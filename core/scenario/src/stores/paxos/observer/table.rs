@@ -23,9 +23,9 @@ struct Store {
     decrees: Decrees,
 }
 
-/// A process's part in a decree: its latest step of each kind.
+/// A process's state in one decree: its latest ballot, its latest accepted value, and whether it has learned the result.
 #[derive(Clone, Copy, Default)]
-struct Part {
+struct ProcessState {
     ballot: Option<BallotId>,
     accepted: Option<(BallotId, DecreeValue)>,
     knows: bool,
@@ -47,16 +47,16 @@ pub(super) fn of(plan: &Plan, recording: &Recording, node: u32) -> Option<Box<dy
 impl NodeTable for Store {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
         let parts = self.parts(moment);
-        let last = parts.keys().map(|(decree, _)| *decree).max().unwrap_or(0);
-        let columns = last.saturating_sub(MAX_DECREES - 1).max(1)..=last;
-        let heads = columns.clone().map(|decree| Cell {
+        let last_decree = parts.keys().map(|(decree, _)| *decree).max().unwrap_or(0);
+        let columns = last_decree.saturating_sub(MAX_DECREES - 1).max(1)..=last_decree;
+        let header_cells = columns.clone().map(|decree| Cell {
             text: decree.to_string(),
             says: format!("slot {decree}"),
             ..Cell::default()
         });
         let mut rows = vec![StateTableRow {
             label: "slot".to_owned(),
-            cells: heads.collect(),
+            cells: header_cells.collect(),
         }];
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         rows.extend(shape.processes().map(|process| {
@@ -81,14 +81,15 @@ impl NodeTable for Store {
 }
 
 impl Store {
-    fn parts(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), Part> {
+    fn parts(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), ProcessState> {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
-        let until = observations.partition_point(|observation| observation.at <= moment.at);
-        let recent = observations[..until].iter().rev();
-        let recent = recent.filter(|observation| shape.processes().contains(&observation.process));
-        let mut parts = SortedMap::<_, Part>::new();
-        for observation in recent.take(SCAN_LIMIT) {
+        let past_count = observations.partition_point(|observation| observation.at <= moment.at);
+        let newest_first = observations[..past_count].iter().rev();
+        let store_observations =
+            newest_first.filter(|observation| shape.processes().contains(&observation.process));
+        let mut parts = SortedMap::<_, ProcessState>::new();
+        for observation in store_observations.take(SCAN_LIMIT) {
             let Observed::Decree {
                 decree,
                 ballot,
@@ -111,21 +112,28 @@ impl Store {
         parts
     }
 
-    fn cell(&self, moment: &Moment<'_>, decree: u32, part: Part) -> Cell {
-        let says = |ballot| describe_ballot(moment.plan, self.decrees.first, ballot);
+    fn cell(&self, moment: &Moment<'_>, decree: u32, part: ProcessState) -> Cell {
+        let ballot_name = |ballot| describe_ballot(moment.plan, self.decrees.first, ballot);
         let chosen = self
             .decrees
             .get(decree)
             .and_then(|instance| instance.chosen.as_ref());
         let chosen = chosen.filter(|chosen| chosen.at <= moment.at);
-        let promised = part
+        let promise_text = part
             .ballot
-            .map(|ballot| format!("promised {}", says(ballot)));
-        let accepted = part.accepted.map(|(ballot, value)| {
-            format!("accepted {} in {}", describe_value(value), says(ballot))
+            .map(|ballot| format!("promised {}", ballot_name(ballot)));
+        let accept_text = part.accepted.map(|(ballot, value)| {
+            format!(
+                "accepted {} in {}",
+                describe_value(value),
+                ballot_name(ballot)
+            )
         });
-        let knows = part.knows.then(|| "learned the chosen value".to_owned());
-        let clauses: Vec<_> = [promised, accepted, knows].into_iter().flatten().collect();
+        let learn_text = part.knows.then(|| "learned the chosen value".to_owned());
+        let clauses: Vec<_> = [promise_text, accept_text, learn_text]
+            .into_iter()
+            .flatten()
+            .collect();
         if clauses.is_empty() {
             return Cell::default();
         }

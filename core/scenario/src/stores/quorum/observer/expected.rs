@@ -16,7 +16,8 @@ use netsplit_machines::replication::quorum::{QuorumSettings, Ring, Trip, fresh_a
 /// Number of Monte Carlo trials, each a write followed by a read.
 const TRIALS: u64 = 1_000;
 
-/// Draws reserved per trial. It needs at most 103: two coordinators, two client latencies, and eleven for each of nine replicas.
+/// The number of random draws reserved per trial. A trial needs at most 103: two for coordinators, two for client latencies, and eleven for each of
+/// nine replicas.
 const DRAWS_PER_TRIAL: u64 = 128;
 
 /// The entity that keys the model's random draws.
@@ -88,23 +89,23 @@ impl<'a> Model<'a> {
 
     /// The fraction of reads that are fresh at each of these ages, in seconds.
     fn shares(&self, ages: &[f64]) -> Vec<f64> {
-        let mut fresh: Vec<Span> = (0..TRIALS).map(|pair| self.fresh_after(pair)).collect();
-        fresh.sort_unstable();
-        let share = |age: &f64| {
-            let before = fresh.partition_point(|after| after.as_secs() <= *age);
-            before as f64 / TRIALS as f64
+        let mut thresholds: Vec<Span> = (0..TRIALS).map(|trial| self.fresh_after(trial)).collect();
+        thresholds.sort_unstable();
+        let fresh_ratio = |age: &f64| {
+            let fresh_count = thresholds.partition_point(|threshold| threshold.as_secs() <= *age);
+            fresh_count as f64 / TRIALS as f64
         };
-        ages.iter().map(share).collect()
+        ages.iter().map(fresh_ratio).collect()
     }
 
     /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
-    fn fresh_after(&self, pair: u64) -> Span {
+    fn fresh_after(&self, trial: u64) -> Span {
         let mut draws = TrialDraws {
             luck: Luck::new(Seed(1)),
-            next: pair * DRAWS_PER_TRIAL,
+            next: trial * DRAWS_PER_TRIAL,
         };
-        let (first, last) = self.plan.shape.routes[self.calls].endpoints;
-        let mut coordinator = || first + draws.draw().below(last - first);
+        let (start, end) = self.plan.shape.routes[self.calls].endpoints;
+        let mut coordinator = || start + draws.draw().below(end - start);
         let (writer, reader) = (coordinator(), coordinator());
         let trip = |replica| {
             let mut delay =
@@ -126,11 +127,11 @@ impl<'a> Model<'a> {
                 answer,
             }
         };
-        let mut trips: Vec<Trip> = self.ring.replicas_of(pair as u32).map(trip).collect();
-        let fresh = fresh_after(&mut trips, self.settings.write, self.settings.read);
+        let mut trips: Vec<Trip> = self.ring.replicas_of(trial as u32).map(trip).collect();
+        let min_age = fresh_after(&mut trips, self.settings.write, self.settings.read);
         let caller = self.profile(self.calls, 0, reader);
         let client_latency = draws.sample(&caller.latency) + draws.sample(&caller.latency);
-        Span(fresh.0.saturating_sub(client_latency.0))
+        Span(min_age.0.saturating_sub(client_latency.0))
     }
 
     /// The time that a replica works on a request.
@@ -154,8 +155,8 @@ impl<'a> Model<'a> {
             return Span::ZERO;
         }
         let latency = draws.sample(&self.profile(self.peers, coordinator, replica).latency);
-        let longer = self.plan.settings[0].message_times[self.peers].of(kind);
-        latency + longer.map_or(Span::ZERO, |longer| draws.sample(longer))
+        let extra_delay = self.plan.settings[0].message_times[self.peers].of(kind);
+        latency + extra_delay.map_or(Span::ZERO, |sampler| draws.sample(sampler))
     }
 
     fn profile(&self, route: usize, from: u32, to: u32) -> &LinkProfile {

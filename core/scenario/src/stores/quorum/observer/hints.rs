@@ -23,15 +23,16 @@ struct Hints(Vec<Hint>);
 
 impl Derived for Hints {
     fn of(facts: &Facts<'_>) -> Self {
-        let (mut hints, mut kept) = (Vec::new(), SortedMap::new());
+        let (mut hints, mut pending_hints) = (Vec::new(), SortedMap::new());
         for observation in observations(facts) {
             match observation.what {
                 Observed::Hinted { key, home, .. } => {
-                    kept.entry((observation.process, home, key))
+                    pending_hints
+                        .entry((observation.process, home, key))
                         .or_insert(observation.at);
                 }
                 Observed::HandedOver { key, home } => {
-                    if let Some(from) = kept.remove(&(observation.process, home, key)) {
+                    if let Some(from) = pending_hints.remove(&(observation.process, home, key)) {
                         hints.push(Hint {
                             from,
                             to: observation.at,
@@ -42,7 +43,7 @@ impl Derived for Hints {
             }
         }
         let to = Instant::NEVER;
-        hints.extend(kept.into_values().map(|from| Hint { from, to }));
+        hints.extend(pending_hints.into_values().map(|from| Hint { from, to }));
         Self(hints)
     }
 }
@@ -66,45 +67,45 @@ fn changes(hints: &Hints) -> Vec<(Instant, i64)> {
 /// The peak number of hints in the measured window.
 pub(super) fn peak(facts: &Facts<'_>) -> i64 {
     let (from, to) = facts.window();
-    let (mut kept, mut peak) = (0, 0);
+    let (mut pending_count, mut peak) = (0, 0);
     for (at, change) in changes(&facts.get::<Hints>()) {
         if at >= to {
             break;
         }
         // Hints that exist at the start of the window also count.
         if at > from {
-            peak = peak.max(kept);
+            peak = peak.max(pending_count);
         }
-        kept += change;
+        pending_count += change;
     }
-    peak.max(kept)
+    peak.max(pending_count)
 }
 
 /// The p99 handoff delay of the hints created in the measured window.
 pub(super) fn p99(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let hints = facts.get::<Hints>();
-    let measured = hints
+    let measured_hints = hints
         .0
         .iter()
         .filter(|hint| (from..to).contains(&hint.from));
     let end = cut_off(facts);
-    let spans = measured.map(|hint| hint.to.min(end) - hint.from);
-    let [p99] = quantiles(&mut spans.collect::<Vec<_>>(), [0.99]);
+    let delays = measured_hints.map(|hint| hint.to.min(end) - hint.from);
+    let [p99] = quantiles(&mut delays.collect::<Vec<_>>(), [0.99]);
     p99.map(Span::as_secs)
 }
 
 /// A chart line of the pending hints of each store.
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
-    let mut kept: SortedMap<u32, SortedSet<(u8, u32)>> = SortedMap::new();
-    let noted = observations(facts).filter_map(|observation| {
-        let held = kept.entry(observation.process).or_default();
+    let mut hints_by_process: SortedMap<u32, SortedSet<(u8, u32)>> = SortedMap::new();
+    let hint_counts = observations(facts).filter_map(|observation| {
+        let held_hints = hints_by_process.entry(observation.process).or_default();
         match observation.what {
-            Observed::Hinted { key, home, .. } => held.insert((home, key)),
-            Observed::HandedOver { key, home } => held.remove(&(home, key)),
+            Observed::Hinted { key, home, .. } => held_hints.insert((home, key)),
+            Observed::HandedOver { key, home } => held_hints.remove(&(home, key)),
             _ => return None,
         };
-        Some((observation, i64::from(held.len() as u32)))
+        Some((observation, i64::from(held_hints.len() as u32)))
     });
-    facts.levels(noted)
+    facts.levels(hint_counts)
 }

@@ -14,8 +14,11 @@ use netsplit_engine::recording::StoreCall;
 use super::stores;
 use super::under_replicated::{Version, stored_version};
 
-/// The acknowledged writes by key and value. Of the retries of one write, the last counts.
-fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> SortedMap<(u32, u32), &'a StoreCall> {
+/// The acknowledged writes by key and value. If a write was retried, its last call is used.
+fn acknowledged_writes<'a>(
+    facts: &Facts<'a>,
+    store: &NodeShape,
+) -> SortedMap<(u32, u32), &'a StoreCall> {
     let node = facts.plan.shape.processes[store.first as usize].node;
     let calls = facts.calls_of(node.into()).into_iter();
     let writes = calls.filter(|call| is_acknowledged_write(call));
@@ -25,35 +28,37 @@ fn acknowledged<'a>(facts: &Facts<'a>, store: &NodeShape) -> SortedMap<(u32, u32
 pub(super) fn find(facts: &Facts<'_>) -> Vec<Loss> {
     let stores = stores(facts.plan);
     stores
-        .flat_map(|(store, _)| discarded(facts, store))
+        .flat_map(|(store, _)| discarded_writes(facts, store))
         .collect()
 }
 
-/// The writes at whose acknowledgement the highest version on any disk was still that of an earlier write.
-fn discarded(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
-    // For each key, the versions that were the highest in turn.
+/// The writes that were acknowledged although an earlier write still had the highest version on any disk.
+fn discarded_writes(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+    // For each key, the history of its highest version.
     let mut winners: SortedMap<u32, Vec<(Instant, Version)>> = SortedMap::new();
     for observation in facts.observations_of(store) {
         if let Some((key, version)) = stored_version(observation) {
-            let of_key = winners.entry(key).or_default();
-            if of_key.last().is_none_or(|(_, last)| *last < version) {
-                of_key.push((observation.at, version));
+            let history = winners.entry(key).or_default();
+            if history.last().is_none_or(|(_, highest)| *highest < version) {
+                history.push((observation.at, version));
             }
         }
     }
-    let writes = acknowledged(facts, store);
-    let lost = writes.values().filter(|call| {
-        let of_key = winners.get(&call.key).map_or(&[][..], Vec::as_slice);
-        let known = &of_key[..of_key.partition_point(|(at, _)| *at <= call.completed)];
-        known.last().is_none_or(|&(stored, (.., value))| {
-            let winner = writes.get(&(call.key, value));
-            winner.is_some_and(|winner| {
-                let ended = stored.max(winner.completed);
-                // A handler begins its next write at the instant at which the last one ends.
-                let is_previous = winner.request == call.request && winner.value < call.value;
-                ended < call.invoked || is_previous && ended == call.invoked
+    let writes = acknowledged_writes(facts, store);
+    let lost_writes = writes.values().filter(|call| {
+        let history = winners.get(&call.key).map_or(&[][..], Vec::as_slice);
+        let past_versions = &history[..history.partition_point(|(at, _)| *at <= call.completed)];
+        past_versions
+            .last()
+            .is_none_or(|&(stored_at, (.., value))| {
+                let winner = writes.get(&(call.key, value));
+                winner.is_some_and(|winner| {
+                    let ended_at = stored_at.max(winner.completed);
+                    // A handler starts its next write at the same instant as its previous write ends.
+                    let is_previous = winner.request == call.request && winner.value < call.value;
+                    ended_at < call.invoked || is_previous && ended_at == call.invoked
+                })
             })
-        })
     });
     let loss = |call: &&StoreCall| Loss {
         at: call.completed,
@@ -61,14 +66,14 @@ fn discarded(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
         key: call.key,
         value: call.value,
     };
-    lost.map(loss).collect()
+    lost_writes.map(loss).collect()
 }
 
 /// The number of keys whose newest acknowledged write exists only on processes that are down at the end of the run.
 pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
     let count = |(store, quorums): (&NodeShape, QuorumStore)| {
-        let writes = acknowledged(facts, store);
+        let writes = acknowledged_writes(facts, store);
         let mut keys: SortedMap<u32, (Version, Version)> = SortedMap::new();
         for observation in facts.observations_of(store) {
             let Some((key, version)) =
@@ -88,6 +93,6 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
             .filter(|(required, available)| available < required && available.2 != required.2)
             .count()
     };
-    let degraded = stores(facts.plan).filter(|(store, _)| store.processes().any(is_down));
-    degraded.map(count).sum()
+    let degraded_stores = stores(facts.plan).filter(|(store, _)| store.processes().any(is_down));
+    degraded_stores.map(count).sum()
 }

@@ -1,4 +1,5 @@
-//! A table of a quorum store's durable versions at one instant, with a row per replica and a column per key. The hints on spares follow.
+//! A table of a quorum store's durable versions at one instant, with a row per replica and a column per key. Additional rows show the hints on spare
+//! nodes.
 
 use std::ops::Range;
 
@@ -19,14 +20,14 @@ const SCAN_LIMIT: usize = 4096;
 
 /// A stored version. The field order sorts newer versions last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Copy {
+struct StoredVersion {
     timestamp: u64,
     coordinator: u8,
     value: u32,
 }
 
 /// The newest version at each replica, by key.
-type ReplicaVersions = SortedMap<u32, Vec<Option<Copy>>>;
+type ReplicaVersions = SortedMap<u32, Vec<Option<StoredVersion>>>;
 
 /// The state table of a quorum store.
 #[derive(Debug)]
@@ -49,18 +50,18 @@ fn settings(plan: &Plan, node: u32) -> Option<&QuorumSettings> {
 fn spares(plan: &Plan, node: u32) -> Range<u32> {
     let shape = &plan.shape.topology.nodes[node as usize];
     let count = settings(plan, node).map_or(0, |settings| settings.spares);
-    let first = shape.first + shape.members();
-    first..first + count
+    let first_spare = shape.first + shape.members();
+    first_spare..first_spare + count
 }
 
 impl NodeTable for Store {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let copies = self.newest_versions(moment);
+        let versions = self.newest_versions(moment);
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let rows = (0..shape.members()).map(|replica| {
-            let cell = |(key, copies): (&u32, &Vec<Option<Copy>>)| {
+            let cell = |(key, key_versions): (&u32, &Vec<Option<StoredVersion>>)| {
                 if self.ring.stores(replica, *key) {
-                    cell(*key, copies, replica)
+                    cell(*key, key_versions, replica)
                 } else {
                     Cell {
                         says: format!("not a replica of key {key}"),
@@ -70,54 +71,54 @@ impl NodeTable for Store {
             };
             StateTableRow {
                 label: moment.name(shape.first + replica).to_owned(),
-                cells: copies.iter().map(cell).collect(),
+                cells: versions.iter().map(cell).collect(),
             }
         });
-        let rows = std::iter::once(keys(&copies)).chain(rows);
+        let rows = std::iter::once(keys(&versions)).chain(rows);
         StateTable {
             title: "Replica values".to_owned(),
             help: "Each row is a replica, each column is a recently written key, and each cell shows the value on that replica's disk. Cells with the same version have the same colour, and stale values are highlighted. A spare node holds only hints: writes intended for unreachable replicas."
                 .to_owned(),
-            rows: rows.chain(self.spares(&copies, moment)).collect(),
+            rows: rows.chain(self.spares(&versions, moment)).collect(),
         }
     }
 }
 
 impl Store {
     /// The rows of the spare nodes, if there are any.
-    fn spares(&self, copies: &ReplicaVersions, moment: &Moment<'_>) -> Vec<StateTableRow> {
+    fn spares(&self, versions: &ReplicaVersions, moment: &Moment<'_>) -> Vec<StateTableRow> {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let hints = self.hints(moment);
         let rows = spares(moment.plan, self.node).map(|spare| {
-            let kept = |key: &u32| {
-                let (home, value) = hints.get(&(spare, *key))?;
-                let home = moment.name(shape.first + u32::from(*home));
+            let hint_cell = |key: &u32| {
+                let (target, value) = hints.get(&(spare, *key))?;
+                let target_name = moment.name(shape.first + u32::from(*target));
                 Some(Cell {
                     text: value.to_string(),
-                    says: format!("key {key} = {value}, a hint for {home}"),
+                    says: format!("key {key} = {value}, a hint for {target_name}"),
                     group: *value,
                     tone: Tone::Plain,
                 })
             };
             StateTableRow {
                 label: moment.name(spare).to_owned(),
-                cells: copies
+                cells: versions
                     .keys()
-                    .map(|key| kept(key).unwrap_or_default())
+                    .map(|key| hint_cell(key).unwrap_or_default())
                     .collect(),
             }
         });
         rows.collect()
     }
 
-    /// By spare and key: the intended replica and the value of the latest hint.
+    /// The intended replica and the value of the latest hint, keyed by spare node and key.
     fn hints(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
         let spares = spares(moment.plan, self.node);
         let observations = &moment.recording.observations;
-        let until = observations.partition_point(|observation| observation.at <= moment.at);
-        let recent = observations[..until].iter().rev();
+        let past_count = observations.partition_point(|observation| observation.at <= moment.at);
+        let newest_first = observations[..past_count].iter().rev();
         let (mut hints, mut seen) = (SortedMap::new(), SortedSet::new());
-        for observation in recent
+        for observation in newest_first
             .filter(|observation| spares.contains(&observation.process))
             .take(SCAN_LIMIT)
         {
@@ -142,34 +143,34 @@ impl Store {
     fn newest_versions(&self, moment: &Moment<'_>) -> ReplicaVersions {
         let shape = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
-        let until = observations.partition_point(|observation| observation.at <= moment.at);
-        let recent = observations[..until]
+        let past_count = observations.partition_point(|observation| observation.at <= moment.at);
+        let newest_first = observations[..past_count]
             .iter()
             .rev()
             .filter_map(|observation| {
                 let replica = observation.process.wrapping_sub(shape.first);
                 (replica < shape.members()).then_some((replica, observation.what))
             });
-        let mut copies = ReplicaVersions::new();
-        for (replica, observed) in recent.take(SCAN_LIMIT) {
-            let Some((key, copy)) = stored(observed) else {
+        let mut versions = ReplicaVersions::new();
+        for (replica, observed) in newest_first.take(SCAN_LIMIT) {
+            let Some((key, version)) = stored_version(observed) else {
                 continue;
             };
-            if copies.len() == MAX_KEYS && !copies.contains_key(&key) {
+            if versions.len() == MAX_KEYS && !versions.contains_key(&key) {
                 continue;
             }
-            let of_key = copies
+            let key_versions = versions
                 .entry(key)
                 .or_insert_with(|| vec![None; shape.members() as usize]);
-            let newest = &mut of_key[replica as usize];
-            *newest = Some(copy).max(*newest);
+            let newest = &mut key_versions[replica as usize];
+            *newest = Some(version).max(*newest);
         }
-        copies
+        versions
     }
 }
 
 /// The key and version in a `Stored` observation.
-fn stored(observed: Observed) -> Option<(u32, Copy)> {
+fn stored_version(observed: Observed) -> Option<(u32, StoredVersion)> {
     let Observed::Stored {
         key,
         value,
@@ -179,16 +180,16 @@ fn stored(observed: Observed) -> Option<(u32, Copy)> {
     else {
         return None;
     };
-    let copy = Copy {
+    let version = StoredVersion {
         timestamp,
         coordinator,
         value,
     };
-    Some((key, copy))
+    Some((key, version))
 }
 
 /// The header row, with the keys.
-fn keys(copies: &ReplicaVersions) -> StateTableRow {
+fn keys(versions: &ReplicaVersions) -> StateTableRow {
     let cell = |key: &u32| Cell {
         text: key.to_string(),
         says: format!("key {key}"),
@@ -196,15 +197,15 @@ fn keys(copies: &ReplicaVersions) -> StateTableRow {
     };
     StateTableRow {
         label: "key".to_owned(),
-        cells: copies.keys().map(cell).collect(),
+        cells: versions.keys().map(cell).collect(),
     }
 }
 
-fn cell(key: u32, copies: &[Option<Copy>], replica: u32) -> Cell {
-    let newest = copies.iter().copied().max().flatten();
-    let local = copies[replica as usize];
+fn cell(key: u32, versions: &[Option<StoredVersion>], replica: u32) -> Cell {
+    let newest = versions.iter().copied().max().flatten();
+    let local = versions[replica as usize];
     // Every write has a value of its own, so the value stands for the version.
-    let group = local.map_or(0, |copy| copy.value);
+    let group = local.map_or(0, |version| version.value);
     match (local, newest) {
         (Some(local), Some(newest)) if local < newest => Cell {
             text: local.value.to_string(),

@@ -12,7 +12,7 @@ use netsplit_machines::replication::quorum::Ring;
 
 use super::stores;
 
-/// Version of a write, as replicas order them: its timestamp, its coordinator, and its value, which no other write has.
+/// The version of a write: its timestamp, coordinator and unique value. Replicas order writes by this tuple.
 pub(super) type Version = (u64, u8, u32);
 
 /// The key and version that a replica or a spare has made durable.
@@ -37,7 +37,7 @@ pub fn stored_version(observation: &Observation) -> Option<(u32, Version)> {
 
 /// All versions of a key.
 struct Versions {
-    /// Every version that became durable, oldest first, each with the time at which it first did.
+    /// Every durable version, oldest first, with the time at which it first became durable.
     known: Vec<(Version, Instant)>,
     /// The newest durable version at each replica.
     newest: Vec<Option<Version>>,
@@ -47,7 +47,7 @@ impl Versions {
     /// Number of known versions up to and including `version`.
     fn up_to(&self, version: Option<Version>) -> usize {
         self.known
-            .partition_point(|(known, _)| Some(*known) <= version)
+            .partition_point(|(candidate, _)| Some(*candidate) <= version)
     }
 
     /// The versions that are newer than a replica's own.
@@ -58,7 +58,7 @@ impl Versions {
 
 /// The durable versions in one store.
 struct ReplicaVersions {
-    /// Index of its first replica.
+    /// The process index of the store's first replica.
     first: u32,
     ring: Ring,
     keys: SortedMap<u32, Versions>,
@@ -82,8 +82,8 @@ impl ReplicaVersions {
 
     /// Extends each series with its current value up to a sample point.
     fn extend_series(&mut self, moment: usize) {
-        for (values, lacking) in self.over_time.iter_mut().zip(&self.lacking) {
-            values.resize(values.len().max(moment + 1), *lacking as f64);
+        for (values, missing_count) in self.over_time.iter_mut().zip(&self.lacking) {
+            values.resize(values.len().max(moment + 1), *missing_count as f64);
         }
     }
 
@@ -92,24 +92,25 @@ impl ReplicaVersions {
             return;
         };
         let replicas = self.lacking.len();
-        let of_key = self.keys.entry(key).or_insert_with(|| Versions {
+        let versions = self.keys.entry(key).or_insert_with(|| Versions {
             known: Vec::new(),
             newest: vec![None; replicas],
         });
-        let index = of_key.up_to(Some(version));
-        let is_known = index > 0 && of_key.known[index - 1].0 == version;
+        let index = versions.up_to(Some(version));
+        let is_known = index > 0 && versions.known[index - 1].0 == version;
         if !is_known {
-            of_key.known.insert(index, (version, observation.at));
+            versions.known.insert(index, (version, observation.at));
             for replica in self.ring.replicas_of(key).map(|replica| replica as usize) {
-                self.lacking[replica] += i64::from(of_key.newest[replica] < Some(version));
+                self.lacking[replica] += i64::from(versions.newest[replica] < Some(version));
             }
         }
         let is_hint = matches!(observation.what, Observed::Hinted { .. });
         let replica = (observation.process - self.first) as usize;
-        if !is_hint && of_key.newest[replica] < Some(version) {
-            let before = of_key.up_to(of_key.newest[replica]);
-            of_key.newest[replica] = Some(version);
-            self.lacking[replica] -= i64::from((of_key.up_to(Some(version)) - before) as u32);
+        if !is_hint && versions.newest[replica] < Some(version) {
+            let previous_count = versions.up_to(versions.newest[replica]);
+            versions.newest[replica] = Some(version);
+            self.lacking[replica] -=
+                i64::from((versions.up_to(Some(version)) - previous_count) as u32);
         }
     }
 
@@ -117,14 +118,15 @@ impl ReplicaVersions {
     fn missing(&self, before: Instant) -> impl Iterator<Item = (u32, u32, Version, Instant)> {
         let replicas = 0..self.lacking.len();
         replicas.flat_map(move |replica| {
-            let stored = self
+            let owned_keys = self
                 .keys
                 .iter()
                 .filter(move |(key, _)| self.ring.stores(replica as u32, **key));
-            stored.flat_map(move |(key, versions)| {
-                let lacking = versions.lacking(replica).iter();
-                let old = lacking.filter(move |(_, at)| *at < before);
-                old.map(move |(version, at)| (self.first + replica as u32, *key, *version, *at))
+            owned_keys.flat_map(move |(key, versions)| {
+                let missing_versions = versions.lacking(replica).iter();
+                let overdue_versions = missing_versions.filter(move |(_, at)| *at < before);
+                overdue_versions
+                    .map(move |(version, at)| (self.first + replica as u32, *key, *version, *at))
             })
         })
     }
@@ -136,35 +138,39 @@ struct AllReplicaVersions(Vec<ReplicaVersions>);
 impl Derived for AllReplicaVersions {
     fn of(facts: &Facts<'_>) -> Self {
         let course = Course::of(facts.recording);
-        let of_store = |store: &NodeShape, ring| {
-            let mut copies = ReplicaVersions::new(store, ring);
+        let store_versions = |store: &NodeShape, ring| {
+            let mut versions = ReplicaVersions::new(store, ring);
             for observation in facts.observations_of(store) {
-                copies.extend_series(course.bin_of(observation.at));
-                copies.take(observation);
+                versions.extend_series(course.bin_of(observation.at));
+                versions.take(observation);
             }
-            copies.extend_series(course.bins());
-            copies
+            versions.extend_series(course.bins());
+            versions
         };
         Self(
             stores(facts.plan)
-                .map(|(store, quorums)| of_store(store, quorums.ring()))
+                .map(|(store, quorums)| store_versions(store, quorums.ring()))
                 .collect(),
         )
     }
 }
 
-/// Writes from before the end of the measured window that replicas lack when the run ends.
+/// Counts the writes from before the cool-down that are missing at the end of the run, once for each replica that lacks them.
 pub(super) fn count(facts: &Facts<'_>) -> usize {
     let (_, to) = facts.window();
-    let copies = facts.get::<AllReplicaVersions>();
-    copies.0.iter().map(|store| store.missing(to).count()).sum()
+    let versions = facts.get::<AllReplicaVersions>();
+    versions
+        .0
+        .iter()
+        .map(|store| store.missing(to).count())
+        .sum()
 }
 
 /// A chart line of the missing writes of each replica.
 pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let processes = &facts.plan.shape.topology.processes;
-    let copies = facts.get::<AllReplicaVersions>();
-    let lines = copies.0.iter().flat_map(|store| {
+    let versions = facts.get::<AllReplicaVersions>();
+    let lines = versions.0.iter().flat_map(|store| {
         let replicas = processes[store.first as usize..].iter();
         replicas
             .zip(&store.over_time)
@@ -176,13 +182,13 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
 /// Checks that every replica ends the run with every measured write, or a newer version of its key.
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
-    let copies = facts.get::<AllReplicaVersions>();
-    let overdue = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
-    let first = copies
+    let versions = facts.get::<AllReplicaVersions>();
+    let cutoff = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
+    let first_missing_write = versions
         .0
         .iter()
-        .find_map(|store| store.missing(overdue).next());
-    let violation = first.map(|(replica, key, (.., value), at)| {
+        .find_map(|store| store.missing(cutoff).next());
+    let violation = first_missing_write.map(|(replica, key, (.., value), at)| {
         let name = facts.plan.process_label(replica);
         Evidence {
             at: facts.recording.end.as_secs(),
@@ -194,11 +200,18 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             ),
         }
     });
-    let says = "At the end of the run, every replica has every write from the measurement window, or a newer write to the same key.";
-    let says = violation.as_ref().map_or(says, |evidence| &evidence.says);
-    let keys = copies.0.iter().flat_map(|store| store.keys.values());
-    let written = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));
-    Judgement::checked(written.count(), "stored writes", says.to_owned(), violation)
-        .unless_unfinished(count(facts), "replication of writes")
-        .of_final_state(facts)
+    let pass_summary = "At the end of the run, every replica has every write from the measurement window, or a newer write to the same key.";
+    let summary = violation
+        .as_ref()
+        .map_or(pass_summary, |evidence| &evidence.says);
+    let keys = versions.0.iter().flat_map(|store| store.keys.values());
+    let written_keys = keys.filter(|key| key.known.iter().any(|(_, at)| *at < to));
+    Judgement::checked(
+        written_keys.count(),
+        "stored writes",
+        summary.to_owned(),
+        violation,
+    )
+    .unless_unfinished(count(facts), "replication of writes")
+    .of_final_state(facts)
 }

@@ -35,18 +35,18 @@ pub(in super::super) enum Subject {
 }
 
 impl Wal {
-    /// Prepares the log that ends at a head for a new primary.
+    /// Builds and stores the checkpoint from which a new primary starts at `head`.
     pub(in super::super) fn checkpoint(&mut self, head: Lsn, run: &dyn Runtime) -> Checkpoint {
         self.index(head, run);
-        let (mut state, mut recent) = (Checkpoint::default(), Vec::new());
-        for (_, entry) in self.backwards(head) {
-            if let Some(earlier) = &entry.checkpoint {
-                state.clone_from(earlier);
+        let (mut state, mut recent_entries) = (Checkpoint::default(), Vec::new());
+        for (_, entry) in self.walk_back(head) {
+            if let Some(checkpoint) = &entry.checkpoint {
+                state.clone_from(checkpoint);
                 break;
             }
-            recent.push(entry);
+            recent_entries.push(entry);
         }
-        for entry in recent.into_iter().rev() {
+        for entry in recent_entries.into_iter().rev() {
             match &*entry.record {
                 Record::Committed(committed) => {
                     state.commits += u32::from(!committed.writes.is_empty());
@@ -86,12 +86,12 @@ impl Wal {
                 continue;
             };
             let fence = Subject::Fence(request.key);
-            let highest = self
+            let highest_token = self
                 .find(entry.previous, fence)
                 .map_or(0, |holder| token(&holder.request));
             let key = || IdempotencyKey::of(request, run).map(Subject::Idempotency);
             let subjects = [
-                (token(request) > highest).then_some(fence),
+                (token(request) > highest_token).then_some(fence),
                 branch.map(Subject::Branch).or_else(key),
             ];
             for subject in subjects.into_iter().flatten() {
@@ -103,9 +103,9 @@ impl Wal {
         }
     }
 
-    /// The last commit of a subject as of the head of a checkpoint.
+    /// The last commit for `subject` up to `head`, which must be the head of a checkpoint.
     pub(in super::super) fn find(&self, head: Lsn, subject: Subject) -> Option<&Committed> {
-        let (lsn, ()) = self.latest(head, self.subjects.get(&subject)?)?;
+        let (lsn, ()) = self.latest_version(head, self.subjects.get(&subject)?)?;
         match self.record(lsn)? {
             Record::Committed(committed) => Some(committed),
             Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,

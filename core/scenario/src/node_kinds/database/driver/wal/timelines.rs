@@ -3,7 +3,7 @@
 use super::Lsn;
 
 struct Timeline {
-    /// The last record that it shares with its parent.
+    /// The last record that this timeline shares with its parent.
     start: Lsn,
     /// A timeline that starts from the empty log is its own parent.
     parent: usize,
@@ -23,13 +23,18 @@ impl Timelines {
     /// Starts a timeline after the record `start`, which belongs to `parent`.
     pub fn push(&mut self, start: Lsn, parent: Option<usize>) {
         let (parent, jump, depth) = parent.map_or((self.len(), self.len(), 0), |parent| {
-            let near = &self.0[parent];
-            let far = &self.0[near.jump];
-            let merges = near.depth - far.depth == far.depth - self.0[far.jump].depth;
+            let parent_node = &self.0[parent];
+            let jump_node = &self.0[parent_node.jump];
+            let has_equal_jumps = parent_node.depth - jump_node.depth
+                == jump_node.depth - self.0[jump_node.jump].depth;
             (
                 parent,
-                if merges { far.jump } else { parent },
-                near.depth + 1,
+                if has_equal_jumps {
+                    jump_node.jump
+                } else {
+                    parent
+                },
+                parent_node.depth + 1,
             )
         });
         self.0.push(Timeline {

@@ -9,7 +9,7 @@ use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
 
 use super::{BreakerEvent, Changed, Step};
 
-/// The number of buckets in a time-based window, as the breaker documents it.
+/// The number of buckets in a time-based window, according to the breaker's documentation.
 const WINDOW_BUCKETS: u64 = 20;
 
 /// How a breaker broke a rule.
@@ -46,11 +46,11 @@ impl Violation {
                 )
             }
             Self::TooEarly => "became half-open before its open duration had elapsed".to_owned(),
-            Self::MissedTransition(in_state, due) => {
+            Self::MissedTransition(actual_state, required_state) => {
                 format!(
                     "stayed {} when it should have become {}",
-                    in_state.word(),
-                    due.word()
+                    actual_state.word(),
+                    required_state.word()
                 )
             }
         }
@@ -59,7 +59,7 @@ impl Violation {
 
 /// An ended call in the window.
 #[derive(Clone, Copy, Debug)]
-struct Ended {
+struct FinishedCall {
     /// The end time, on the caller's clock.
     at: Instant,
     failed: bool,
@@ -79,7 +79,7 @@ pub(super) struct ReferenceBreaker {
     since: Instant,
     /// The state that the breaker must enter before its next event.
     due: Option<BreakerState>,
-    window: VecDeque<Ended>,
+    window: VecDeque<FinishedCall>,
     /// The numbers of failed calls and of slow calls in the window.
     sums: (u64, u64),
     /// The length of the window, if it is time-based.
@@ -99,14 +99,14 @@ impl ReferenceBreaker {
         step: &Step,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
-        self.follow_window(settings.trip);
+        self.sync_window(settings.trip);
         match step.what {
-            BreakerEvent::Changed(changed) => self.changed(step.turn, changed, settings),
+            BreakerEvent::Changed(change) => self.changed(step.turn, change, settings),
             BreakerEvent::Asked(_) | BreakerEvent::Finished(_) if self.due.is_some() => {
                 self.missed().map_or(Ok(()), Err)
             }
-            BreakerEvent::Asked(call) if call.asked.passed => self.passed(settings),
-            BreakerEvent::Asked(call) => self.refused(&call, settings),
+            BreakerEvent::Asked(call) if call.asked.passed => self.check_admission(settings),
+            BreakerEvent::Asked(call) => self.check_rejection(&call, settings),
             BreakerEvent::Finished(call) => {
                 // Ignore the result of a call that was admitted in an earlier state.
                 if let Some(result) = call.told.filter(|_| call.turn > self.began) {
@@ -120,7 +120,7 @@ impl ReferenceBreaker {
     /// The violation if a required transition is still outstanding.
     pub(super) fn missed(&self) -> Option<Violation> {
         self.due
-            .map(|due| Violation::MissedTransition(self.state, due))
+            .map(|required_state| Violation::MissedTransition(self.state, required_state))
     }
 
     /// The required open period, which grows with each reopening up to a limit.
@@ -136,16 +136,18 @@ impl ReferenceBreaker {
         time
     }
 
-    /// A half-open breaker always probes if no probe is in flight. It adds a probe only if those in flight may leave the trial undecided.
-    fn has_room(&self, settings: &BreakerSettings) -> bool {
+    /// True if a half-open breaker may admit another probe. It always may if no probe is in flight. Otherwise it may only if the probes so far could
+    /// leave the trial undecided.
+    fn may_probe(&self, settings: &BreakerSettings) -> bool {
         let trial = settings.trial;
         let in_flight = self.probes - self.succeeded - self.failed;
-        let undecided = trial.successes.saturating_sub(1) + trial.failures.saturating_sub(1);
-        in_flight == 0 || in_flight < trial.probes && self.probes <= undecided
+        let max_undecided_probes =
+            trial.successes.saturating_sub(1) + trial.failures.saturating_sub(1);
+        in_flight == 0 || in_flight < trial.probes && self.probes <= max_undecided_probes
     }
 
     /// Empties the window if its kind or duration has changed.
-    fn follow_window(&mut self, trip: Trip) {
+    fn sync_window(&mut self, trip: Trip) {
         let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
         let length = match window {
             Window::Time(length) => Some(length),
@@ -157,11 +159,11 @@ impl ReferenceBreaker {
         }
     }
 
-    fn passed(&mut self, settings: &BreakerSettings) -> Result<(), Violation> {
+    fn check_admission(&mut self, settings: &BreakerSettings) -> Result<(), Violation> {
         match self.state {
             BreakerState::Closed => self.passed_closed += 1,
             BreakerState::Open => return Err(Violation::PassedWhileOpen),
-            BreakerState::HalfOpen if !self.has_room(settings) => {
+            BreakerState::HalfOpen if !self.may_probe(settings) => {
                 return Err(Violation::TooManyProbes);
             }
             BreakerState::HalfOpen => {
@@ -172,14 +174,18 @@ impl ReferenceBreaker {
         Ok(())
     }
 
-    fn refused(&mut self, call: &Guarded, settings: &BreakerSettings) -> Result<(), Violation> {
+    fn check_rejection(
+        &mut self,
+        call: &Guarded,
+        settings: &BreakerSettings,
+    ) -> Result<(), Violation> {
         self.refused += 1;
         match self.state {
             BreakerState::Closed => Err(Violation::RefusedWhileClosed),
             BreakerState::Open if call.asked.local >= self.since + self.open_time(settings) => {
                 Err(Violation::RefusedProbe)
             }
-            BreakerState::HalfOpen if self.has_room(settings) => Err(Violation::RefusedProbe),
+            BreakerState::HalfOpen if self.may_probe(settings) => Err(Violation::RefusedProbe),
             BreakerState::Open | BreakerState::HalfOpen => Ok(()),
         }
     }
@@ -191,8 +197,8 @@ impl ReferenceBreaker {
             return;
         }
         let success = result.shows == Feedback::Success;
-        let took = result.local - call.asked.local;
-        let slow = settings.slow.filter(|slow| took > slow.longer_than);
+        let latency = result.local - call.asked.local;
+        let slow = settings.slow.filter(|slow| latency > slow.longer_than);
         match self.state {
             BreakerState::Closed => {
                 let failed = !success || slow.is_some_and(|slow| slow.fails);
@@ -217,25 +223,25 @@ impl ReferenceBreaker {
         let (capacity, start) = match window {
             Window::Calls(calls) => (calls as usize, Instant::ZERO),
             Window::Time(length) => {
-                let slice = (length.0 / WINDOW_BUCKETS).max(1);
-                let age = now.0 % slice + (WINDOW_BUCKETS - 1) * slice;
+                let bucket_width = (length.0 / WINDOW_BUCKETS).max(1);
+                let age = now.0 % bucket_width + (WINDOW_BUCKETS - 1) * bucket_width;
                 (usize::MAX, Instant(now.0.saturating_sub(age)))
             }
             Window::Interval(_) => (usize::MAX, Instant::ZERO),
         };
-        self.window.push_back(Ended {
+        self.window.push_back(FinishedCall {
             at: now,
             failed,
             slow,
         });
         self.sums.0 += u64::from(failed);
         self.sums.1 += u64::from(slow);
-        while let Some(old) = self.window.front().copied()
-            && (old.at < start || self.window.len() > capacity)
+        while let Some(oldest_call) = self.window.front().copied()
+            && (oldest_call.at < start || self.window.len() > capacity)
         {
             self.window.pop_front();
-            self.sums.0 -= u64::from(old.failed);
-            self.sums.1 -= u64::from(old.slow);
+            self.sums.0 -= u64::from(oldest_call.failed);
+            self.sums.1 -= u64::from(oldest_call.slow);
         }
         if self.is_threshold_reached(trip, self.window.len() == capacity) {
             self.due = Some(BreakerState::Open);
@@ -243,32 +249,33 @@ impl ReferenceBreaker {
     }
 
     fn is_threshold_reached(&self, trip: Trip, is_full: bool) -> bool {
-        let (total, (failed, slow_calls)) = (self.window.len() as u64, self.sums);
-        let reaches = |part: u64, share: u32| part * 1000 >= u64::from(share) * total;
+        let (total, (failed_calls, slow_calls)) = (self.window.len() as u64, self.sums);
+        let reaches_rate =
+            |count: u64, thousandths: u32| count * 1000 >= u64::from(thousandths) * total;
         match trip {
-            Trip::Failures { count, .. } => failed >= u64::from(count),
+            Trip::Failures { count, .. } => failed_calls >= u64::from(count),
             Trip::Rate {
                 failures,
                 slow,
                 minimum_calls,
                 ..
             } => {
-                let slow = slow.is_some_and(|share| reaches(slow_calls, share));
+                let is_too_slow = slow.is_some_and(|threshold| reaches_rate(slow_calls, threshold));
                 (is_full || total >= u64::from(minimum_calls))
-                    && (reaches(failed, failures) || slow)
+                    && (reaches_rate(failed_calls, failures) || is_too_slow)
             }
         }
     }
 
     fn changed(
         &mut self,
-        turn: u32,
+        sequence_number: u32,
         changed: Changed,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
         let Changed { to, cause, local } = changed;
         let from = self.state;
-        let by_rule = match (from, to, cause) {
+        let is_justified = match (from, to, cause) {
             (_, BreakerState::Closed, Cause::Crash) => true,
             (BreakerState::Closed | BreakerState::HalfOpen, _, Cause::Calls) => {
                 self.due == Some(to)
@@ -281,7 +288,7 @@ impl ReferenceBreaker {
             }
             (_, _, Cause::Calls | Cause::Time | Cause::Crash) => false,
         };
-        if !by_rule {
+        if !is_justified {
             return Err(Violation::UnjustifiedTransition(from, to));
         }
         *self = Self {
@@ -295,7 +302,7 @@ impl ReferenceBreaker {
                 (_, BreakerState::Open | BreakerState::HalfOpen) => self.reopenings,
             },
             state: to,
-            began: turn,
+            began: sequence_number,
             since: local,
             ..Self::default()
         };

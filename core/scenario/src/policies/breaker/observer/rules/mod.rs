@@ -24,7 +24,7 @@ use account::{ReferenceBreaker, Violation};
 /// An event of one circuit breaker.
 #[derive(Clone, Copy, Debug)]
 struct Step {
-    /// Its sequence number among all circuit breaker events.
+    /// The event's sequence number among all circuit breaker events.
     turn: u32,
     at: Instant,
     process: u32,
@@ -39,7 +39,7 @@ enum BreakerEvent {
     Changed(Changed),
 }
 
-/// A change of state, by the caller's clock.
+/// A state change, timed by the caller's clock.
 #[derive(Clone, Copy, Debug)]
 struct Changed {
     to: BreakerState,
@@ -111,35 +111,35 @@ fn replay(
     steps: &[Step],
     models: &mut ReferenceBreakers,
 ) -> Result<(), (Step, Violation)> {
-    let mut last = SortedMap::new();
+    let mut last_steps = SortedMap::new();
     let timetable = Timetable::new(plan);
     for step in steps {
         let route = &timetable.at(step.at).routes[usize::from(step.route)];
         let Some(settings) = route.gate_as::<BreakerSettings>() else {
             continue;
         };
-        let of = (step.process, step.route);
-        let account = models.entry(of).or_default();
-        account
+        let breaker_id = (step.process, step.route);
+        let model = models.entry(breaker_id).or_default();
+        model
             .take(step, settings)
             .map_err(|violation| (*step, violation))?;
-        last.insert(of, *step);
+        last_steps.insert(breaker_id, *step);
     }
     // A transition that is due at the end of the run has no later event to reveal that it was missed.
-    let missed = models
+    let missed_transition = models
         .iter()
-        .find_map(|(of, account)| Some((last[of], account.missed()?)));
-    missed.map_or(Ok(()), Err)
+        .find_map(|(breaker_id, model)| Some((last_steps[breaker_id], model.missed()?)));
+    missed_transition.map_or(Ok(()), Err)
 }
 
 fn summary(models: &ReferenceBreakers) -> String {
-    let sum = |of: fn(&ReferenceBreaker) -> u64| models.values().map(of).sum::<u64>();
+    let sum = |counter: fn(&ReferenceBreaker) -> u64| models.values().map(counter).sum::<u64>();
     format!(
         "Every state change of the circuit breaker was valid ({} in total). Calls admitted: {} while closed, {} while half-open, none while open. Calls rejected: {}.",
-        sum(|account| account.changes),
-        sum(|account| account.passed_closed),
-        sum(|account| account.passed_half_open),
-        sum(|account| account.refused),
+        sum(|model| model.changes),
+        sum(|model| model.passed_closed),
+        sum(|model| model.passed_half_open),
+        sum(|model| model.refused),
     )
 }
 
@@ -150,13 +150,13 @@ fn evidence(plan: &Plan, step: &Step, violation: Violation) -> Evidence {
         BreakerEvent::Changed(_) => None,
     };
     let request = request.filter(|request| *request != NO_REQUEST);
-    let about = request.map_or(String::new(), |request| format!(" (request {request})"));
+    let request_suffix = request.map_or(String::new(), |request| format!(" (request {request})"));
     Evidence {
         at: step.at.as_secs(),
         requests: request.into_iter().collect(),
         processes: vec![step.process],
         says: format!(
-            "At {:.3} s, the circuit breaker in {} for {} {}{about}.",
+            "At {:.3} s, the circuit breaker in {} for {} {}{request_suffix}.",
             step.at.as_secs(),
             topology.processes[step.process as usize].label,
             topology.routes[step.route as usize].label,
