@@ -1,4 +1,4 @@
-//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+//! Items that only other Netsplit crates need. They are not part of the public API and may change in any release.
 
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::{Diagnosis, unset_defaults};

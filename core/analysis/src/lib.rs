@@ -29,7 +29,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-// Determinism: no module may make an exception to `clippy.toml`.
+// `forbid` stops any module from overriding the determinism lints in `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[doc(hidden)]

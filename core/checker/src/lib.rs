@@ -31,7 +31,7 @@
 //! # Ok::<(), netsplit_checker::Issue>(())
 //! ```
 
-// Determinism: no module may make an exception to `clippy.toml`.
+// `forbid` stops any module from overriding the determinism lints in `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Faults that can hit a part of a system.
+//! Lists the faults that can be injected into a node, a process or a call.
 
 use std::slice::from_ref;
 
@@ -15,41 +15,41 @@ use super::plan;
 /// with default settings and a start time of 0 s.
 #[doc(alias = "applicable_faults")]
 pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
-    let mut faults = candidates(document, part);
-    let together = compatible_subset(document, faults.clone());
+    let mut faults = candidate_faults(document, part);
+    let compatible_faults = compatible_subset(document, faults.clone());
     faults.retain(|fault| {
-        together.contains(fault) || validate_with(document, from_ref(fault)).is_ok()
+        compatible_faults.contains(fault) || validate_with(document, from_ref(fault)).is_ok()
     });
     faults
 }
 
-fn candidates(document: &Document, part: &str) -> Vec<Value> {
+fn candidate_faults(document: &Document, part: &str) -> Vec<Value> {
     let setting = setting(document, part);
     let node = part.split('/').next().unwrap_or(part);
     let scenario = document.scenario().ok();
     let node = scenario
         .as_ref()
         .and_then(|scenario| scenario.nodes.get(node));
-    let kinds = FaultKind::WORDS.iter();
-    kinds
+    let fault_kinds = FaultKind::WORDS.iter();
+    fault_kinds
         .filter(|kind| **kind != "slow" || node.is_none_or(has_service_time))
         .filter_map(|kind| build_fault(part, kind, setting.clone()))
         .collect()
 }
 
-/// A subset of the faults that is valid as a whole. Most faults are in it, which avoids planning each separately.
+/// Returns a subset of the faults that validates as a whole. The subset usually includes most faults, so few need to be validated separately.
 fn compatible_subset(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
-    let existing = document
+    let existing_count = document
         .get("faults")
         .and_then(Value::as_array)
         .map_or(0, Vec::len);
-    let place = |issue: &Issue| {
+    let fault_index = |issue: &Issue| {
         let number = issue.path.strip_prefix("faults.")?.split('.').next()?;
-        number.parse::<usize>().ok()?.checked_sub(existing)
+        number.parse::<usize>().ok()?.checked_sub(existing_count)
     };
     while let Err(issues) = validate_with(document, &faults) {
-        match issues.0.iter().find_map(place) {
-            Some(blamed) if blamed < faults.len() => faults.remove(blamed),
+        match issues.0.iter().find_map(fault_index) {
+            Some(invalid_index) if invalid_index < faults.len() => faults.remove(invalid_index),
             _ => return Vec::new(),
         };
     }
@@ -57,11 +57,11 @@ fn compatible_subset(document: &Document, mut faults: Vec<Value>) -> Vec<Value> 
 }
 
 fn validate_with(document: &Document, faults: &[Value]) -> Result<(), Issues> {
-    let mut changed = document.clone();
+    let mut with_faults = document.clone();
     for fault in faults {
-        changed.intervene(fault.clone());
+        with_faults.intervene(fault.clone());
     }
-    plan(&changed).map(drop)
+    plan(&with_faults).map(drop)
 }
 
 /// Builds a fault of this kind that targets `part`, with the target keys that the kind accepts.
@@ -83,42 +83,42 @@ fn build_fault(part: &str, kind: &str, setting: Option<(String, Value)>) -> Opti
     // Parse only to learn which fields this kind of fault rejects.
     let _ = Fault::read(&fault, &Path::root(), &mut issues);
     let map = fault.as_object_mut()?;
-    let is_cured = issues
+    let all_issues_fixed = issues
         .0
         .iter()
         .all(|issue| map.remove(&issue.path).is_some());
-    is_cured.then_some(fault)
+    all_issues_fixed.then_some(fault)
 }
 
-/// Path and present value of a parameter that a fault could set.
+/// The path and current value of a parameter that a `set` fault could change.
 fn setting(document: &Document, part: &str) -> Option<(String, Value)> {
-    let state = parameter(document, part)?;
-    let mut changed = document.clone();
-    apply(&mut changed, &state.name, &state.text).ok()?;
-    let value = changed.get(&state.name).cloned()?;
+    let state = first_live_parameter(document, part)?;
+    let mut scratch_document = document.clone();
+    apply(&mut scratch_document, &state.name, &state.text).ok()?;
+    let value = scratch_document.get(&state.name).cloned()?;
     Some((state.name, value))
 }
 
 /// The first numeric parameter of a node or call that a `set` fault can change.
-fn parameter(document: &Document, part: &str) -> Option<ControlState> {
+fn first_live_parameter(document: &Document, part: &str) -> Option<ControlState> {
     let node = part.split('/').next().unwrap_or(part);
-    let place = if part.contains("->") {
+    let section = if part.contains("->") {
         "calls"
     } else {
         "nodes"
     };
-    let listed = parameters(document, document, &format!("{place}.{node}"));
-    let is_number = |state: &ControlState| {
+    let controls = parameters(document, document, &format!("{section}.{node}"));
+    let is_live_number = |state: &ControlState| {
         state.live && state.text != "none" && matches!(state.editor, Editor::Slider { .. })
     };
-    listed.into_iter().find(is_number)
+    controls.into_iter().find(is_live_number)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn kinds(part: &str) -> Vec<String> {
+    fn fault_kinds(part: &str) -> Vec<String> {
         let faults = mishaps(&netsplit_model::presets::first().document(), part);
         let kind = |fault: &Value| fault["fault"].as_str().unwrap_or_default().to_owned();
         faults.iter().map(kind).collect()
@@ -128,28 +128,31 @@ mod tests {
     fn individually_valid_faults_are_valid_together() {
         let document = netsplit_model::presets::first().document();
         for part in ["users", "app", "app/2", "db", "app->db"] {
-            let mut alone = candidates(&document, part);
-            let together = compatible_subset(&document, alone.clone());
-            alone.retain(|fault| validate_with(&document, from_ref(fault)).is_ok());
-            assert_eq!(together, alone, "{part}");
+            let mut valid_individually = candidate_faults(&document, part);
+            let valid_together = compatible_subset(&document, valid_individually.clone());
+            valid_individually.retain(|fault| validate_with(&document, from_ref(fault)).is_ok());
+            assert_eq!(valid_together, valid_individually, "{part}");
         }
     }
 
     #[test]
     fn applicable_faults_depend_on_the_target() {
-        let service = kinds("app");
+        let service_kinds = fault_kinds("app");
         for kind in [
             "crash", "restart", "outages", "chaos", "pause", "slow", "cut", "latency", "loss",
             "errors", "clock", "set",
         ] {
             assert!(
-                service.iter().any(|offered| offered == kind),
-                "{kind}: {service:?}"
+                service_kinds.iter().any(|offered| offered == kind),
+                "{kind}: {service_kinds:?}"
             );
         }
-        assert!(!service.contains(&"flush".to_owned()), "an app is no cache");
-        assert_eq!(kinds("app->db"), ["cut", "latency", "loss", "set"]);
-        assert!(kinds("app/2").contains(&"crash".to_owned()));
-        assert!(kinds("nobody").is_empty());
+        assert!(
+            !service_kinds.contains(&"flush".to_owned()),
+            "an app is no cache"
+        );
+        assert_eq!(fault_kinds("app->db"), ["cut", "latency", "loss", "set"]);
+        assert!(fault_kinds("app/2").contains(&"crash".to_owned()));
+        assert!(fault_kinds("nobody").is_empty());
     }
 }

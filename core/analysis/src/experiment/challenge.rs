@@ -51,8 +51,10 @@ pub fn grade(
         .as_deref()
         .and_then(presets::challenge);
     let challenge = built_in.map_or_else(|| challenge.clone(), |preset| preset.document());
-    let missing = || Issue::whole("expected a `challenge` section, found none");
-    let seeds = challenge.challenge_seeds().ok_or_else(missing)?;
+    let missing_section_error = || Issue::whole("expected a `challenge` section, found none");
+    let seeds = challenge
+        .challenge_seeds()
+        .ok_or_else(missing_section_error)?;
     challenge.check_solution(solution)?;
     let design = require_fault_targets(Design::new(solution)?)?;
     let run = |seed| {
@@ -62,9 +64,13 @@ pub fn grade(
     let (runs, caveats): (Vec<_>, Vec<_>) = (1..=seeds).map(run).unzip();
     let slos = design.plan().goals.iter().enumerate();
     let requirements: Vec<_> = slos
-        .map(|(index, (name, goal))| slo(index, name, goal, &runs, &caveats))
-        .chain(unmet("The run completes", Answers::is_truncated, &runs))
-        .chain(unmet(
+        .map(|(index, (name, goal))| slo_requirement(index, name, goal, &runs, &caveats))
+        .chain(unmet_condition(
+            "The run completes",
+            Answers::is_truncated,
+            &runs,
+        ))
+        .chain(unmet_condition(
             "Every fault hits an instance",
             Answers::missed_a_fault,
             &runs,
@@ -79,7 +85,7 @@ pub fn grade(
     })
 }
 
-fn slo(
+fn slo_requirement(
     index: usize,
     name: &str,
     goal: &Goal,
@@ -89,7 +95,7 @@ fn slo(
     let has_passed = runs.iter().all(|run| run.holds[index].1 == Holds::Yes);
     let caveats = caveats.iter().filter(|_| has_passed);
     let caveats: Vec<_> = caveats.map(|run| &run[index]).collect();
-    let value = |run: &Answers| {
+    let formatted_value = |run: &Answers| {
         let id = bounded_metric(goal)?;
         let metric = run.metrics.iter().find(|metric| metric.id == id)?;
         Some(metric.unit.print(metric.value?))
@@ -98,7 +104,7 @@ fn slo(
         name: name.to_owned(),
         runs: runs
             .iter()
-            .map(|run| (run.holds[index].1, value(run)))
+            .map(|run| (run.holds[index].1, formatted_value(run)))
             .collect(),
         warnings: pooled_warnings(&caveats)
             .into_iter()
@@ -107,8 +113,12 @@ fn slo(
     }
 }
 
-/// A condition of a valid run, if any run violates it.
-fn unmet(name: &str, violates: fn(&Answers) -> bool, runs: &[Answers]) -> Option<Requirement> {
+/// Returns a requirement for the validity condition `name` if any run violates the condition.
+fn unmet_condition(
+    name: &str,
+    violates: fn(&Answers) -> bool,
+    runs: &[Answers],
+) -> Option<Requirement> {
     let outcome = |run| {
         if violates(run) {
             Holds::Undecided

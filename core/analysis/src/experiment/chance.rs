@@ -32,8 +32,8 @@ impl Chance {
         let one_sided = times == 0 || times == runs;
         let alpha = if one_sided { ALPHA } else { ALPHA / 2.0 };
         let is_plausible = |ratio| !binomial_test_rejects(runs.into(), times.into(), ratio, alpha);
-        let to = (times < runs).then(|| bisect(is_plausible));
-        (self.lower_bound(alpha), to.unwrap_or(1.0))
+        let upper_bound = (times < runs).then(|| bisect(is_plausible));
+        (self.lower_bound(alpha), upper_bound.unwrap_or(1.0))
     }
 
     /// The one-sided lower confidence bound with error probability `alpha`.
@@ -52,21 +52,26 @@ impl Chance {
 /// Formats the counts and the interval, as in `0 of 2,000 runs: below 0.15 % with 95 % confidence`.
 impl fmt::Display for Chance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let count = |number: u32| netsplit_base::unit::Unit::Count.print(f64::from(number));
-        let (from, to) = self.interval();
-        write!(f, "{} of {} runs: ", count(self.times), count(self.runs))?;
-        match (from > 0.0, to < 1.0) {
-            (false, _) => write!(f, "below {}", percent(to))?,
-            (true, false) => write!(f, "above {}", percent(from))?,
-            (true, true) => write!(f, "{} to {}", percent(from), percent(to))?,
+        let format_count = |number: u32| netsplit_base::unit::Unit::Count.print(f64::from(number));
+        let (lower, upper) = self.interval();
+        write!(
+            f,
+            "{} of {} runs: ",
+            format_count(self.times),
+            format_count(self.runs)
+        )?;
+        match (lower > 0.0, upper < 1.0) {
+            (false, _) => write!(f, "below {}", percent(upper))?,
+            (true, false) => write!(f, "above {}", percent(lower))?,
+            (true, true) => write!(f, "{} to {}", percent(lower), percent(upper))?,
         }
         f.write_str(" with 95 % confidence")
     }
 }
 
 /// Formats a ratio as a percentage with two significant digits.
-fn percent(share: f64) -> String {
-    let percent = share * 100.0;
+fn percent(ratio: f64) -> String {
+    let percent = ratio * 100.0;
     let decimals = match percent {
         ..0.01 => 4,
         ..0.1 => 3,
@@ -77,18 +82,18 @@ fn percent(share: f64) -> String {
     format!("{percent:.decimals$} %")
 }
 
-/// Bisects 0 to 1 for the point at which `is_below` becomes false.
+/// Bisects the range from 0 to 1 to find the point at which `is_below` becomes false.
 fn bisect(is_below: impl Fn(f64) -> bool) -> f64 {
-    let (mut from, mut to) = (0.0, 1.0);
+    let (mut low, mut high) = (0.0, 1.0);
     for _ in 0..50 {
-        let middle = f64::midpoint(from, to);
+        let middle = f64::midpoint(low, high);
         if is_below(middle) {
-            from = middle;
+            low = middle;
         } else {
-            to = middle;
+            high = middle;
         }
     }
-    to
+    high
 }
 
 #[cfg(test)]
@@ -98,7 +103,7 @@ mod tests {
     #[test]
     fn interval_matches_clopper_pearson_tables() {
         // Published values of the exact interval.
-        for (times, runs, from, to) in [
+        for (times, runs, lower, upper) in [
             (1, 20, 0.0013, 0.2487),
             (10, 20, 0.2720, 0.7280),
             (19, 20, 0.7513, 0.9987),
@@ -108,7 +113,7 @@ mod tests {
             let interval = Chance { times, runs }.interval();
             let is_near = |actual: f64, expected: f64| (actual - expected).abs() < 1e-4;
             assert!(
-                is_near(interval.0, from) && is_near(interval.1, to),
+                is_near(interval.0, lower) && is_near(interval.1, upper),
                 "{times}: {interval:?}"
             );
         }

@@ -16,7 +16,7 @@ use super::diagnosis::Diagnosis;
 use super::improvement::{Improvement, Results};
 use super::{Run, catalogue, plan, record};
 
-/// Seed on which a violation must show, because a reader sees it first.
+/// A claimed violation must occur on this seed, because a lab opens with it.
 const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
 
 /// The result of testing a claim (a statement about a lab's expected behaviour) on all its seeds.
@@ -49,7 +49,7 @@ pub struct ClaimGroup {
     members: Vec<Member>,
 }
 
-/// A claim of a group.
+/// One claim in a [`ClaimGroup`].
 #[derive(Clone, Debug)]
 struct Member {
     /// The index of the claim in the lab.
@@ -59,7 +59,7 @@ struct Member {
     statement: Statement,
 }
 
-/// The statement of a claim.
+/// The property that a claim asserts.
 #[derive(Clone, Debug)]
 enum Statement {
     /// An objective, as written and as parsed.
@@ -90,18 +90,18 @@ impl ClaimGroup {
         let scenario = document.scenario()?;
         let lab = with_claim_slos(document, &scenario.claims);
         for (index, claim) in scenario.claims.iter().enumerate() {
-            let at_claim = |issues| at_claim_path(index, issues);
-            let document = changed(&lab, &claim.set).map_err(at_claim)?;
+            let add_claim_path = |issues| prefix_claim_path(index, issues);
+            let document = changed(&lab, &claim.set).map_err(add_claim_path)?;
             let member = Member {
                 claim: index,
                 seeds: seeds(claim).max(1),
-                statement: Statement::of(&lab, claim, &catalogue).map_err(at_claim)?,
+                statement: Statement::of(&lab, claim, &catalogue).map_err(add_claim_path)?,
             };
-            let same = groups.iter_mut().find(|group| group.document == document);
-            match same {
+            let matching_group = groups.iter_mut().find(|group| group.document == document);
+            match matching_group {
                 Some(group) => group.members.push(member),
                 None => groups.push(Self {
-                    plan: Arc::new(plan(&document).map_err(at_claim)?),
+                    plan: Arc::new(plan(&document).map_err(add_claim_path)?),
                     document,
                     members: vec![member],
                 }),
@@ -129,7 +129,7 @@ impl ClaimGroup {
     fn check(&self, facts: &Facts<'_>, seed: u32) -> Vec<ClaimRun> {
         let compares_incident = |member: &Member| matches!(&member.statement, Statement::Improvement(claim) if claim.compares_incident());
         let results = Results::of(facts, self.members.iter().any(compares_incident));
-        let judge = |member: &Member| match &member.statement {
+        let check_member = |member: &Member| match &member.statement {
             Statement::Objective(want, goal) => {
                 objective_of(facts, want, goal, &results.metrics, &results.verdicts).holds
             }
@@ -140,7 +140,7 @@ impl ClaimGroup {
             .map(|member| ClaimRun {
                 claim: member.claim,
                 seed,
-                holds: judge(member),
+                holds: check_member(member),
             })
             .collect()
     }
@@ -160,11 +160,11 @@ impl ClaimGroup {
     }
 }
 
-/// Like [`ClaimGroup::run`], with the caveats of each claim, by the claim's index. Only the first seed gives notices.
+/// Like [`ClaimGroup::run`], but also returns each claim's index and caveats. Notices are collected only on seed 1.
 pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, Caveats)>) {
     let recording = Arc::new(record(&group.plan, seed, Level::Totals));
     let facts = Facts::new(&group.plan, &recording);
-    let (runs, of_run) = (group.check(&facts, seed), RunCaveats::of(&facts));
+    let (runs, run_caveats) = (group.check(&facts, seed), RunCaveats::of(&facts));
     let slo_caveats = if seed == 1 {
         let (summary, caveats) = evaluate(&facts);
         let run = Run {
@@ -176,9 +176,9 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
     } else {
         Vec::new()
     };
-    let of_member = |member: &Member| {
+    let member_caveats = |member: &Member| {
         let caveats = match &member.statement {
-            Statement::Objective(want, goal) => of_run.of_slo(&facts, want, goal),
+            Statement::Objective(want, goal) => run_caveats.of_slo(&facts, want, goal),
             Statement::Improvement(_) => Caveats::default(),
         };
         (member.claim, caveats.with_notices(&slo_caveats))
@@ -187,7 +187,7 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
         .members
         .iter()
         .filter(|member| seed <= member.seeds)
-        .map(of_member)
+        .map(member_caveats)
         .collect();
     (runs, caveats)
 }
@@ -212,21 +212,21 @@ fn with_claim_slos(document: &Document, claims: &[Claim]) -> Document {
         Some(Value::Array(objectives)) => objectives.clone(),
         _ => Vec::new(),
     };
-    let about = claims
+    let checks = claims
         .iter()
         .filter_map(|claim| claim.holds.as_ref().or(claim.violates.as_ref()));
     let verdicts = catalogue().verdicts;
-    let improved = claims.iter().flat_map(|claim| &claim.improves);
-    let about = about.chain(improved.filter(|id| verdicts.contains(&id.as_str())));
-    for want in about.map(|want| json!({ "want": want })) {
+    let improved_ids = claims.iter().flat_map(|claim| &claim.improves);
+    let checks = checks.chain(improved_ids.filter(|id| verdicts.contains(&id.as_str())));
+    for want in checks.map(|want| json!({ "want": want })) {
         if !objectives.contains(&want) {
             objectives.push(want);
         }
     }
-    let mut wanting = document.clone();
+    let mut with_slos = document.clone();
     // A malformed check is reported later, at the path of its claim.
-    match wanting.set("objectives", Value::from(objectives)) {
-        Ok(()) => wanting,
+    match with_slos.set("objectives", Value::from(objectives)) {
+        Ok(()) => with_slos,
         Err(_) => document.clone(),
     }
 }
@@ -255,32 +255,32 @@ impl ClaimResult {
     }
 
     fn of(claim: &Claim, runs: &[&ClaimRun]) -> Self {
-        let wanted = if claim.violates.is_some() {
+        let expected_outcome = if claim.violates.is_some() {
             Holds::No
         } else {
             Holds::Yes
         };
         let count = |holds: Holds| runs.iter().filter(|run| run.holds == holds).count() as u32;
-        let share = f64::from(count(wanted)) / (runs.len().max(1)) as f64;
-        let undecided = count(Holds::Undecided);
-        let agrees = |run: &&ClaimRun| run.seed == DEFAULT_SEED && run.holds == wanted;
+        let share = f64::from(count(expected_outcome)) / (runs.len().max(1)) as f64;
+        let undecided_count = count(Holds::Undecided);
+        let agrees = |run: &&ClaimRun| run.seed == DEFAULT_SEED && run.holds == expected_outcome;
         let default_seed_agrees = runs.iter().copied().any(|run| agrees(&run));
         Self {
             says: claim.says.clone(),
             share,
             needed: claim.share.0,
             holds: share >= claim.share.0
-                && undecided == 0
-                && (wanted == Holds::Yes || default_seed_agrees),
+                && undecided_count == 0
+                && (expected_outcome == Holds::Yes || default_seed_agrees),
             default_seed_agrees,
             seeds: runs.len() as u32,
-            undecided,
+            undecided: undecided_count,
         }
     }
 }
 
 /// Prefixes the path of each issue with the claim's path.
-fn at_claim_path(index: usize, mut issues: Issues) -> Issues {
+fn prefix_claim_path(index: usize, mut issues: Issues) -> Issues {
     for issue in &mut issues.0 {
         let dot = if issue.path.is_empty() { "" } else { "." };
         issue.path = format!("claims.{index}{dot}{}", issue.path);
@@ -298,8 +298,12 @@ pub fn validate_claims(document: &Document) -> Result<(), Issues> {
         let path = Path::root().child("claims").child(&index.to_string());
         let baseline = (!claim.than.is_empty()).then_some(("than", &claim.than));
         for (key, settings) in [("set", &claim.set)].into_iter().chain(baseline) {
-            let planned = changed(document, settings).and_then(|changed| plan(&changed));
-            for issue in planned.err().into_iter().flat_map(|problems| problems.0) {
+            let plan_result = changed(document, settings).and_then(|changed| plan(&changed));
+            for issue in plan_result
+                .err()
+                .into_iter()
+                .flat_map(|problems| problems.0)
+            {
                 issues.add(&path.child(key), issue.to_string());
             }
         }
@@ -323,10 +327,10 @@ mod tests {
         ]);
         document.set("claims", claims).unwrap();
         let groups = ClaimGroup::all(&document, |claim| claim.seeds).unwrap();
-        let members = groups.iter().map(|group| group.members.len());
-        assert_eq!(members.collect::<Vec<_>>(), [2, 2]);
-        let last = groups.iter().map(|group| group.seeds().last());
-        assert_eq!(last.collect::<Vec<_>>(), [Some(3), Some(2)]);
+        let group_sizes = groups.iter().map(|group| group.members.len());
+        assert_eq!(group_sizes.collect::<Vec<_>>(), [2, 2]);
+        let last_seeds = groups.iter().map(|group| group.seeds().last());
+        assert_eq!(last_seeds.collect::<Vec<_>>(), [Some(3), Some(2)]);
         let tasks = groups
             .iter()
             .flat_map(|group| group.seeds().map(move |seed| (group, seed)));

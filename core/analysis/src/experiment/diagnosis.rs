@@ -1,4 +1,4 @@
-//! The main causes of one run's bad results, and the unwritten defaults that they rest on.
+//! Finds the main causes of a run's bad results, and the implicit default settings that contribute to them.
 
 use netsplit_base::internal::Caveat;
 use netsplit_engine::observer::Facts;
@@ -8,20 +8,20 @@ use netsplit_model::internal::{default_notices, symptom_ids};
 use super::Run;
 use crate::views::why::change::{Profile, Profiler};
 
-/// A larger run is not repeated unless the user asks for it.
+/// A run with more events than this is not repeated with tracing unless the user asks.
 const MAX_EVENTS: u64 = 5_000_000;
 
-/// The explanation of a run. It is empty for a healthy run and for a lab, whose story explains it.
+/// The explanation of a run. It is empty for a healthy run, and for a lab, because the lab's text already explains the run.
 #[derive(Debug, Default)]
 pub struct Diagnosis {
     /// The id of each bad metric or verdict, with the clause that states its main cause.
     pub causes: Vec<(String, String)>,
-    /// The notices of unwritten defaults.
+    /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,
 }
 
 impl Diagnosis {
-    /// Repeats a run with tracing, if it has a bad result. `seed` must be the run's.
+    /// Repeats `run` with tracing if it has a bad result. `seed` must be the seed that produced `run`.
     pub fn of(run: &Run, seed: u32) -> Self {
         let ids = symptom_ids(&Facts::new(&run.plan, &run.recording), &run.summary);
         if ids.is_empty() || run.recording.events > MAX_EVENTS {
@@ -36,7 +36,7 @@ impl Diagnosis {
     }
 }
 
-/// The notices of unwritten defaults, for a run that has been traced.
+/// Returns notices about the default settings that contribute to a traced run's bad results.
 pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
     default_notices(
         &Facts::new(profile.plan(), recording),

@@ -13,13 +13,13 @@ use netsplit_model::scenario::{Claim, Document, changed};
 
 use super::{plan, record};
 
-/// Headline metrics of every scenario. The story's tiles are added to them.
-const HEADLINE: [&str; 3] = ["availability", "goodput", "p99"];
+/// The metrics that are checked for regressions in every scenario, in addition to those in `story.tiles`.
+const HEADLINE_METRICS: [&str; 3] = ["availability", "goodput", "p99"];
 
 /// The relative change beyond which a metric has regressed.
-const TOLERANCE: f64 = 0.1;
+const REGRESSION_TOLERANCE: f64 = 0.1;
 
-/// The tolerance for availability, where 10 % would hide an outage.
+/// The regression tolerance for availability. The general tolerance of 10 % would hide an outage.
 const AVAILABILITY_TOLERANCE: f64 = 0.01;
 
 /// The metrics and verdicts of one run.
@@ -67,7 +67,7 @@ pub(super) struct Improvement {
 impl Improvement {
     pub(super) fn new(lab: &Document, claim: &Claim) -> Result<Self, Issues> {
         let mut guarded = lab.scenario()?.story.tiles.clone();
-        guarded.extend(HEADLINE.map(str::to_owned));
+        guarded.extend(HEADLINE_METRICS.map(str::to_owned));
         guarded.sort();
         guarded.dedup();
         guarded.retain(|id| !claim.price.contains(id) && !claim.improves.contains(id));
@@ -115,24 +115,24 @@ impl Improvement {
         let improves = self.improves.iter();
         let unimproved = improves.filter(|id| !is_better(id, before, after));
         let guarded = self.guarded.iter();
-        let worse = guarded.filter(|id| is_clearly_worse(id, before, after));
+        let regressions = guarded.filter(|id| is_clearly_worse(id, before, after));
         let describe = |id: &str, problem: &str| match (before.value(id), after.value(id)) {
             (Some(from), Some(to)) => format!("{id} {problem}: {from:.4} before, {to:.4} after"),
             _ => format!("{id} {problem}"),
         };
         let unimproved = unimproved.map(|id| describe(id, "does not improve"));
-        let worse = worse.map(|id| {
+        let regressions = regressions.map(|id| {
             describe(
                 id,
                 "gets worse, but the claim does not list it as a trade-off in `price`",
             )
         });
-        unimproved.chain(worse).collect()
+        unimproved.chain(regressions).collect()
     }
 }
 
 /// The baseline's value of a metric, and the gain over it, which is negative if the metric got worse.
-fn gain(id: &str, before: &Results, after: &Results) -> Option<(f64, f64)> {
+fn baseline_and_gain(id: &str, before: &Results, after: &Results) -> Option<(f64, f64)> {
     let (from, to) = (before.value(id)?, after.value(id)?);
     match after.metric(id)?.better {
         Better::Higher => Some((from, to - from)),
@@ -143,16 +143,16 @@ fn gain(id: &str, before: &Results, after: &Results) -> Option<(f64, f64)> {
 
 fn is_better(id: &str, before: &Results, after: &Results) -> bool {
     let is_fixed = before.verdict(id) == Some(Holds::No) && after.verdict(id) == Some(Holds::Yes);
-    is_fixed || gain(id, before, after).is_some_and(|(_, gain)| gain > 0.0)
+    is_fixed || baseline_and_gain(id, before, after).is_some_and(|(_, gain)| gain > 0.0)
 }
 
 fn is_clearly_worse(id: &str, before: &Results, after: &Results) -> bool {
     let tolerance = if id == "availability" {
         AVAILABILITY_TOLERANCE
     } else {
-        TOLERANCE
+        REGRESSION_TOLERANCE
     };
-    gain(id, before, after).is_some_and(|(from, gain)| -gain > tolerance * from.abs())
+    baseline_and_gain(id, before, after).is_some_and(|(from, gain)| -gain > tolerance * from.abs())
 }
 
 #[cfg(test)]
@@ -162,8 +162,8 @@ mod tests {
     use super::*;
     use crate::experiment::ClaimGroup;
 
-    /// A service that answers in 10 ms and fails half of its requests.
-    fn groups(claim: &Value) -> Result<Vec<ClaimGroup>, Issues> {
+    /// Builds the groups for `claim`, in a scenario whose service responds in 10 ms and fails half of its requests.
+    fn claim_groups(claim: &Value) -> Result<Vec<ClaimGroup>, Issues> {
         let scenario = json!({
             "v": 1,
             "duration": "10s",
@@ -181,7 +181,7 @@ mod tests {
     }
 
     fn outcome(claim: &Value) -> Holds {
-        groups(claim).unwrap()[0].run(1)[0].holds
+        claim_groups(claim).unwrap()[0].run(1)[0].holds
     }
 
     #[test]
@@ -189,7 +189,7 @@ mod tests {
         let retries = json!({ "calls.users->app.retry": { "attempts": 3 } });
         let mut claim = json!({ "says": "a", "set": retries, "improves": ["availability"] });
         assert_eq!(outcome(&claim), Holds::No);
-        let group = &groups(&claim).unwrap()[0];
+        let group = &claim_groups(&claim).unwrap()[0];
         let reasons = group.shortfalls(&group.run(1)[0]);
         assert!(reasons[0].starts_with("p99 gets worse"), "{reasons:?}");
         claim["price"] = json!(["p99"]);
@@ -206,11 +206,11 @@ mod tests {
 
     #[test]
     fn a_malformed_comparison_is_refused() {
-        let refusal = |claim| groups(&claim).unwrap_err().to_string();
-        assert!(refusal(json!({ "says": "a", "improves": ["p98"] })).contains("found p98"));
-        let both = json!({ "says": "a", "improves": ["p99"], "holds": "conservation" });
-        assert!(refusal(both).contains("found several"));
-        let unused = json!({ "says": "a", "holds": "conservation", "price": ["p99"] });
-        assert!(refusal(unused).contains("expected `improves`"));
+        let error_message = |claim| claim_groups(&claim).unwrap_err().to_string();
+        assert!(error_message(json!({ "says": "a", "improves": ["p98"] })).contains("found p98"));
+        let two_statements = json!({ "says": "a", "improves": ["p99"], "holds": "conservation" });
+        assert!(error_message(two_statements).contains("found several"));
+        let unused_price = json!({ "says": "a", "holds": "conservation", "price": ["p99"] });
+        assert!(error_message(unused_price).contains("expected `improves`"));
     }
 }

@@ -31,7 +31,7 @@ pub struct Inconclusive {
 }
 
 impl Inconclusive {
-    /// The reason for a run that was truncated; `None` if it reached its end.
+    /// Describes why the run was truncated. Returns `None` if the run completed.
     pub(super) fn truncated(recording: &Recording) -> Option<Self> {
         let limit = match recording.truncated? {
             Budget::Events => "event",
@@ -88,11 +88,11 @@ impl InconclusiveRuns {
     pub(super) fn add(&mut self, reasons: impl IntoIterator<Item = Inconclusive>) {
         self.runs += 1;
         for first in reasons {
-            let mut known = self.reasons.iter_mut();
-            match known
+            let mut counts = self.reasons.iter_mut();
+            match counts
                 .find(|count| (count.first.cause, &count.first.want) == (first.cause, &first.want))
             {
-                Some(known) => known.runs += 1,
+                Some(count) => count.runs += 1,
                 None => self.reasons.push(InconclusiveCount { runs: 1, first }),
             }
         }

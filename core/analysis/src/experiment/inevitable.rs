@@ -23,8 +23,8 @@ const INITIAL_POINTS: u32 = 5;
 /// The resolution of branch points.
 const RESOLUTION: Span = Span::from_millis(1);
 
-/// A failure with at least this probability at the first branch point was determined before it.
-const LIKELY: f64 = 0.75;
+/// If the failure probability at the first branch point reaches this threshold, the failure counts as already determined.
+const DETERMINED_THRESHOLD: f64 = 0.75;
 
 /// The minimum rise in failure probability that counts as a jump and is bisected further.
 const MIN_RISE: f64 = 0.2;
@@ -98,7 +98,7 @@ impl Inquest {
         let recording = record(&plan, seed, Level::Totals);
         let result = evaluate(&plan, &recording, &checks);
         let Some(want) = result.violated.first().cloned() else {
-            return Err(no_failure(&plan, extent.want.as_deref(), seed, &result).into());
+            return Err(no_failure_error(&plan, extent.want.as_deref(), seed, &result).into());
         };
         let summary = judge(&plan, &recording);
         let evidence = summary.verdict(&want);
@@ -148,12 +148,12 @@ impl Inquest {
             lucks: extent.lucks.max(1),
             ..extent
         };
-        let first = INITIAL_POINTS.min(extent.moments);
-        let moment = |place: u32| {
-            let share = f64::from(place) / f64::from(first.max(2) - 1);
-            ceil_to_millis(start + Span::from_secs((end - start).as_secs() * share))
+        let point_count = INITIAL_POINTS.min(extent.moments);
+        let branch_time = |index: u32| {
+            let fraction = f64::from(index) / f64::from(point_count.max(2) - 1);
+            ceil_to_millis(start + Span::from_secs((end - start).as_secs() * fraction))
         };
-        let open = (0..first).map(|place| Turn::open(moment(place), extent.lucks));
+        let open = (0..point_count).map(|index| Turn::open(branch_time(index), extent.lucks));
         let mut open: Vec<_> = open.collect();
         open.dedup();
         Self {
@@ -180,11 +180,11 @@ impl Inquest {
 
     /// The adjacent branch points between which the failure probability rises most, if the rise is large and statistically significant.
     pub fn jump(&self) -> Option<(&Turn, &Turn)> {
-        let (before, after) = self.steepest()?;
-        let differences = before.fails().zip(after.fails());
-        let number = |fails: Option<bool>| fails.map(|fails| f64::from(u8::from(fails)));
-        let differences =
-            differences.filter_map(|(before, after)| Some(number(after)? - number(before)?));
+        let (before, after) = self.steepest_interval()?;
+        let differences = before.failure_flags().zip(after.failure_flags());
+        let as_indicator = |fails: Option<bool>| fails.map(|fails| f64::from(u8::from(fails)));
+        let differences = differences
+            .filter_map(|(before, after)| Some(as_indicator(after)? - as_indicator(before)?));
         let rise = Estimate::of(&differences.collect::<Vec<_>>())?;
         rise.is_clear().then_some((before, after))
     }
@@ -217,50 +217,52 @@ impl Inquest {
     }
 
     /// The branch points that have at least one conclusive run.
-    fn measured(&self) -> Vec<&Turn> {
+    fn conclusive_points(&self) -> Vec<&Turn> {
         let turns = self.turns.iter();
         turns.filter(|turn| turn.chance().runs > 0).collect()
     }
 
     /// The conclusion from the conclusive runs; `None` if the first branch point has none.
     fn conclusion(&self) -> Option<String> {
-        let turns = self.measured();
+        let turns = self.conclusive_points();
         let first = self.turns.first().filter(|turn| turn.chance().runs > 0)?;
         let last = *turns.last()?;
-        let share = |turn: &Turn| format!("{:.0} %", turn.chance().share() * 100.0);
+        let format_percent = |turn: &Turn| format!("{:.0} %", turn.chance().share() * 100.0);
         Some(if let Some((earlier, later)) = self.jump() {
             let [from, to] = [earlier, later].map(|turn| turn.at.as_secs());
-            let (before, after) = (share(earlier), share(later));
+            let (before, after) = (format_percent(earlier), format_percent(later));
             format!(
                 "The failure was determined between {from:.3} s and {to:.3} s. When the run is replayed to the start of that interval and continued with new seeds, {before} of continuations fail; from the end of the interval, {after} fail."
             )
-        } else if first.chance().share() >= LIKELY && first.at > Instant::ZERO {
+        } else if first.chance().share() >= DETERMINED_THRESHOLD && first.at > Instant::ZERO {
             format!(
                 "The failure was already determined when the request started: {} of runs still fail when they continue from {:.3} s with a new seed.",
-                share(first),
+                format_percent(first),
                 first.at.as_secs()
             )
-        } else if first.chance().share() >= LIKELY {
+        } else if first.chance().share() >= DETERMINED_THRESHOLD {
             format!(
                 "The failure does not depend on the seed: {} of runs with other seeds fail too. The failure is caused by the design and its injected faults.",
-                share(first)
+                format_percent(first)
             )
         } else if last.chance().share() - first.chance().share() < MIN_RISE {
-            let shares = turns.iter().map(|turn| turn.chance().share() * 100.0);
-            let (min, max) = shares.fold((100.0, 0.0), |(min, max), share| {
+            let percentages = turns.iter().map(|turn| turn.chance().share() * 100.0);
+            let (min, max) = percentages.fold((100.0, 0.0), |(min, max), share| {
                 (f64::min(min, share), f64::max(max, share))
             });
             format!(
                 "No single moment determined the failure: {min:.0} to {max:.0} % of replayed runs fail, regardless of when they switch to a new seed."
             )
         } else {
-            let level = |turn: &Turn| turn.chance().share();
-            let rises = turns.iter().rposition(|turn| level(turn) <= level(first));
-            let rises = rises.unwrap_or_default();
-            let mut later = turns[rises..].iter().copied();
-            let ends = later.find(|turn| level(turn) >= level(last));
-            let [(from, before), (to, after)] =
-                [turns[rises], ends.unwrap_or(last)].map(|turn| (turn.at.as_secs(), share(turn)));
+            let failure_ratio = |turn: &Turn| turn.chance().share();
+            let rise_start = turns
+                .iter()
+                .rposition(|turn| failure_ratio(turn) <= failure_ratio(first));
+            let rise_start = rise_start.unwrap_or_default();
+            let mut later_points = turns[rise_start..].iter().copied();
+            let rise_end = later_points.find(|turn| failure_ratio(turn) >= failure_ratio(last));
+            let [(from, before), (to, after)] = [turns[rise_start], rise_end.unwrap_or(last)]
+                .map(|turn| (turn.at.as_secs(), format_percent(turn)));
             format!(
                 "The failure became more likely over time: {before} of runs fail when replayed to {from:.3} s and continued with a new seed, and {after} fail when replayed to {to:.3} s."
             )
@@ -277,8 +279,8 @@ impl Inquest {
     }
 
     /// The adjacent branch points with the largest rise in failure probability, if it is at least [`MIN_RISE`].
-    fn steepest(&self) -> Option<(&Turn, &Turn)> {
-        let turns = self.measured();
+    fn steepest_interval(&self) -> Option<(&Turn, &Turn)> {
+        let turns = self.conclusive_points();
         let pairs = turns.windows(2).map(|pair| (pair[0], pair[1]));
         let rise =
             |(before, after): &(&Turn, &Turn)| after.chance().share() - before.chance().share();
@@ -288,7 +290,7 @@ impl Inquest {
 
     /// The next branch point: the midpoint of the interval with the largest rise.
     fn next_branch_point(&self) -> Option<Instant> {
-        let (before, after) = self.steepest()?;
+        let (before, after) = self.steepest_interval()?;
         let middle = ceil_to_millis(before.at + Span((after.at - before.at).0 / 2));
         let is_known = self.turns.iter().any(|turn| turn.at == middle);
         let is_new = before.at < middle && middle < after.at && !is_known;
@@ -325,18 +327,22 @@ impl Experiment for Inquest {
     }
 
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
-        let (lucks, place) = (self.extent.lucks, number.place);
-        let turn = self.open.get_mut((place / lucks) as usize);
-        if let Some(answer) = turn.and_then(|turn| turn.results.get_mut((place % lucks) as usize)) {
-            *answer = Some(result);
+        let (seed_count, index) = (self.extent.lucks, number.place);
+        let turn = self.open.get_mut((index / seed_count) as usize);
+        if let Some(entry) =
+            turn.and_then(|turn| turn.results.get_mut((index % seed_count) as usize))
+        {
+            *entry = Some(result);
         }
-        let mut answers = self.open.iter().flat_map(|turn| &turn.results);
-        if answers.all(Option::is_some) {
+        let mut results = self.open.iter().flat_map(|turn| &turn.results);
+        if results.all(Option::is_some) {
             self.turns.append(&mut self.open);
             sort::by_key(&mut self.turns, |turn| turn.at);
             self.issued = 0;
-            let next = self.next_branch_point().map(|at| Turn::open(at, lucks));
-            self.open = next.into_iter().collect();
+            let next_point = self
+                .next_branch_point()
+                .map(|at| Turn::open(at, seed_count));
+            self.open = next_point.into_iter().collect();
         }
     }
 
@@ -345,23 +351,23 @@ impl Experiment for Inquest {
     }
 }
 
-/// The arrival and completion times of a request that misses its goal. Reseeding before the arrival would give its number to another
-/// request.
+/// The arrival and completion times of a request that misses its goal. The range starts at the arrival because reseeding earlier would give the
+/// request's number to a different request.
 fn request_lifetime(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
     let recording = record(plan, seed, Level::Totals);
     let (request, count) = (goal.request, recording.operations.len());
-    let unknown = || {
+    let unknown_request_error = || {
         Issue::whole(format!(
             "expected a request number below {count}, found {request}"
         ))
     };
-    let request = goal.find(&recording).ok_or_else(unknown)?;
-    let way = [request.arrived, request.completed.min(recording.end)];
+    let request = goal.find(&recording).ok_or_else(unknown_request_error)?;
+    let lifetime = [request.arrived, request.completed.min(recording.end)];
     let result = evaluate(plan, &recording, &[goal.text()]);
     if result.violated.is_empty() {
-        return Err(no_failure(plan, Some(&goal.text()), seed, &result));
+        return Err(no_failure_error(plan, Some(&goal.text()), seed, &result));
     }
-    Ok(way)
+    Ok(lifetime)
 }
 
 /// Rounds an instant up to a whole millisecond.
@@ -371,13 +377,13 @@ fn ceil_to_millis(at: Instant) -> Instant {
 
 impl Turn {
     /// A branch point without results.
-    fn open(at: Instant, lucks: u32) -> Self {
-        let results = vec![None; lucks as usize];
+    fn open(at: Instant, seed_count: u32) -> Self {
+        let results = vec![None; seed_count as usize];
         Self { at, results }
     }
 
     /// Whether the failure recurs with each seed; `None` for an inconclusive or unfinished run.
-    fn fails(&self) -> impl Iterator<Item = Option<bool>> {
+    fn failure_flags(&self) -> impl Iterator<Item = Option<bool>> {
         self.results
             .iter()
             .map(|result| match outcome(result.as_ref()?) {
@@ -400,8 +406,12 @@ impl Turn {
     /// The failure probability among the conclusive runs from this branch point.
     pub fn chance(&self) -> Chance {
         Chance {
-            times: self.fails().flatten().filter(|fails| *fails).count() as u32,
-            runs: self.fails().flatten().count() as u32,
+            times: self
+                .failure_flags()
+                .flatten()
+                .filter(|fails| *fails)
+                .count() as u32,
+            runs: self.failure_flags().flatten().count() as u32,
         }
     }
 }
@@ -416,14 +426,14 @@ fn outcome(result: &TrialResult) -> Holds {
 }
 
 /// The error for a run that passed or is inconclusive, and so has no failure to analyse.
-fn no_failure(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) -> Issue {
+fn no_failure_error(plan: &Plan, want: Option<&str>, seed: u32, result: &TrialResult) -> Issue {
     let is_required =
         |check: &String| want.is_some() || plan.goals.iter().any(|(goal, _)| goal == check);
     let mut reasons = result.inconclusive.iter();
     let explanation = match reasons.find(|reason| reason.want.as_ref().is_none_or(is_required)) {
         Some(reason) => {
-            let says = reason.says.trim_end_matches('.');
-            format!("the run on seed {seed} is inconclusive. {says}")
+            let message = reason.says.trim_end_matches('.');
+            format!("the run on seed {seed} is inconclusive. {message}")
         }
         None if result.inconclusive.is_empty() => {
             let subject = want.unwrap_or("every SLO and verdict");
@@ -442,8 +452,8 @@ mod tests {
 
     use super::*;
 
-    /// One request arrives after a second, and a coin decides if it fails.
-    fn coin_toss(share: &str) -> Document {
+    /// A scenario with one request, which arrives at 1 s and fails with the given probability.
+    fn coin_toss(failure_rate: &str) -> Document {
         let value = json!({
             "v": 1,
             "title": "A coin",
@@ -451,7 +461,7 @@ mod tests {
             "cool_down": "0s",
             "nodes": {
                 "users": { "kind": "client" },
-                "app": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }, { "fail": { "500": share } }] } }
+                "app": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }, { "fail": { "500": failure_rate } }] } }
             },
             "network": { "latency": "1ms" },
             "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s", "arrivals": "constant" } },
@@ -525,15 +535,15 @@ mod tests {
         assert_eq!(inquest.turns()[0].at.as_secs(), 1.0);
         let (before, after) = inquest.jump().unwrap();
         assert_eq!([before.at.as_secs(), after.at.as_secs()], [1.002, 1.003]);
-        for (want, words) in [
+        for (want, expected_text) in [
             ("request 0 <= 2ms", "when the request started: 100 %"),
             ("request 0 <= 3ms", "passes on seed 1"),
             ("request 7", "expected a request number below 1"),
             ("request 0 <= soon", "expected \"request 42\""),
         ] {
-            let answer = analyse_check(&coin_toss("0%"), 1, Some(want));
-            let says = answer.map_or_else(|issues| issues.to_string(), |inquest| inquest.says());
-            assert!(says.contains(words), "{want}: {says}");
+            let result = analyse_check(&coin_toss("0%"), 1, Some(want));
+            let message = result.map_or_else(|issues| issues.to_string(), |inquest| inquest.says());
+            assert!(message.contains(expected_text), "{want}: {message}");
         }
     }
 

@@ -32,8 +32,9 @@ fn trivial_claims(scenario: &Scenario) -> Vec<Notice> {
         let path = root.child(&index.to_string());
         for want in claim.holds.iter().chain(&claim.violates) {
             let goal = Goal::parse(want, &catalogue).ok();
-            let settled = |goal| Notice::settled(&path, want, &goal, &catalogue, scenario.duration);
-            notices.extend(goal.and_then(settled));
+            let trivial_notice =
+                |goal| Notice::settled(&path, want, &goal, &catalogue, scenario.duration);
+            notices.extend(goal.and_then(trivial_notice));
         }
     }
     notices
@@ -44,12 +45,12 @@ fn breakers_without_timeout(plan: &Plan) -> Vec<Notice> {
     let calls = Path::root().child("calls");
     let routes = plan.shape.topology.routes.iter();
     let routes = routes.zip(&plan.settings[0].routes);
-    let endless = routes.filter(|(_, settings)| {
+    let routes_without_timeout = routes.filter(|(_, settings)| {
         settings.gate_as::<BreakerSettings>().is_some()
             && settings.timeout.is_none()
             && settings.deadline.is_none()
     });
-    endless
+    routes_without_timeout
         .map(|(route, _)| {
             let problem = "this call has a circuit breaker but no timeout, so a probe that gets no response keeps the breaker half-open forever";
             let advice = "add a timeout or a deadline to the call";

@@ -16,14 +16,14 @@ pub struct RequestGoal {
 impl RequestGoal {
     /// Parses a goal. Returns `None` if the text does not start with `request`, and an error message if the rest is malformed.
     pub fn parse(text: &str) -> Option<Result<Self, String>> {
-        let goal = Self::read(text.trim().strip_prefix("request ")?);
+        let goal = Self::parse_arguments(text.trim().strip_prefix("request ")?);
         let found = shorten(text);
         Some(goal.ok_or_else(|| {
             format!("expected \"request 42\" or \"request 42 <= 80ms\", found \"{found}\"")
         }))
     }
 
-    fn read(text: &str) -> Option<Self> {
+    fn parse_arguments(text: &str) -> Option<Self> {
         let text = text.replace('≤', "<=");
         let mut parts = text.splitn(2, "<=").map(str::trim);
         let request = parts.next()?.parse().ok()?;
@@ -43,7 +43,7 @@ impl RequestGoal {
 
     pub(super) fn is_missed(self, recording: &Recording) -> bool {
         self.find(recording).is_some_and(|request| {
-            let is_late = |within| request.completed - request.arrived > within;
+            let is_late = |limit| request.completed - request.arrived > limit;
             !request.is_success() || self.within.is_some_and(is_late)
         })
     }
@@ -62,8 +62,9 @@ mod tests {
         let lab = presets::all().iter().find(|lab| lab.id == "double-spend");
         let run = experiment::run(&lab.unwrap().document(), 1).unwrap();
         let mut requests = run.recording.operations.iter();
-        let declined = requests.position(|request| request.outcome == Some(Outcome::Declined));
-        let (request, within) = (declined.unwrap() as u32, None);
+        let declined_index =
+            requests.position(|request| request.outcome == Some(Outcome::Declined));
+        let (request, within) = (declined_index.unwrap() as u32, None);
         assert!(!RequestGoal { request, within }.is_missed(&run.recording));
         assert!(!experiment::waterfall(&run, 1, request).unwrap().failed);
     }

@@ -23,10 +23,10 @@ use super::violated::bounded_metric;
 pub struct Design(Arc<Plan>);
 
 /// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
-const COMPLETES: &str = "Run completion";
+const COMPLETION_CHECK: &str = "Run completion";
 
 /// Name of the inconclusive entry that marks a run in which a fault hit no instance.
-const FAULTS_HIT: &str = "Fault injection";
+const FAULT_INJECTION_CHECK: &str = "Fault injection";
 
 /// The results of one run: its metrics and check outcomes.
 #[doc(alias = "RunResults")]
@@ -64,24 +64,25 @@ impl Design {
 
     /// Simulates the scenario with `seed`, and returns its metrics and check outcomes.
     pub fn run(&self, seed: u32) -> Answers {
-        self.answer(seed, None)
+        self.run_and_evaluate(seed, None)
     }
 
     /// Like [`Self::run`], but computes only `metrics` and the metrics that SLOs need. Verdicts (built-in checks) that no
     /// SLO requires are skipped if an SLO failed.
     pub fn run_for(&self, seed: u32, metrics: &[&str]) -> Answers {
-        self.answer(seed, Some(&self.with_slo_metrics(metrics)))
+        self.run_and_evaluate(seed, Some(&self.with_slo_metrics(metrics)))
     }
 
-    /// Like [`Self::run_for`], with the backlog that was still growing at the end of a complete run.
+    /// Like [`Self::run_for`], but also returns any backlog that was still growing at the end of a complete run.
     pub(super) fn run_for_capacity(
         &self,
         seed: u32,
         metrics: &[&str],
     ) -> (Answers, Option<Backlog>) {
         let recording = record(&self.0, seed, Level::Totals);
-        let is_asked = |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
-        let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_asked);
+        let is_needed_chart =
+            |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
+        let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_needed_chart);
         let answers = self.evaluate(&recording, Some(&self.with_slo_metrics(metrics)));
         let overflow = || backlog::overflowing(&self.0, &recording);
         (answers, backlog::growing(&charts).or_else(overflow))
@@ -95,7 +96,7 @@ impl Design {
         ids
     }
 
-    /// Like [`Self::run`], but a fault that finds no leader to hit counts as missed too. Also returns the caveats of each SLO.
+    /// Like [`Self::run`], but also returns each SLO's caveats. A fault that targets the leader when there is none is reported as missed.
     pub(super) fn run_for_grade(&self, seed: u32) -> (Answers, Vec<Caveats>) {
         let recording = record(&self.0, seed, Level::Totals);
         let mut answers = self.evaluate(&recording, None);
@@ -104,13 +105,13 @@ impl Design {
             .iter()
             .flat_map(|target| &target.found);
         if leaders.any(Vec::is_empty) {
-            let missed = (FAULTS_HIT.to_owned(), Holds::Undecided);
-            answers.holds.push(missed);
+            let missed_fault = (FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided);
+            answers.holds.push(missed_fault);
         }
         (answers, Caveats::of_slos(&Facts::new(&self.0, &recording)))
     }
 
-    fn answer(&self, seed: u32, ids: Option<&[&str]>) -> Answers {
+    fn run_and_evaluate(&self, seed: u32, ids: Option<&[&str]>) -> Answers {
         self.evaluate(&record(&self.0, seed, Level::Totals), ids)
     }
 
@@ -137,10 +138,10 @@ impl Design {
                 .map(|verdict| (verdict.name, verdict.holds)),
         );
         if !evaluation::missed_faults(plan, recording).is_empty() {
-            holds.push((FAULTS_HIT.to_owned(), Holds::Undecided));
+            holds.push((FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided));
         }
         if recording.truncated.is_some() {
-            holds.push((COMPLETES.to_owned(), Holds::Undecided));
+            holds.push((COMPLETION_CHECK.to_owned(), Holds::Undecided));
             for metric in &mut metrics {
                 metric.value = None;
             }
@@ -158,12 +159,12 @@ impl Design {
 impl Answers {
     /// True if the run reached a resource limit and ended early.
     pub fn is_truncated(&self) -> bool {
-        self.outcome(COMPLETES).is_some()
+        self.outcome(COMPLETION_CHECK).is_some()
     }
 
     /// True if some fault had no effect because none of its target instances existed while it was active.
     pub fn missed_a_fault(&self) -> bool {
-        self.outcome(FAULTS_HIT).is_some()
+        self.outcome(FAULT_INJECTION_CHECK).is_some()
     }
 
     /// The value of a metric, if it was measured.
@@ -174,7 +175,7 @@ impl Answers {
 
     /// Outcome of an objective or a verdict.
     pub(crate) fn outcome(&self, name: &str) -> Option<Holds> {
-        let check = self.holds.iter().find(|(known, _)| known == name);
+        let check = self.holds.iter().find(|(check_name, _)| check_name == name);
         check.map(|(_, holds)| *holds)
     }
 }
@@ -184,7 +185,7 @@ pub fn judged(answers: &[Answers]) -> Vec<&str> {
     let checks = answers.first().map_or(&[][..], |answers| &answers.holds);
     let mut names: Vec<&str> = Vec::new();
     for (name, _) in checks {
-        if name != COMPLETES && !names.contains(&name.as_str()) {
+        if name != COMPLETION_CHECK && !names.contains(&name.as_str()) {
             names.push(name);
         }
     }
@@ -242,7 +243,7 @@ impl Domain {
         }
     }
 
-    /// The lowest and highest value. A limit that the mean itself exceeds does not apply.
+    /// The domain's lower and upper limits. A limit is replaced by infinity if `mean` lies beyond it.
     fn limits(self, mean: f64) -> (f64, f64) {
         let (min, max) = match self {
             Self::Unbounded => (f64::NEG_INFINITY, f64::INFINITY),
@@ -305,26 +306,27 @@ impl Estimate {
     }
 }
 
-/// The 97.5th percentile of Student's t distribution (Abramowitz and Stegun 1964, 26.7.5). The approximation is within a thousandth from
-/// three degrees of freedom.
-fn students_t(freedom: u32) -> f64 {
-    const NORMAL: f64 = 1.959_964;
-    let n = f64::from(freedom);
-    let power = |exponent: u32| (0..exponent).fold(1.0, |power, _| power * NORMAL);
-    match freedom {
+/// The 97.5th percentile of Student's t distribution (Abramowitz and Stegun 1964, 26.7.5). The approximation is accurate to about a thousandth for
+/// three or more degrees of freedom.
+fn students_t(degrees_of_freedom: u32) -> f64 {
+    const NORMAL_QUANTILE: f64 = 1.959_964;
+    let n = f64::from(degrees_of_freedom);
+    let power = |exponent: u32| (0..exponent).fold(1.0, |power, _| power * NORMAL_QUANTILE);
+    match degrees_of_freedom {
         0 => f64::INFINITY,
         1 => 12.706,
         2 => 4.303,
         _ => {
-            let first = (power(3) + NORMAL) / 4.0;
-            let second = (5.0 * power(5) + 16.0 * power(3) + 3.0 * NORMAL) / 96.0;
-            let third =
-                (3.0 * power(7) + 19.0 * power(5) + 17.0 * power(3) - 15.0 * NORMAL) / 384.0;
-            let fourth = (79.0 * power(9) + 776.0 * power(7) + 1482.0 * power(5)
+            let term1 = (power(3) + NORMAL_QUANTILE) / 4.0;
+            let term2 = (5.0 * power(5) + 16.0 * power(3) + 3.0 * NORMAL_QUANTILE) / 96.0;
+            let term3 = (3.0 * power(7) + 19.0 * power(5) + 17.0 * power(3)
+                - 15.0 * NORMAL_QUANTILE)
+                / 384.0;
+            let term4 = (79.0 * power(9) + 776.0 * power(7) + 1482.0 * power(5)
                 - 1920.0 * power(3)
-                - 945.0 * NORMAL)
+                - 945.0 * NORMAL_QUANTILE)
                 / 92160.0;
-            NORMAL + (first + (second + (third + fourth / n) / n) / n) / n
+            NORMAL_QUANTILE + (term1 + (term2 + (term3 + term4 / n) / n) / n) / n
         }
     }
 }
@@ -380,13 +382,13 @@ impl Compared {
 /// This is the method of common random numbers (Law 2015, "Simulation Modeling and Analysis", sections 9.4 and 11.2). A difference is
 /// significant only if its 95 % confidence interval excludes zero.
 ///
-/// No metric is compared if any run was truncated: the others are a biased sample.
+/// Returns no comparisons if any run was truncated, because the remaining runs are a biased sample.
 pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {
     if a.iter().chain(b).any(Answers::is_truncated) {
         return Vec::new();
     }
-    let first = a.first().map_or(&[][..], |answers| &answers.metrics);
-    let compared = |metric: &Metric| {
+    let metrics = a.first().map_or(&[][..], |answers| &answers.metrics);
+    let compare_metric = |metric: &Metric| {
         let pairs = a.iter().zip(b);
         let pairs = pairs.filter_map(|(a, b)| Some((a.value(&metric.id)?, b.value(&metric.id)?)));
         let (a, b): (Vec<_>, Vec<_>) = pairs.unzip();
@@ -401,7 +403,7 @@ pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {
             difference: Estimate::of(&differences)?,
         })
     };
-    first.iter().filter_map(compared).collect()
+    metrics.iter().filter_map(compare_metric).collect()
 }
 
 #[cfg(test)]
@@ -412,8 +414,8 @@ mod tests {
 
     #[test]
     fn confidence_intervals_use_students_t() {
-        // Tables of the distribution, two-sided 95 %.
-        for (freedom, expected) in [
+        // The expected values come from published tables of the t distribution (two-sided, 95 %).
+        for (degrees_of_freedom, expected) in [
             (1, 12.706),
             (3, 3.182),
             (5, 2.571),
@@ -421,10 +423,10 @@ mod tests {
             (29, 2.045),
             (99, 1.984),
         ] {
-            let actual = students_t(freedom);
+            let actual = students_t(degrees_of_freedom);
             assert!(
                 (actual / expected - 1.0).abs() < 2e-3,
-                "{freedom}: {actual}"
+                "{degrees_of_freedom}: {actual}"
             );
         }
         let estimate = Estimate::of(&[1.0, 2.0, 3.0]).unwrap();
@@ -440,12 +442,15 @@ mod tests {
 
     #[test]
     fn the_interval_of_a_ratio_stays_within_its_domain() {
-        let wide = Estimate::of(&[0.2, 0.9]).unwrap();
+        let wide_estimate = Estimate::of(&[0.2, 0.9]).unwrap();
         let ratio = Domain::of("availability", Unit::Share);
-        assert_eq!(wide.clipped(ratio), Some((0.0, 1.0)));
-        assert_eq!(wide.clipped(ratio.difference()), Some((-1.0, 1.0)));
-        assert_eq!(wide.clipped(Domain::of("p99", Unit::Seconds)), None);
-        let budget = wide.interval(Domain::of("error_budget", Unit::Share));
+        assert_eq!(wide_estimate.clipped(ratio), Some((0.0, 1.0)));
+        assert_eq!(wide_estimate.clipped(ratio.difference()), Some((-1.0, 1.0)));
+        assert_eq!(
+            wide_estimate.clipped(Domain::of("p99", Unit::Seconds)),
+            None
+        );
+        let budget = wide_estimate.interval(Domain::of("error_budget", Unit::Share));
         assert!(budget.is_some_and(|(low, high)| low == 0.0 && high > 1.0));
         assert_eq!(Estimate::of(&[0.5, 0.51]).unwrap().clipped(ratio), None);
     }
@@ -454,21 +459,28 @@ mod tests {
     #[ignore = "slow: cargo xtask test"]
     fn compared_designs_use_common_random_numbers() {
         let mut document = presets::first().document();
-        let answers = |document: &Document| -> Vec<_> {
+        let run_seeds = |document: &Document| -> Vec<_> {
             let design = Design::new(document).unwrap();
             (1..=5).map(|seed| design.run(seed)).collect()
         };
-        let same = compare(&answers(&document), &answers(&document));
+        let self_comparison = compare(&run_seeds(&document), &run_seeds(&document));
         assert!(
-            same.iter()
+            self_comparison
+                .iter()
                 .all(|metric| metric.difference.mean == 0.0 && !metric.difference.is_clear())
         );
-        let before = answers(&document);
+        let before = run_seeds(&document);
         document.set("workload.users.rate", "300/s".into()).unwrap();
-        let after = compare(&before, &answers(&document));
-        let offered = after.iter().find(|metric| metric.id == "offered").unwrap();
-        assert!(offered.difference.is_clear() && offered.difference.mean > 0.0);
-        assert_eq!((offered.word(), same[0].word()), ("differs", ""));
+        let comparison = compare(&before, &run_seeds(&document));
+        let offered_load = comparison
+            .iter()
+            .find(|metric| metric.id == "offered")
+            .unwrap();
+        assert!(offered_load.difference.is_clear() && offered_load.difference.mean > 0.0);
+        assert_eq!(
+            (offered_load.word(), self_comparison[0].word()),
+            ("differs", "")
+        );
     }
 
     #[test]

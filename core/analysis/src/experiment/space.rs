@@ -14,11 +14,11 @@ const MAX_DESIGNS: u32 = 100_000;
 /// Maximum number of designs for the optimizer. Each needs at least one run.
 pub(super) const MAX_OPTIMIZED_DESIGNS: u32 = 10_000;
 
-/// A range of fewer whole numbers than this is never sampled.
-const SHORT_RANGE: f64 = 20.0;
+/// An integer range narrower than this yields every integer instead of a sample.
+const MIN_SAMPLED_WIDTH: f64 = 20.0;
 
 /// Number of values in a sampled range.
-const SAMPLES: f64 = 10.0;
+const SAMPLE_COUNT: f64 = 10.0;
 
 /// A parameter and the values to try.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +45,7 @@ impl Axis {
     /// # Errors
     /// If `text` is malformed, or a range has more than 10,000 values.
     pub fn parse(text: &str) -> Result<Self, String> {
-        Self::read(text, false)
+        Self::parse_with(text, false)
     }
 
     /// Like [`Self::parse`], but a unitless integer range with no step and more than 20 values, such as `a=1..40`, is also sampled at ten
@@ -54,22 +54,22 @@ impl Axis {
     /// # Errors
     /// The same as for [`Self::parse`].
     pub fn parse_sampled(text: &str) -> Result<Self, String> {
-        Self::read(text, true)
+        Self::parse_with(text, true)
     }
 
-    fn read(text: &str, samples_counts: bool) -> Result<Self, String> {
+    fn parse_with(text: &str, sample_integers: bool) -> Result<Self, String> {
         let setting = text.split_once('=');
         let Some((name, values)) = setting.filter(|(name, _)| !name.trim().is_empty()) else {
             return Err("expected NAME=VALUE, such as rate=400/s".to_owned());
         };
-        let quoted = serde_json::from_str::<Vec<String>>(&format!("[{values}]"));
-        let mut values = match (quoted, values.split_once("..")) {
+        let quoted_values = serde_json::from_str::<Vec<String>>(&format!("[{values}]"));
+        let mut values = match (quoted_values, values.split_once("..")) {
             (Ok(quoted), _) if !quoted.is_empty() => quoted,
             (_, Some((from, to))) if from.trim().starts_with('$') => {
-                let amounts = range(&from.replace('$', ""), &to.replace('$', ""), true)?;
+                let amounts = expand_range(&from.replace('$', ""), &to.replace('$', ""), true)?;
                 amounts.iter().map(|amount| format!("${amount}")).collect()
             }
-            (_, Some((from, to))) => range(from, to, samples_counts)?,
+            (_, Some((from, to))) => expand_range(from, to, sample_integers)?,
             (_, None) if values.split(',').any(has_open_parenthesis) => {
                 let problem = r#"expected a list of values, found an unclosed parenthesis; if values contain commas, quote every value, as in "exp(5ms)","uniform(1ms, 9ms)""#;
                 return Err(problem.to_owned());
@@ -88,38 +88,41 @@ fn has_open_parenthesis(text: &str) -> bool {
 }
 
 /// The values between two bounds with the same unit. The upper bound may be followed by `:STEP`.
-fn range(from: &str, to: &str, samples_counts: bool) -> Result<Vec<String>, String> {
-    let refusal =
+fn expand_range(from: &str, to: &str, sample_integers: bool) -> Result<Vec<String>, String> {
+    let range_error =
         "expected an ascending range with the same unit at both ends, such as 100/s..500/s";
     let (to, step) = to
         .split_once(':')
         .map_or((to, None), |(to, step)| (to, Some(step)));
-    let ((from, unit), (to, other)) = (quantity(from), quantity(to));
-    let (Some(from), Some(to), true) = (from, to, unit == other) else {
-        return Err(refusal.to_owned());
+    let ((from, unit), (to, to_unit)) = (parse_quantity(from), parse_quantity(to));
+    let (Some(from), Some(to), true) = (from, to, unit == to_unit) else {
+        return Err(range_error.to_owned());
     };
     let length = to - from;
     if !length.is_finite() || length < 0.0 {
-        return Err(refusal.to_owned());
+        return Err(range_error.to_owned());
     }
     if length == 0.0 {
         return Ok(vec![format!("{from}{unit}")]);
     }
-    let is_whole = from.fract() == 0.0 && to.fract() == 0.0;
-    let is_complete = length < SHORT_RANGE || (unit.is_empty() && !samples_counts);
-    let (step, scale) = match step.map(quantity) {
+    let has_integer_bounds = from.fract() == 0.0 && to.fract() == 0.0;
+    let is_exhaustive = length < MIN_SAMPLED_WIDTH || (unit.is_empty() && !sample_integers);
+    let (step, scale) = match step.map(parse_quantity) {
         Some((Some(step), step_unit))
             if step > 0.0 && (step_unit == unit || step_unit.is_empty()) =>
         {
             (step, 1e9)
         }
         Some(_) => {
-            let refusal =
+            let step_error =
                 "expected a positive step in the unit of the range, such as 100ms..900ms:200ms";
-            return Err(refusal.to_owned());
+            return Err(step_error.to_owned());
         }
-        None if is_whole && is_complete => (1.0, 1.0),
-        None => (length / (SAMPLES - 1.0), if is_whole { 1.0 } else { 1e4 }),
+        None if has_integer_bounds && is_exhaustive => (1.0, 1.0),
+        None => (
+            length / (SAMPLE_COUNT - 1.0),
+            if has_integer_bounds { 1.0 } else { 1e4 },
+        ),
     };
     // Rounding may leave the quotient just short of a whole number.
     let steps = (length / step + 1e-9).floor();
@@ -137,8 +140,8 @@ fn range(from: &str, to: &str, samples_counts: bool) -> Result<Vec<String>, Stri
     Ok(values)
 }
 
-/// A number and its unit.
-fn quantity(text: &str) -> (Option<f64>, &str) {
+/// Splits `text` into a number and its unit.
+fn parse_quantity(text: &str) -> (Option<f64>, &str) {
     let text = text.trim();
     let end = text.find(|letter: char| !letter.is_ascii_digit() && !"+-.".contains(letter));
     let (number, unit) = text.split_at(end.unwrap_or(text.len()));
@@ -166,7 +169,7 @@ impl Space {
     /// # Errors
     /// If there is no axis, an axis is empty or repeated, or the product is too large.
     pub fn new(axes: Vec<Axis>) -> Result<Self, Issues> {
-        Self::at_most(axes, MAX_DESIGNS)
+        Self::with_max_size(axes, MAX_DESIGNS)
     }
 
     /// Like [`Self::new`], but allows at most 10,000 combinations (the optimizer's limit) instead of 100,000.
@@ -174,10 +177,10 @@ impl Space {
     /// # Errors
     /// As [`Self::new`].
     pub fn for_optimizer(axes: Vec<Axis>) -> Result<Self, Issues> {
-        Self::at_most(axes, MAX_OPTIMIZED_DESIGNS)
+        Self::with_max_size(axes, MAX_OPTIMIZED_DESIGNS)
     }
 
-    fn at_most(axes: Vec<Axis>, max: u32) -> Result<Self, Issues> {
+    fn with_max_size(axes: Vec<Axis>, max: u32) -> Result<Self, Issues> {
         if axes.is_empty() {
             return Err(Issue::whole(
                 "no parameter to vary was given; name at least one parameter and its values",
@@ -220,7 +223,7 @@ impl Space {
     /// If two axes set the same parameter, or the scenario cannot be parsed.
     pub fn check_distinct(&self, document: &Document) -> Result<(), Issues> {
         let scenario = document.scenario()?;
-        let mut owners = SortedMap::new();
+        let mut axis_by_path = SortedMap::new();
         for Axis { name, .. } in &self.axes {
             let control = scenario
                 .controls
@@ -229,7 +232,7 @@ impl Space {
             let path = control
                 .and_then(|control| control.path.as_ref())
                 .unwrap_or(name);
-            if let Some(other) = owners.insert(path, name) {
+            if let Some(other) = axis_by_path.insert(path, name) {
                 let problem =
                     format!("{other} and {name} both set {path}; put all its values in one list");
                 let path = name.clone();
@@ -287,12 +290,14 @@ mod tests {
                 .unwrap_err()
                 .contains("quote every value")
         );
-        let steps = ["a=1..5:0", "a=1s..5s:1ms", "a=1..99999:1"];
-        let ranges = ["a=5..1", "a=5ms..1s", "a=x..y", "a=1..", "a=1..inf", "a"];
-        for wrong in ranges.into_iter().chain(steps) {
+        let invalid_steps = ["a=1..5:0", "a=1s..5s:1ms", "a=1..99999:1"];
+        let invalid_ranges = ["a=5..1", "a=5ms..1s", "a=x..y", "a=1..", "a=1..inf", "a"];
+        for invalid_axis in invalid_ranges.into_iter().chain(invalid_steps) {
             assert!(
-                values_of(wrong).unwrap_err().starts_with("expected "),
-                "{wrong}"
+                values_of(invalid_axis)
+                    .unwrap_err()
+                    .starts_with("expected "),
+                "{invalid_axis}"
             );
         }
     }
@@ -314,14 +319,21 @@ mod tests {
                     .collect(),
             )
         };
-        let small = space(&["a=1,2", "b=x,y,z"]).unwrap();
-        let values = |design| small.settings(design).into_iter().map(|(_, value)| value);
-        let combinations: Vec<String> = (0..small.size())
+        let small_space = space(&["a=1,2", "b=x,y,z"]).unwrap();
+        let values = |design| {
+            small_space
+                .settings(design)
+                .into_iter()
+                .map(|(_, value)| value)
+        };
+        let combinations: Vec<String> = (0..small_space.size())
             .map(|design| values(design).collect())
             .collect();
         assert_eq!(combinations, ["1x", "1y", "1z", "2x", "2y", "2z"]);
-        let refusal = |texts: &[&str]| space(texts).unwrap_err().to_string();
-        assert!(refusal(&["a=1", "a=2"]).contains("twice"));
-        assert!(refusal(&["a=1..9000", "b=1..9000", "c=1..9000"]).contains("9000 x 9000 x 9000"));
+        let error_message = |texts: &[&str]| space(texts).unwrap_err().to_string();
+        assert!(error_message(&["a=1", "a=2"]).contains("twice"));
+        assert!(
+            error_message(&["a=1..9000", "b=1..9000", "c=1..9000"]).contains("9000 x 9000 x 9000")
+        );
     }
 }

@@ -28,7 +28,7 @@ impl Limit {
     /// Returns the threshold of each SLO in `answers` (a run's results) that applies to the metric with id `metric`.
     pub fn on(metric: &str, answers: &Answers) -> Vec<Self> {
         let catalogue = catalogue();
-        let read = |want: &String| match Goal::parse(want, &catalogue) {
+        let parse_limit = |want: &String| match Goal::parse(want, &catalogue) {
             Ok(Goal::Metric {
                 id,
                 comparison,
@@ -40,14 +40,14 @@ impl Limit {
             }),
             _ => None,
         };
-        let judged = answers.holds.iter();
-        judged.filter_map(|(want, _)| read(want)).collect()
+        let checks = answers.holds.iter();
+        checks.filter_map(|(want, _)| parse_limit(want)).collect()
     }
 
     /// True if this SLO was inconclusive in the run that produced `answers`.
     pub fn is_inconclusive(&self, answers: &Answers) -> bool {
-        let mut judged = answers.holds.iter();
-        judged.any(|(want, holds)| *want == self.want && *holds == Holds::Undecided)
+        let mut checks = answers.holds.iter();
+        checks.any(|(want, holds)| *want == self.want && *holds == Holds::Undecided)
     }
 
     /// True if this mean meets the SLO.
@@ -59,48 +59,52 @@ impl Limit {
     /// where one mean meets the SLO and the other does not.
     #[doc(alias = "crossings")]
     pub fn tips(&self, means: &[Option<Estimate>]) -> Vec<(usize, usize)> {
-        let measured = means.iter().enumerate();
-        let measured =
-            measured.filter_map(|(place, mean)| Some((place, self.holds((*mean)?.mean))));
-        let measured: Vec<_> = measured.collect();
-        let pairs = measured.windows(2);
-        let tips = pairs.filter(|pair| pair[0].1 != pair[1].1);
-        tips.map(|pair| (pair[0].0, pair[1].0)).collect()
+        let indexed_means = means.iter().enumerate();
+        let outcomes =
+            indexed_means.filter_map(|(index, mean)| Some((index, self.holds((*mean)?.mean))));
+        let outcomes: Vec<_> = outcomes.collect();
+        let pairs = outcomes.windows(2);
+        let crossings = pairs.filter(|pair| pair[0].1 != pair[1].1);
+        crossings.map(|pair| (pair[0].0, pair[1].0)).collect()
     }
 
     /// A sentence that says at which swept values the mean meets the SLO.
     pub fn says(&self, values: &[String], means: &[Option<Estimate>]) -> String {
-        let holds = |place: usize| means[place].is_some_and(|mean| self.holds(mean.mean));
-        let tips = self.tips(means).into_iter().map(|(left, right)| {
-            let (yes, no) = if holds(left) {
+        let passes_at = |index: usize| means[index].is_some_and(|mean| self.holds(mean.mean));
+        let crossings = self.tips(means).into_iter().map(|(left, right)| {
+            let (pass_index, fail_index) = if passes_at(left) {
                 (left, right)
             } else {
                 (right, left)
             };
-            format!("at {} but fails at {}", values[yes], values[no])
+            format!(
+                "at {} but fails at {}",
+                values[pass_index], values[fail_index]
+            )
         });
-        let tips: Vec<_> = tips.collect();
-        let unknown = values.iter().zip(means).filter(|(_, mean)| mean.is_none());
-        let unknown: Vec<_> = unknown.map(|(value, _)| value.as_str()).collect();
-        let (these, rest) = match unknown.join(", ") {
+        let crossings: Vec<_> = crossings.collect();
+        let unmeasured_values = values.iter().zip(means).filter(|(_, mean)| mean.is_none());
+        let unmeasured_values: Vec<_> =
+            unmeasured_values.map(|(value, _)| value.as_str()).collect();
+        let (qualifier, suffix) = match unmeasured_values.join(", ") {
             list if list.is_empty() => ("these", list),
             list => (
                 "the measured",
                 format!(" The SLO is inconclusive at {list}."),
             ),
         };
-        let at = match means.iter().flatten().next() {
+        let passing_range = match means.iter().flatten().next() {
             None => {
                 return format!(
                     "The SLO {} is inconclusive at every swept value.",
                     self.want
                 );
             }
-            Some(_) if !tips.is_empty() => tips.join(", "),
-            Some(mean) if self.holds(mean.mean) => format!("at all of {these} values"),
-            Some(_) => format!("at none of {these} values"),
+            Some(_) if !crossings.is_empty() => crossings.join(", "),
+            Some(mean) if self.holds(mean.mean) => format!("at all of {qualifier} values"),
+            Some(_) => format!("at none of {qualifier} values"),
         };
-        format!("On average, {} passes {at}.{rest}", self.want)
+        format!("On average, {} passes {passing_range}.{suffix}", self.want)
     }
 }
 
@@ -129,19 +133,19 @@ mod tests {
 
     #[test]
     fn the_slo_threshold_is_located_between_two_values() {
-        let says = |means: &[f64]| {
+        let conclusion = |means: &[f64]| {
             let sentence = says(means);
             let sentence = sentence.strip_prefix("On average, p99 <= 250ms passes at ");
             sentence.unwrap_or_default().to_owned()
         };
-        assert_eq!(says(&[0.1, 0.25, 0.3]), "2 but fails at 3.");
-        assert_eq!(says(&[0.3, 0.2]), "2 but fails at 1.");
+        assert_eq!(conclusion(&[0.1, 0.25, 0.3]), "2 but fails at 3.");
+        assert_eq!(conclusion(&[0.3, 0.2]), "2 but fails at 1.");
         assert_eq!(
-            says(&[0.1, 0.3, 0.1]),
+            conclusion(&[0.1, 0.3, 0.1]),
             "1 but fails at 2, at 3 but fails at 2."
         );
-        assert_eq!(says(&[0.1, 0.2]), "all of these values.");
-        assert_eq!(says(&[0.3]), "none of these values.");
+        assert_eq!(conclusion(&[0.1, 0.2]), "all of these values.");
+        assert_eq!(conclusion(&[0.3]), "none of these values.");
     }
 
     #[test]

@@ -33,12 +33,17 @@ pub(super) mod text {
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-    pub(crate) fn serialize<S: Serializer>(document: &Document, to: S) -> Result<S::Ok, S::Error> {
-        document.text().serialize(to)
+    pub(crate) fn serialize<S: Serializer>(
+        document: &Document,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        document.text().serialize(serializer)
     }
 
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Document, D::Error> {
-        let text = String::deserialize(from)?;
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Document, D::Error> {
+        let text = String::deserialize(deserializer)?;
         Document::parse(&text).map_err(D::Error::custom)
     }
 }
@@ -74,7 +79,7 @@ pub struct TrialResult {
 }
 
 impl TrialResult {
-    /// The result of a complete run in which everything else passed.
+    /// The result of a complete run in which every check outside `violated` passed.
     pub(super) fn conclusive(violated: Vec<String>) -> Self {
         Self {
             violated,
@@ -84,11 +89,11 @@ impl TrialResult {
 
     /// The outcome of the SLO or verdict (built-in check) named `want`.
     pub fn holds(&self, want: &str) -> Holds {
-        let concerns =
+        let applies_to_check =
             |reason: &Inconclusive| reason.want.as_deref().is_none_or(|check| check == want);
         if self.violated.iter().any(|violated| violated == want) {
             Holds::No
-        } else if self.inconclusive.iter().any(concerns) {
+        } else if self.inconclusive.iter().any(applies_to_check) {
             Holds::Undecided
         } else {
             Holds::Yes

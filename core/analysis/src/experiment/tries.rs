@@ -1,4 +1,4 @@
-//! Validates a story's tries, the steps that a lab suggests.
+//! Validates a lab's suggested experiments (`story.tries`).
 
 use netsplit_base::params::{Issues, Path, listed, shorten};
 use netsplit_engine::plan::{Plan, check_type};
@@ -16,9 +16,9 @@ use super::{catalogue, plan};
 pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
     netsplit_model::planner::check_story(document, &mut issues);
-    let tries = Path::root().child("story").child("tries");
+    let list_path = Path::root().child("story").child("tries");
     for (index, step) in document.scenario()?.story.tries.0.iter().enumerate() {
-        let path = tries.child(&index.to_string());
+        let path = list_path.child(&index.to_string());
         check_lesson(
             document,
             &Lesson::of(document, index),
@@ -27,7 +27,7 @@ pub fn validate_tries(document: &Document) -> Result<(), Issues> {
             &mut issues,
         );
         match changed(document, &step.set).and_then(|changed| plan(&changed)) {
-            Ok(plan) => check(step, &plan, &path, &mut issues),
+            Ok(plan) => check_time_and_views(step, &plan, &path, &mut issues),
             Err(problems) => {
                 for issue in problems.0 {
                     issues.add(&path.child("set"), issue.to_string());
@@ -47,11 +47,11 @@ fn check_lesson(
 ) {
     match (lesson.comparison(step), &lesson.control) {
         (None, Some(control)) => {
-            let known = listed(step.set.keys().map(String::as_str));
+            let known_keys = listed(step.set.keys().map(String::as_str));
             issues.add(
                 &path.child("control"),
                 format!(
-                    "expected a key of `set` ({known}), found \"{}\"",
+                    "expected a key of `set` ({known_keys}), found \"{}\"",
                     shorten(control)
                 ),
             );
@@ -62,7 +62,8 @@ fn check_lesson(
             "expected a `control` that this value belongs to, found none",
         ),
         (Some(settings), _) => {
-            if let Err(problems) = changed(document, &settings).and_then(|before| plan(&before)) {
+            if let Err(problems) = changed(document, &settings).and_then(|baseline| plan(&baseline))
+            {
                 issues.add(&path.child("from"), problems.to_string());
             }
         }
@@ -80,7 +81,7 @@ fn check_lesson(
     }
 }
 
-fn check(step: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
+fn check_time_and_views(step: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
     if let Some(at) = step.at.filter(|at| *at > plan.duration) {
         let problem = format!(
             "expected a time within the run (at most {}), found {at}",
@@ -89,40 +90,40 @@ fn check(step: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
         issues.add(&path.child("at"), problem);
     }
     for (index, shown) in step.shows.iter().enumerate() {
-        if let Err(problem) = find(shown, plan) {
+        if let Err(problem) = check_shown_exists(shown, plan) {
             issues.add(&path.child("shows").child(&index.to_string()), problem);
         }
     }
 }
 
-/// Checks that the part to show exists.
-fn find(shown: &Shown, plan: &Plan) -> Result<(), String> {
+/// Checks that the metric, verdict or component named by a `shows` entry exists.
+fn check_shown_exists(shown: &Shown, plan: &Plan) -> Result<(), String> {
     let topology = &plan.shape.topology;
     let catalogue = catalogue();
     let metrics = || catalogue.metrics.iter().map(|(id, _)| *id);
-    let (name, is_there, allowed) = match shown {
+    let (name, exists, expected) = match shown {
         Shown::Tab(_) => return Ok(()),
         Shown::Metric(id) => {
             let types = plan.request_types.iter().map(String::as_str);
             check_type(id, types)?;
-            let is_there = catalogue.unit_of(id).is_some();
-            (id, is_there, metrics().collect::<Vec<_>>().join(", "))
+            let exists = catalogue.unit_of(id).is_some();
+            (id, exists, metrics().collect::<Vec<_>>().join(", "))
         }
         Shown::Verdict(id) => {
-            let is_there = catalogue.verdicts.contains(&id.as_str());
-            (id, is_there, catalogue.verdicts.join(", "))
+            let exists = catalogue.verdicts.contains(&id.as_str());
+            (id, exists, catalogue.verdicts.join(", "))
         }
         Shown::Select(name) => {
             let nodes = topology.nodes.iter().map(|node| node.name.as_str());
-            let known = format!(
+            let expected = format!(
                 "a node ({}), one of its instances, or a call",
                 listed(nodes)
             );
-            (name, topology.has(name), known)
+            (name, topology.has(name), expected)
         }
     };
-    if is_there {
+    if exists {
         return Ok(());
     }
-    Err(format!("expected {allowed}, found \"{}\"", shorten(name)))
+    Err(format!("expected {expected}, found \"{}\"", shorten(name)))
 }

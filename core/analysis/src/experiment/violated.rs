@@ -19,24 +19,25 @@ pub(super) fn checks_to_evaluate(
     plan: &Plan,
     requested: Option<&str>,
 ) -> Result<Vec<String>, Issue> {
-    let mut wants: Vec<_> = plan.goals.iter().map(|(want, _)| want.clone()).collect();
+    let mut checks: Vec<_> = plan.goals.iter().map(|(want, _)| want.clone()).collect();
     for verdict in evaluation::verdicts().filter(|verdict| (verdict.applies)(plan)) {
-        if !wants.iter().any(|want| names_verdict(want, verdict.id)) {
-            wants.push(verdict.id.to_owned());
+        if !checks.iter().any(|want| names_verdict(want, verdict.id)) {
+            checks.push(verdict.id.to_owned());
         }
     }
     let Some(requested) = requested.map(str::trim) else {
-        return Ok(wants);
+        return Ok(checks);
     };
     match Goal::parse(requested, &catalogue()).map_err(Issue::whole)? {
         Goal::Metric { id, .. } => {
             let types = plan.request_types.iter().map(String::as_str);
             check_type(&id, types).map_err(Issue::whole)?;
         }
-        Goal::Verdict(id) if !wants.iter().any(|want| names_verdict(want, &id)) => {
-            let allowed = listed(wants.iter().map(String::as_str));
-            let problem =
-                format!("expected a check that applies to this scenario ({allowed}), found {id}");
+        Goal::Verdict(id) if !checks.iter().any(|want| names_verdict(want, &id)) => {
+            let applicable_checks = listed(checks.iter().map(String::as_str));
+            let problem = format!(
+                "expected a check that applies to this scenario ({applicable_checks}), found {id}"
+            );
             return Err(Issue::whole(problem));
         }
         Goal::Verdict(_) => {}
@@ -45,9 +46,9 @@ pub(super) fn checks_to_evaluate(
 }
 
 /// Evaluates objectives, verdicts and request goals. A truncated run can prove a violation, but never a pass.
-pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> TrialResult {
+pub(super) fn evaluate(plan: &Plan, recording: &Recording, checks: &[String]) -> TrialResult {
     let catalogue = catalogue();
-    let goals: Vec<_> = wants
+    let goals: Vec<_> = checks
         .iter()
         .map(|want| Goal::parse(want, &catalogue))
         .collect();
@@ -60,18 +61,18 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> 
     } else {
         Vec::new()
     };
-    let is_asked = |id: &str| {
+    let is_requested = |id: &str| {
         let mut goals = goals.iter().flatten();
         goals.any(|goal| matches!(goal, Goal::Verdict(asked) if asked == id))
     };
-    let verdicts = evaluation::verdicts().filter(|verdict| is_asked(verdict.id));
+    let verdicts = evaluation::verdicts().filter(|verdict| is_requested(verdict.id));
     let verdicts: Vec<_> = verdicts.filter_map(|verdict| verdict.of(&facts)).collect();
     let mut result = TrialResult::default();
     result
         .inconclusive
         .extend(Inconclusive::truncated(recording));
-    for (want, goal) in wants.iter().zip(goals) {
-        let (holds, says) = match (RequestGoal::parse(want), goal) {
+    for (want, goal) in checks.iter().zip(goals) {
+        let (outcome, message) = match (RequestGoal::parse(want), goal) {
             (Some(Ok(goal)), _) => (
                 request_holds(goal, recording),
                 "The check refers to a request number that does not exist in this run; use a lower number.".to_owned(),
@@ -82,12 +83,12 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> 
             }
             (Some(Err(problem)), _) | (None, Err(problem)) => (Holds::Undecided, problem),
         };
-        match holds {
+        match outcome {
             Holds::No => result.violated.push(want.clone()),
             Holds::Undecided if is_complete => {
                 result
                     .inconclusive
-                    .push(Inconclusive::undecided(want, &says));
+                    .push(Inconclusive::undecided(want, &message));
             }
             Holds::Undecided | Holds::Yes => {}
         }
@@ -95,7 +96,7 @@ pub(super) fn evaluate(plan: &Plan, recording: &Recording, wants: &[String]) -> 
     result
 }
 
-/// The id of the metric that a goal bounds, unless it requires a verdict.
+/// The id of the metric that a goal bounds; `None` if the goal is a verdict.
 pub(super) fn bounded_metric(goal: &Goal) -> Option<&str> {
     match goal {
         Goal::Metric { id, .. } => Some(id),
@@ -108,9 +109,9 @@ fn request_holds(goal: RequestGoal, recording: &Recording) -> Holds {
     let Some(request) = goal.find(recording) else {
         return Holds::Undecided;
     };
-    let is_late = |within| request.latency_until(recording.end) > within;
-    let is_cut_off = recording.truncated.is_some() && request.outcome.is_none();
-    if is_cut_off && !goal.within.is_some_and(is_late) {
+    let is_late = |limit| request.latency_until(recording.end) > limit;
+    let was_in_flight = recording.truncated.is_some() && request.outcome.is_none();
+    if was_in_flight && !goal.within.is_some_and(is_late) {
         Holds::Undecided
     } else if goal.is_missed(recording) {
         Holds::No

@@ -18,7 +18,7 @@ pub struct Magnitude {
 }
 
 /// The expected form, for error messages.
-const ALLOWED: &str = "a number, or a string such as \"287ms\", \"97.4%\" or \"100/s\"";
+const EXPECTED_FORMAT: &str = "a number, or a string such as \"287ms\", \"97.4%\" or \"100/s\"";
 
 impl Magnitude {
     /// Parses a quantity such as `287ms`.
@@ -28,8 +28,8 @@ impl Magnitude {
     pub fn parse(text: &str) -> Result<Self, String> {
         let in_unit = |unit| move |value| Self { value, unit };
         let number = text.parse::<f64>().ok().filter(|number| number.is_finite());
-        let plain = number.map(in_unit(Unit::Count));
-        plain
+        let unitless = number.map(in_unit(Unit::Count));
+        unitless
             .or_else(|| {
                 text.parse()
                     .ok()
@@ -44,20 +44,20 @@ impl Magnitude {
                 let rate = text.parse().ok();
                 rate.map(|Rate(rate)| rate).map(in_unit(Unit::PerSecond))
             })
-            .ok_or_else(|| format!("expected {ALLOWED}, found \"{}\"", shorten(text)))
+            .ok_or_else(|| format!("expected {EXPECTED_FORMAT}, found \"{}\"", shorten(text)))
     }
 }
 
 impl fmt::Display for Magnitude {
-    /// Printed as in a source, in a suitable unit: `287 ms`, `97.4 %`.
+    /// Formats the value at full precision in a suitable unit, such as `287 ms` or `97.4 %`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Scale::of(*self).exact(self.value))
+        f.write_str(&Scale::of(*self).format_exact(self.value))
     }
 }
 
 /// Scale and unit in which numbers are shown.
 pub(super) struct Scale {
-    /// Factor from the base unit.
+    /// The factor that converts the base unit to the display unit.
     factor: f64,
     unit: &'static str,
 }
@@ -66,7 +66,7 @@ pub(super) struct Scale {
 const MAX_DECIMALS: usize = 6;
 
 impl Scale {
-    /// The scale that suits a magnitude.
+    /// Chooses a readable display unit for `magnitude`.
     pub(super) fn of(magnitude: Magnitude) -> Self {
         let Magnitude { value, unit } = magnitude;
         let (factor, unit) = match unit {
@@ -80,9 +80,9 @@ impl Scale {
         Self { factor, unit }
     }
 
-    /// The decimal places that show two significant digits of `finest`; `None` if it is nearly zero.
-    pub(super) fn decimals(&self, finest: f64) -> Option<usize> {
-        let digits = 1.0 - libm::floor(libm::log10(finest * self.factor));
+    /// The number of decimal places that shows two significant digits of `resolution`; `None` if `resolution` is nearly zero.
+    pub(super) fn decimals(&self, resolution: f64) -> Option<usize> {
+        let digits = 1.0 - libm::floor(libm::log10(resolution * self.factor));
         (digits <= MAX_DECIMALS as f64).then(|| digits.max(0.0) as usize)
     }
 
@@ -90,11 +90,11 @@ impl Scale {
     pub(super) fn print(&self, value: f64, decimals: Option<usize>) -> String {
         match decimals {
             Some(decimals) => format!("{:.decimals$}{}", value * self.factor, self.unit),
-            None => self.exact(value),
+            None => self.format_exact(value),
         }
     }
 
-    fn exact(&self, value: f64) -> String {
+    fn format_exact(&self, value: f64) -> String {
         let text = format!("{:.MAX_DECIMALS$}", value * self.factor);
         let number = text.trim_end_matches('0').trim_end_matches('.');
         format!("{number}{}", self.unit)
@@ -110,11 +110,11 @@ impl Field for Magnitude {
             return Some(Self { value, unit });
         }
         let Some(text) = value.as_str() else {
-            expected(value, ALLOWED, path, issues);
+            expected(value, EXPECTED_FORMAT, path, issues);
             return None;
         };
-        let read = Self::parse(text);
-        read.map_err(|problem| issues.add(path, problem)).ok()
+        let result = Self::parse(text);
+        result.map_err(|problem| issues.add(path, problem)).ok()
     }
 
     fn write(&self) -> Value {
@@ -138,12 +138,12 @@ mod tests {
 
     #[test]
     fn published_values_print_at_full_precision() {
-        let shown = |text: &str| Magnitude::parse(text).unwrap().to_string();
-        assert_eq!(shown("1.2657"), "1.2657");
-        assert_eq!(shown("287ms"), "287 ms");
-        assert_eq!(shown("0.66ms"), "0.66 ms");
-        assert_eq!(shown("20us"), "20 us");
-        assert_eq!(shown("63.397%"), "63.397 %");
-        assert_eq!(shown("100"), "100");
+        let display = |text: &str| Magnitude::parse(text).unwrap().to_string();
+        assert_eq!(display("1.2657"), "1.2657");
+        assert_eq!(display("287ms"), "287 ms");
+        assert_eq!(display("0.66ms"), "0.66 ms");
+        assert_eq!(display("20us"), "20 us");
+        assert_eq!(display("63.397%"), "63.397 %");
+        assert_eq!(display("100"), "100");
     }
 }

@@ -27,15 +27,15 @@ use crate::experiment::Run;
 /// | `a > b` | 1 if `a` is greater, else 0 |
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measure {
-    /// Text as written.
+    /// The expression's source text.
     text: String,
-    first: Quantity,
-    /// Second operand and its relation, if there is one.
-    second: Option<(Relation, Quantity)>,
+    first: Operand,
+    /// The operator and the second operand, if the expression is binary.
+    second: Option<(Operator, Operand)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Relation {
+enum Operator {
     Ratio,
     Difference,
     More,
@@ -46,7 +46,7 @@ const X_TOLERANCE: f64 = 0.25e-9;
 
 /// An operand: a measurement or a constant.
 #[derive(Clone, PartialEq, Debug)]
-enum Quantity {
+enum Operand {
     Constant(f64),
     Metric(String),
     Node(String, NodeStatistic),
@@ -82,20 +82,20 @@ impl Measure {
     /// # Errors
     /// A message with the expected form and the text found.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let relations = [
-            (" / ", Relation::Ratio),
-            (" - ", Relation::Difference),
-            (" > ", Relation::More),
+        let operators = [
+            (" / ", Operator::Ratio),
+            (" - ", Operator::Difference),
+            (" > ", Operator::More),
         ];
-        let parted = relations.iter().find_map(|(sign, relation)| {
-            let (first, second) = text.split_once(sign)?;
-            Some((first, Some((*relation, second))))
+        let operands = operators.iter().find_map(|(symbol, operator)| {
+            let (first, second) = text.split_once(symbol)?;
+            Some((first, Some((*operator, second))))
         });
-        let (first, second) = parted.unwrap_or((text, None));
-        let second = second.map(|(relation, text)| Ok((relation, Quantity::parse(text)?)));
+        let (first, second) = operands.unwrap_or((text, None));
+        let second = second.map(|(operator, text)| Ok((operator, Operand::parse(text)?)));
         Ok(Self {
             text: text.to_owned(),
-            first: Quantity::parse(first)?,
+            first: Operand::parse(first)?,
             second: second.transpose().map_err(|problem: String| problem)?,
         })
     }
@@ -106,20 +106,20 @@ impl Measure {
     /// If the run lacks the measurement.
     pub fn read(&self, run: &Run) -> Result<f64, String> {
         let first = self.first.read(run)?;
-        let Some((relation, second)) = &self.second else {
+        let Some((operator, second)) = &self.second else {
             return Ok(first);
         };
         let second = second.read(run)?;
-        match relation {
-            Relation::Ratio if second == 0.0 => Err(format!("{} divides by zero", self.text)),
-            Relation::Ratio => Ok(first / second),
-            Relation::Difference => Ok(first - second),
-            Relation::More => Ok(f64::from(u8::from(first > second))),
+        match operator {
+            Operator::Ratio if second == 0.0 => Err(format!("{} divides by zero", self.text)),
+            Operator::Ratio => Ok(first / second),
+            Operator::Difference => Ok(first - second),
+            Operator::More => Ok(f64::from(u8::from(first > second))),
         }
     }
 }
 
-impl Quantity {
+impl Operand {
     fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
         if let Ok(constant) = Magnitude::parse(text) {
@@ -129,14 +129,20 @@ impl Quantity {
             return Ok(Self::Metric(text.to_owned()));
         }
         let (group, rest) = text.split_once('.').unwrap_or((text, ""));
-        let (name, number) = rest.rsplit_once('.').unwrap_or((rest, ""));
+        let (name, statistic) = rest.rsplit_once('.').unwrap_or((rest, ""));
         match group {
-            "nodes" => Ok(Self::Node(name.to_owned(), NodeStatistic::parse(number)?)),
-            "routes" => Ok(Self::Route(name.to_owned(), RouteStatistic::parse(number)?)),
+            "nodes" => Ok(Self::Node(
+                name.to_owned(),
+                NodeStatistic::parse(statistic)?,
+            )),
+            "routes" => Ok(Self::Route(
+                name.to_owned(),
+                RouteStatistic::parse(statistic)?,
+            )),
             "verdicts" => {
                 let ids = evaluation::verdicts().map(|verdict| (verdict.id, verdict.id));
                 let ids: Vec<_> = ids.collect();
-                Ok(Self::Verdict(named(rest, &ids)?))
+                Ok(Self::Verdict(find_by_name(rest, &ids)?))
             }
             "latency" => latency(rest),
             "curves" => {
@@ -162,20 +168,20 @@ impl Quantity {
                 let value = summary.metric(id).and_then(|metric| metric.value);
                 value.ok_or_else(|| format!("{id} has no value in this run"))
             }
-            Self::Node(name, number) => {
+            Self::Node(name, statistic) => {
                 let node = summary.nodes.iter().find(|node| node.node == *name);
-                let node = node.ok_or_else(|| missing("node", name))?;
-                let value = number.of(node);
+                let node = node.ok_or_else(|| missing_error("node", name))?;
+                let value = statistic.of(node);
                 value.ok_or_else(|| format!("node {name} does not report this metric"))
             }
-            Self::Route(name, number) => {
+            Self::Route(name, statistic) => {
                 let route = summary.routes.iter().find(|route| route.route == *name);
-                let route = route.ok_or_else(|| missing("call", name))?;
-                Ok(number.of(route) as f64)
+                let route = route.ok_or_else(|| missing_error("call", name))?;
+                Ok(statistic.of(route) as f64)
             }
             Self::Verdict(id) => {
                 let verdict = summary.verdicts.iter().find(|verdict| verdict.id == *id);
-                let verdict = verdict.ok_or_else(|| missing("verdict", id))?;
+                let verdict = verdict.ok_or_else(|| missing_error("verdict", id))?;
                 match verdict.holds {
                     Holds::Yes => Ok(1.0),
                     Holds::No => Ok(0.0),
@@ -190,9 +196,9 @@ impl Quantity {
             Self::Over(bound) => fraction_over(&latencies(run), *bound),
             Self::Curve(id, at) => {
                 let curve = summary.curves.iter().find(|curve| curve.id == *id);
-                let curve = curve.ok_or_else(|| missing("curve", id))?;
-                let near = |point: &&(f64, f64)| (point.0 - at).abs() <= X_TOLERANCE;
-                let point = curve.points.iter().find(near);
+                let curve = curve.ok_or_else(|| missing_error("curve", id))?;
+                let matches_x = |point: &&(f64, f64)| (point.0 - at).abs() <= X_TOLERANCE;
+                let point = curve.points.iter().find(matches_x);
                 point
                     .map(|(_, value)| *value)
                     .ok_or_else(|| format!("curve {id} has no data point at the requested x value"))
@@ -201,18 +207,18 @@ impl Quantity {
     }
 }
 
-fn missing(kind: &str, name: &str) -> String {
+fn missing_error(kind: &str, name: &str) -> String {
     format!("this run has no {kind} \"{}\"", shorten(name))
 }
 
 /// Reads the text after `latency.`.
-fn latency(text: &str) -> Result<Quantity, String> {
+fn latency(text: &str) -> Result<Operand, String> {
     if let Some(bound) = text.strip_prefix("over.") {
-        return bound.parse().map(Quantity::Over);
+        return bound.parse().map(Operand::Over);
     }
     let percent = text.strip_prefix('p').and_then(|text| text.parse().ok());
     let percent = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
-    let share = percent.map(|percent| Quantity::Quantile(percent / 100.0));
+    let share = percent.map(|percent| Operand::Quantile(percent / 100.0));
     share.ok_or_else(|| {
         format!(
             "expected a percentile such as p99.9 or a threshold such as over.500ms, found \"{}\"",
@@ -230,8 +236,8 @@ fn fraction_over(latencies: &[Span], bound: Span) -> Result<f64, String> {
     if latencies.is_empty() {
         return Err("no request in this run got a response".to_owned());
     }
-    let longer = latencies.iter().filter(|latency| **latency > bound).count();
-    Ok(longer as f64 / latencies.len() as f64)
+    let slow_count = latencies.iter().filter(|latency| **latency > bound).count();
+    Ok(slow_count as f64 / latencies.len() as f64)
 }
 
 impl NodeStatistic {
@@ -244,7 +250,7 @@ impl NodeStatistic {
     ];
 
     fn parse(text: &str) -> Result<Self, String> {
-        named(text, &Self::NAMES)
+        find_by_name(text, &Self::NAMES)
     }
 
     fn of(self, node: &NodeSummary) -> Option<f64> {
@@ -261,8 +267,8 @@ impl NodeStatistic {
 impl RouteStatistic {
     fn parse(text: &str) -> Result<Self, String> {
         let counts = [("attempts", Self::Attempts), ("originals", Self::Originals)];
-        let ends = Outcome::ALL.map(|outcome| (outcome.word(), Self::Ended(outcome)));
-        named(text, &[&counts[..], &ends].concat())
+        let outcomes = Outcome::ALL.map(|outcome| (outcome.word(), Self::Ended(outcome)));
+        find_by_name(text, &[&counts[..], &outcomes].concat())
     }
 
     fn of(self, route: &RouteSummary) -> u64 {
@@ -275,7 +281,7 @@ impl RouteStatistic {
 }
 
 /// Finds the item with this name.
-fn named<T: Copy>(text: &str, choices: &[(&'static str, T)]) -> Result<T, String> {
+fn find_by_name<T: Copy>(text: &str, choices: &[(&'static str, T)]) -> Result<T, String> {
     let choice = choices.iter().find(|(name, _)| *name == text);
     choice.map(|(_, value)| *value).ok_or_else(|| {
         let names: Vec<_> = choices.iter().map(|(name, _)| *name).collect();
@@ -289,8 +295,8 @@ impl Field for Measure {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let text = String::read(value, path, issues)?;
-        let read = Self::parse(&text);
-        read.map_err(|problem| issues.add(path, problem)).ok()
+        let result = Self::parse(&text);
+        result.map_err(|problem| issues.add(path, problem)).ok()
     }
 
     fn write(&self) -> Value {

@@ -93,19 +93,19 @@ impl Topic {
         let Some(scenario) = self.scenarios.get(&reference.scenario) else {
             let names: Vec<_> = self.scenarios.keys().map(String::as_str).collect();
             let found = netsplit_base::params::shorten(&reference.scenario);
-            let allowed = netsplit_base::params::listed(names);
-            let problem = format!("expected one of {allowed}, found \"{found}\"");
+            let known_names = netsplit_base::params::listed(names);
+            let problem = format!("expected one of {known_names}, found \"{found}\"");
             return Err(reference.issue("scenario", &problem).into());
         };
         let mut document = Document::from_value(scenario.clone())?;
         document.set("title", Value::from(reference.name.as_str()))?;
-        document.set("story.claim", Value::from(reference.says()))?;
+        document.set("story.claim", Value::from(reference.description()))?;
         document.set("story.source", Value::from(reference.source.as_str()))?;
         for (path, value) in &reference.set {
             document.set(path, value.clone())?;
         }
         if let Some(sweep) = &reference.sweep {
-            let value = reference.swept(sweep, &document, run)?;
+            let value = reference.sweep_value(sweep, &document, run)?;
             document.set(&sweep.path, value)?;
         }
         Ok(document)
@@ -130,13 +130,13 @@ impl Topic {
         limits: RunLimits,
     ) -> Result<Vec<f64>, Issues> {
         let document = self.document(reference, run)?.with_limits(limits);
-        let seen = experiment::run(&document, run)?;
-        if let Some(problem) = &seen.summary.truncated {
+        let finished_run = experiment::run(&document, run)?;
+        if let Some(problem) = &finished_run.summary.truncated {
             return Err(reference.issue("scenario", problem).into());
         }
         let figures = reference.figures.iter();
         Ok(figures
-            .map(|figure| reference.read(figure, &seen))
+            .map(|figure| reference.read(figure, &finished_run))
             .collect::<Result<_, _>>()?)
     }
 
@@ -168,12 +168,12 @@ impl Reference {
     }
 
     fn read(&self, figure: &Figure, run: &Run) -> Result<f64, Issue> {
-        let read = figure.measure.read(run);
-        read.map_err(|problem| self.issue(&figure.name, &problem))
+        let result = figure.measure.read(run);
+        result.map_err(|problem| self.issue(&figure.name, &problem))
     }
 
     /// A sentence with the expected results, shown when a run is opened in the playground.
-    fn says(&self) -> String {
+    fn description(&self) -> String {
         let figures = self.figures.iter();
         let figures = figures.map(|figure| format!("{} {}", figure.name, figure.expected));
         let figures: Vec<_> = figures.collect();
@@ -184,13 +184,13 @@ impl Reference {
         )
     }
 
-    fn swept(&self, sweep: &Sweep, document: &Document, run: u32) -> Result<Value, Issues> {
+    fn sweep_value(&self, sweep: &Sweep, document: &Document, run: u32) -> Result<Value, Issues> {
         let parts: Vec<_> = sweep.path.split('.').collect();
         let kind = document.scenario()?.find(&parts).map(|param| param.kind);
         let value = kind.and_then(|kind| {
             let (from, to) = (kind.magnitude(&sweep.from)?, kind.magnitude(&sweep.to)?);
-            let part = (f64::from(run) - 0.5) / f64::from(self.runs);
-            Some(kind.value(from + (to - from) * part))
+            let fraction = (f64::from(run) - 0.5) / f64::from(self.runs);
+            Some(kind.value(from + (to - from) * fraction))
         });
         let problem = "cannot sweep this parameter: the path must name a numeric parameter, and `from` and `to` must use its unit";
         Ok(value.ok_or_else(|| self.issue("sweep", problem))?)

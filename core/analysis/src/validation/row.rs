@@ -45,7 +45,7 @@ pub struct Shown {
 }
 
 impl Row {
-    /// Row of a figure, from one sample per run.
+    /// Builds the row for `figure` from one sample per run.
     pub(super) fn new(reference: &Reference, figure: &Figure, samples: &[f64]) -> Self {
         let (measured, standard_error) = figure.statistic.of(samples);
         let expected = figure.expected.value;

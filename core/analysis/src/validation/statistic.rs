@@ -52,10 +52,10 @@ fn mean(samples: &[f64]) -> (f64, Option<f64>) {
 fn median(sorted: &[f64]) -> (f64, Option<f64>) {
     let last = sorted.len() - 1;
     let middle = f64::midpoint(sorted[last / 2], sorted[last.div_ceil(2)]);
-    let half = (sorted.len() as f64).sqrt() / 2.0;
+    let half_width = (sorted.len() as f64).sqrt() / 2.0;
     let centre = last as f64 / 2.0;
-    let low = (centre - half).floor().max(0.0) as usize;
-    let high = ((centre + half).ceil() as usize).min(last);
+    let low = (centre - half_width).floor().max(0.0) as usize;
+    let high = ((centre + half_width).ceil() as usize).min(last);
     let error = (sorted.len() > 1).then(|| (sorted[high] - sorted[low]) / 2.0);
     (middle, error)
 }
@@ -74,8 +74,8 @@ mod tests {
         assert_eq!(Statistic::Most.of(&samples), (10.0, None));
     }
 
-    /// The numbers 1 to 100 have a standard deviation of 29.0; the error of their median is half the distance from the 45th to
-    /// the 56th.
+    /// The numbers 1 to 100 have a standard deviation of 29.0. The standard error of their median is half the distance between the 45th and 56th
+    /// values.
     #[test]
     fn standard_errors_are_estimated_from_the_samples() {
         let samples: Vec<_> = (1..=100).map(f64::from).collect();

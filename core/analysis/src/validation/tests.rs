@@ -1,4 +1,4 @@
-//! Tests of reading references, and of all files of references.
+//! Tests the parser for reference files, and validates every built-in reference file.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{Measure, TOPICS, Tolerance, Topic};
 
-/// The page fetches the files that this list names.
+/// The web app fetches the topic files listed in `index.json`.
 #[test]
 fn the_index_names_every_topic_in_order() {
     let index = include_str!("../../references/index.json");
@@ -30,13 +30,17 @@ fn every_reference_can_be_run_and_opened_from_a_link() {
                 assert!(plan.is_ok(), "{name}: {}", plan.err().unwrap_or_default());
             }
             let link = topic.link(reference).unwrap();
-            let followed = netsplit_model::link::Link::follow(&link).unwrap().document;
-            assert_eq!(followed, topic.document(reference, 1).unwrap(), "{name}");
+            let linked_document = netsplit_model::link::Link::follow(&link).unwrap().document;
+            assert_eq!(
+                linked_document,
+                topic.document(reference, 1).unwrap(),
+                "{name}"
+            );
         }
     }
 }
 
-/// A topic with one reference to a run of one second.
+/// A topic with one reference, which uses a short deterministic scenario.
 fn topic() -> Value {
     json!({
         "title": "Small",
@@ -67,22 +71,22 @@ fn topic() -> Value {
     })
 }
 
-fn read(topic: &Value) -> Topic {
+fn parse_topic(topic: &Value) -> Topic {
     Topic::parse(&topic.to_string()).unwrap_or_else(|issues| panic!("{issues}"))
 }
 
 #[test]
 fn figures_are_measured_and_compared_with_expected_values() {
-    let topic = read(&topic());
+    let topic = parse_topic(&topic());
     let reference = &topic.references[0];
     let samples: Vec<_> = (1..=4)
         .map(|run| topic.sample(reference, run).unwrap())
         .collect();
     assert_eq!(samples[0], [0.01, 1.0, 1.0, 0.0, 0.0, 0.0]);
     let rows = reference.rows(&samples);
-    let judged: Vec<_> = rows.iter().map(|row| (row.measured, row.holds)).collect();
+    let results: Vec<_> = rows.iter().map(|row| (row.measured, row.holds)).collect();
     assert_eq!(
-        judged,
+        results,
         [
             (0.01, true),
             (1.0, true),
@@ -121,8 +125,10 @@ fn a_sweep_covers_its_range() {
     let mut value = topic();
     value["references"][0]["sweep"] =
         json!({ "path": "nodes.app.handlers.any.0.work", "from": "1ms", "to": "2ms" });
-    let refused = read(&value);
-    let problem = refused.sample(&refused.references[0], 1).unwrap_err();
+    let invalid_topic = parse_topic(&value);
+    let problem = invalid_topic
+        .sample(&invalid_topic.references[0], 1)
+        .unwrap_err();
     assert!(
         problem
             .to_string()
@@ -131,7 +137,7 @@ fn a_sweep_covers_its_range() {
     );
     value["references"][0]["sweep"] =
         json!({ "path": "workload.users.rate", "from": "10/s", "to": "18/s" });
-    let topic = read(&value);
+    let topic = parse_topic(&value);
     let rates = (1..=4).map(|run| {
         let document = topic.document(&topic.references[0], run).unwrap();
         document.get("workload.users.rate").cloned().unwrap()
@@ -141,7 +147,7 @@ fn a_sweep_covers_its_range() {
 
 #[test]
 fn an_invalid_topic_is_refused_with_path_and_message() {
-    for (path, value, part) in [
+    for (path, value, expected_text) in [
         (
             "/title",
             json!(5),
@@ -202,7 +208,7 @@ fn an_invalid_topic_is_refused_with_path_and_message() {
         let (parent, name) = path.rsplit_once('/').unwrap();
         topic.pointer_mut(parent).unwrap()[name] = value;
         let issues = Topic::parse(&topic.to_string()).unwrap_err().to_string();
-        assert!(issues.contains(part), "{part}: {issues}");
+        assert!(issues.contains(expected_text), "{expected_text}: {issues}");
     }
 }
 
@@ -225,7 +231,7 @@ fn a_curve_is_read_at_an_x_value() {
 
 #[test]
 fn a_missing_measurement_is_reported() {
-    for (path, value, part) in [
+    for (path, value, expected_text) in [
         (
             "/references/0/scenario",
             json!("two"),
@@ -257,34 +263,34 @@ fn a_missing_measurement_is_reported() {
             "duration: expected a time such as 250ms, 1.5s, 2min or 1h, found \"2 parsecs\"",
         ),
     ] {
-        let mut value_of = topic();
-        *value_of.pointer_mut(path).unwrap() = value;
-        let topic = read(&value_of);
+        let mut topic_json = topic();
+        *topic_json.pointer_mut(path).unwrap() = value;
+        let topic = parse_topic(&topic_json);
         let issues = topic
             .sample(&topic.references[0], 1)
             .unwrap_err()
             .to_string();
-        assert!(issues.contains(part), "{part}: {issues}");
+        assert!(issues.contains(expected_text), "{expected_text}: {issues}");
     }
 }
 
 #[test]
 fn tolerances_match_their_definitions() {
-    let figure = |tolerance: Value| {
+    let parse_tolerance = |tolerance: Value| {
         let mut topic = topic();
         topic["references"][0]["figures"][0]["tolerance"] = tolerance;
-        read(&topic).references[0].figures[0].tolerance
+        parse_topic(&topic).references[0].figures[0].tolerance
     };
-    let errors = figure(json!({ "errors": 4 }));
+    let errors = parse_tolerance(json!({ "errors": 4 }));
     assert_eq!(errors, Tolerance::Errors(4.0));
     assert_eq!(errors.distance(5.0, Some(0.5)), 2.0);
     assert_eq!(errors.says(), "4 standard errors");
-    let relative = figure(json!({ "relative": "5%" }));
+    let relative = parse_tolerance(json!({ "relative": "5%" }));
     assert_eq!(
         (relative.distance(200.0, None), relative.says().as_str()),
         (10.0, "5%")
     );
-    let absolute = figure(json!({ "absolute": "2ms" }));
+    let absolute = parse_tolerance(json!({ "absolute": "2ms" }));
     assert_eq!(
         (absolute.distance(200.0, None), absolute.says().as_str()),
         (0.002, "2ms")

@@ -17,7 +17,7 @@ pub enum Tolerance {
 }
 
 /// Relative rounding error allowed for deterministic results: sums of numbers such as 0.1 are not exact.
-const ROUNDING: f64 = 1e-9;
+const ROUNDING_TOLERANCE: f64 = 1e-9;
 
 impl Tolerance {
     /// The maximum allowed absolute difference between a measurement and `expected`. `standard_error` is that of the measurement; `None` counts
@@ -25,8 +25,8 @@ impl Tolerance {
     pub fn distance(self, expected: f64, standard_error: Option<f64>) -> f64 {
         match self {
             Self::Errors(errors) => {
-                let chance = errors * standard_error.unwrap_or_default();
-                chance.max(ROUNDING * expected.abs())
+                let sampling_margin = errors * standard_error.unwrap_or_default();
+                sampling_margin.max(ROUNDING_TOLERANCE * expected.abs())
             }
             Self::Relative(share) => share.0 * expected.abs(),
             Self::Absolute(distance) => distance.value,

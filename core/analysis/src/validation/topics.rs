@@ -1,4 +1,4 @@
-//! The built-in validation topics. The page fetches the same files instead of embedding them.
+//! The built-in validation topics. The web app fetches the same files instead of embedding them.
 
 /// The JSON file of a built-in validation topic: a group of published results and the scenarios that reproduce them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -9,7 +9,7 @@ pub struct Source {
     pub text: &'static str,
 }
 
-/// Lists topics by their files, `references/<id>.json`.
+/// Builds a list of topics by embedding `references/<id>.json` for each id.
 macro_rules! topics {
     ($($id:literal,)+) => {
         &[$(Source {

@@ -1,4 +1,4 @@
-//! The trace as events of processes and the messages between them, on which causality is defined.
+//! Converts a trace into process events and the messages between them, which define the causal order.
 
 use std::collections::VecDeque;
 
@@ -8,12 +8,12 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Observation, Recording, What};
 use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Outcome, Status};
 
-/// Events in an order in which every cause comes before its effects, and messages in the order of their sending.
+/// A run's events and messages. Events are ordered so that causes precede their effects, and messages are in send order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct CausalTrace {
     pub(super) events: Vec<Event>,
     pub(super) messages: Vec<Message>,
-    /// Number of chains.
+    /// The number of chains. A chain is the event sequence of one process or one user.
     pub(super) chains: u32,
     /// The number of traced requests.
     pub(super) requests: u64,
@@ -24,7 +24,7 @@ pub(super) struct CausalTrace {
 pub(super) struct Event {
     pub(super) at: Instant,
     pub(super) process: u32,
-    /// The sequence that orders this event: its process or, at a client, its user.
+    /// The chain that contains this event. Each process has a chain, and so does each user of a client.
     pub(super) chain: u32,
     pub(super) what: EventKind,
 }
@@ -32,7 +32,7 @@ pub(super) struct Event {
 /// Kind of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum EventKind {
-    /// A message left.
+    /// A message was sent.
     Sent(u32),
     /// A message arrived.
     Received(u32),
@@ -79,21 +79,21 @@ impl Message {
     }
 }
 
-/// Identity of a message in flight: link, request, kind and attempt, then its arrival time.
-type Identity = ((u32, u32, u8, u16), Instant);
+/// Identifies a message in flight by its link, request, kind, attempt and arrival time.
+type MessageKey = ((u32, u32, u8, u16), Instant);
 
 /// Builds a [`CausalTrace`].
 struct TraceBuilder<'a> {
     plan: &'a Plan,
     recording: &'a Recording,
     causal_trace: CausalTrace,
-    flying: SortedMap<Identity, VecDeque<u32>>,
-    /// Chains of users, by client and user.
+    flying: SortedMap<MessageKey, VecDeque<u32>>,
+    /// Maps each `(client, user)` pair to its chain.
     users: SortedMap<(u16, u32), u32>,
 }
 
 impl CausalTrace {
-    /// The causal trace of a recording of that plan.
+    /// Builds the causal trace of `recording`, which must be a run of `plan`.
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
         let mut builder = TraceBuilder {
             plan,
@@ -112,55 +112,70 @@ impl CausalTrace {
 
 impl TraceBuilder<'_> {
     fn write(&mut self) {
-        let mut observed = 0;
+        let mut next_observation = 0;
         let observations = &self.recording.observations;
-        for moment in self
+        for entries in self
             .recording
             .entries
             .chunk_by(|entry, next| entry.at == next.at)
         {
-            let at = moment[0].at;
-            while observations.get(observed).is_some_and(|next| next.at < at) {
-                self.observe(observed);
-                observed += 1;
+            let at = entries[0].at;
+            while observations
+                .get(next_observation)
+                .is_some_and(|next| next.at < at)
+            {
+                self.add_observation(next_observation);
+                next_observation += 1;
             }
-            let rest = &observations[observed..];
-            let now = rest.partition_point(|observation| observation.at == at);
-            self.write_moment(moment, observed..observed + now);
-            observed += now;
+            let remaining_observations = &observations[next_observation..];
+            let simultaneous_count =
+                remaining_observations.partition_point(|observation| observation.at == at);
+            self.add_instant(
+                entries,
+                next_observation..next_observation + simultaneous_count,
+            );
+            next_observation += simultaneous_count;
         }
-        (observed..observations.len()).for_each(|index| self.observe(index));
+        (next_observation..observations.len()).for_each(|index| self.add_observation(index));
     }
 
     /// Adds the events of one instant. A process's observations come after its receives and before its sends.
-    fn write_moment(&mut self, moment: &[Entry], observed: std::ops::Range<usize>) {
+    fn add_instant(&mut self, entries: &[Entry], observation_range: std::ops::Range<usize>) {
         let observations = &self.recording.observations;
-        let places: Vec<_> = observed
-            .map(|index| (self.place(moment, &observations[index]), index))
+        let positions: Vec<_> = observation_range
+            .map(|index| {
+                (
+                    self.observation_position(entries, &observations[index]),
+                    index,
+                )
+            })
             .collect();
-        let due = |place: usize| {
-            let due = places
+        let observations_before = |entry_index: usize| {
+            let matches = positions
                 .iter()
-                .filter(move |(position, _)| *position == place);
-            due.map(|(_, index)| *index)
+                .filter(move |(position, _)| *position == entry_index);
+            matches.map(|(_, index)| *index)
         };
-        for (place, entry) in moment.iter().enumerate() {
-            due(place).for_each(|index| self.observe(index));
+        for (entry_index, entry) in entries.iter().enumerate() {
+            observations_before(entry_index).for_each(|index| self.add_observation(index));
             self.add_entry(entry);
         }
-        due(moment.len()).for_each(|index| self.observe(index));
+        observations_before(entries.len()).for_each(|index| self.add_observation(index));
     }
 
-    fn place(&self, moment: &[Entry], observation: &Observation) -> usize {
+    fn observation_position(&self, entries: &[Entry], observation: &Observation) -> usize {
         let links = &self.plan.shape.topology.links;
-        let received = |entry: &Entry| match entry.what {
+        let is_own_receive = |entry: &Entry| match entry.what {
             What::Received { link, .. } => links[link as usize].to == observation.process,
             _ => false,
         };
-        moment.iter().rposition(received).map_or(0, |last| last + 1)
+        entries
+            .iter()
+            .rposition(is_own_receive)
+            .map_or(0, |last| last + 1)
     }
 
-    fn observe(&mut self, index: usize) {
+    fn add_observation(&mut self, index: usize) {
         let Observation { at, process, what } = self.recording.observations[index];
         if what.says().is_some() {
             self.push(at, process, process, EventKind::Observed(index as u32));
@@ -178,9 +193,9 @@ impl TraceBuilder<'_> {
                 attempt,
             } => {
                 let message = (link, request, kind, attempt);
-                let number = self.send(at, message, End::Flying(arrives));
-                let identity = ((link, request, kind as u8, attempt), arrives);
-                self.flying.entry(identity).or_default().push_back(number);
+                let message_index = self.send(at, message, End::Flying(arrives));
+                let key = ((link, request, kind as u8, attempt), arrives);
+                self.flying.entry(key).or_default().push_back(message_index);
             }
             What::Received {
                 link,
@@ -188,10 +203,18 @@ impl TraceBuilder<'_> {
                 kind,
                 attempt,
             } => {
-                if let Some(number) = self.receive(((link, request, kind as u8, attempt), at)) {
-                    let to = self.plan.shape.topology.links[link as usize].to;
-                    let event = self.push_for(at, to, request, EventKind::Received(number));
-                    self.causal_trace.messages[number as usize].end = End::Received(at, event);
+                if let Some(message_index) =
+                    self.receive(((link, request, kind as u8, attempt), at))
+                {
+                    let receiver = self.plan.shape.topology.links[link as usize].to;
+                    let event = self.push_request_event(
+                        at,
+                        receiver,
+                        request,
+                        EventKind::Received(message_index),
+                    );
+                    self.causal_trace.messages[message_index as usize].end =
+                        End::Received(at, event);
                 }
             }
             What::Lost {
@@ -200,7 +223,9 @@ impl TraceBuilder<'_> {
                 kind,
                 attempt,
             } => match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
-                Some(number) => self.causal_trace.messages[number as usize].end = End::Lost(at),
+                Some(message_index) => {
+                    self.causal_trace.messages[message_index as usize].end = End::Lost(at)
+                }
                 // The message was dropped before it left its host.
                 None => drop(self.send(at, (link, request, kind, attempt), End::Lost(at))),
             },
@@ -209,7 +234,7 @@ impl TraceBuilder<'_> {
             }
             What::Invoked { request } => {
                 self.causal_trace.requests += 1;
-                self.push_for(
+                self.push_request_event(
                     at,
                     self.client(request),
                     request,
@@ -217,8 +242,8 @@ impl TraceBuilder<'_> {
                 );
             }
             What::Completed { request, outcome } => {
-                let what = EventKind::Completed(request, outcome);
-                self.push_for(at, self.client(request), request, what);
+                let event_kind = EventKind::Completed(request, outcome);
+                self.push_request_event(at, self.client(request), request, event_kind);
             }
             // Breaker transitions arrive as observations. Load samples and reports have no causal effect.
             _ => {}
@@ -231,9 +256,9 @@ impl TraceBuilder<'_> {
         (link, request, kind, attempt): (u32, u32, MessageKind, u16),
         end: End,
     ) -> u32 {
-        let number = self.causal_trace.messages.len() as u32;
-        let from = self.plan.shape.topology.links[link as usize].from;
-        let source = self.push_for(sent, from, request, EventKind::Sent(number));
+        let message_index = self.causal_trace.messages.len() as u32;
+        let sender = self.plan.shape.topology.links[link as usize].from;
+        let source = self.push_request_event(sent, sender, request, EventKind::Sent(message_index));
         self.causal_trace.messages.push(Message {
             link,
             request,
@@ -243,24 +268,25 @@ impl TraceBuilder<'_> {
             source,
             end,
         });
-        number
+        message_index
     }
 
-    /// The message that is received now. It may have arrived earlier, and waited for a retransmission or a paused process.
-    fn receive(&mut self, (header, now): Identity) -> Option<u32> {
-        let mut arrived = self.flying.range((header, Instant::ZERO)..=(header, now));
-        let identity = *arrived.next_back()?.0;
-        self.take_in_flight(identity)
+    /// Removes and returns the in-flight message that is received at `now`. The message may have arrived earlier and waited for a retransmission or a
+    /// paused process.
+    fn receive(&mut self, (header, now): MessageKey) -> Option<u32> {
+        let mut arrivals = self.flying.range((header, Instant::ZERO)..=(header, now));
+        let key = *arrivals.next_back()?.0;
+        self.take_in_flight(key)
     }
 
     /// Takes the in-flight message that arrives or is lost now. Among identical messages, it takes the first sent.
-    fn take_in_flight(&mut self, identity: Identity) -> Option<u32> {
-        let flying = self.flying.get_mut(&identity)?;
-        let number = flying.pop_front();
-        if flying.is_empty() {
-            self.flying.remove(&identity);
+    fn take_in_flight(&mut self, key: MessageKey) -> Option<u32> {
+        let queue = self.flying.get_mut(&key)?;
+        let message_index = queue.pop_front();
+        if queue.is_empty() {
+            self.flying.remove(&key);
         }
-        number
+        message_index
     }
 
     fn client(&self, request: u32) -> u32 {
@@ -268,8 +294,14 @@ impl TraceBuilder<'_> {
         self.plan.shape.topology.nodes[client as usize].first
     }
 
-    /// Adds an event about a request. Each user of a client has a chain, because users know nothing of each other.
-    fn push_for(&mut self, at: Instant, process: u32, request: u32, what: EventKind) -> u32 {
+    /// Adds an event that belongs to a request. Each user of a client has a separate chain, because users are causally independent.
+    fn push_request_event(
+        &mut self,
+        at: Instant,
+        process: u32,
+        request: u32,
+        kind: EventKind,
+    ) -> u32 {
         let node = self.plan.shape.processes[process as usize].node;
         let is_client = self.plan.shape.is_client(node);
         let chain = if is_client && request != NO_REQUEST {
@@ -282,17 +314,17 @@ impl TraceBuilder<'_> {
         } else {
             process
         };
-        self.push(at, process, chain, what)
+        self.push(at, process, chain, kind)
     }
 
     fn push(&mut self, at: Instant, process: u32, chain: u32, what: EventKind) -> u32 {
-        let number = self.causal_trace.events.len() as u32;
+        let event_index = self.causal_trace.events.len() as u32;
         self.causal_trace.events.push(Event {
             at,
             process,
             chain,
             what,
         });
-        number
+        event_index
     }
 }

@@ -1,22 +1,22 @@
 //! Causes and effects: the happened-before order of Lamport 1978, "Time, Clocks, and the Ordering of Events in a Distributed
 //! System".
 //!
-//! An event comes before all later events of its own chain, and the sending of a message comes before its receipt.
-//! A chain is a process; at a client it is one user, because users know nothing of each other.
+//! An event happens before all later events of its chain, and a message's send happens before its receipt. A chain is the event sequence of one
+//! process. At a client, each user has a separate chain, because users are causally independent.
 
 use netsplit_engine::vocabulary::NO_REQUEST;
 
 use super::causal_trace::{CausalTrace, End, EventKind};
 
 /// The maximum number of messages in a causal chain.
-const MAX_CHAIN: usize = 24;
+const MAX_CHAIN_MESSAGES: usize = 24;
 
 /// The causes and effects of a selected event, as flags indexed by event.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Cone {
     /// True for the selected event and the events on its causal chain.
     pub(super) past: Vec<bool>,
-    /// True for each effect of the chosen event, and for that event itself; for a message, from its receipt on.
+    /// True for the selected event and each of its effects. If a delivered message is selected, the effects start at its receipt.
     pub(super) future: Vec<bool>,
 }
 
@@ -25,12 +25,12 @@ impl CausalTrace {
     pub(super) fn cone(&self, event: u32) -> Cone {
         Cone {
             past: self.past(event),
-            future: self.future(self.effect_of(event)),
+            future: self.future(self.receipt_or_self(event)),
         }
     }
 
-    /// The receipt, if the event is the sending of a message that arrived; else the event itself.
-    fn effect_of(&self, event: u32) -> u32 {
+    /// If `event` sends a message that arrived, returns the receive event. Otherwise returns `event`.
+    fn receipt_or_self(&self, event: u32) -> u32 {
         let EventKind::Sent(message) = self.events[event as usize].what else {
             return event;
         };
@@ -45,15 +45,17 @@ impl CausalTrace {
     fn past(&self, event: u32) -> Vec<bool> {
         let mut causes = vec![false; self.events.len()];
         causes[event as usize] = true;
-        let mut here = event;
-        for _ in 0..MAX_CHAIN {
-            let Some(cause) = self.cause(here) else { break };
+        let mut current_event = event;
+        for _ in 0..MAX_CHAIN_MESSAGES {
+            let Some(cause) = self.cause(current_event) else {
+                break;
+            };
             causes[cause as usize] = true;
             let EventKind::Received(message) = self.events[cause as usize].what else {
                 break;
             };
-            here = self.messages[message as usize].source;
-            causes[here as usize] = true;
+            current_event = self.messages[message as usize].source;
+            causes[current_event as usize] = true;
         }
         causes
     }
@@ -65,23 +67,26 @@ impl CausalTrace {
         if let EventKind::Invoked(_) = effect.what {
             return None;
         }
-        let mut last = None;
+        let mut fallback_cause = None;
         for index in (0..event).rev() {
-            let before = &self.events[index as usize];
-            let is_cause = matches!(before.what, EventKind::Received(_) | EventKind::Invoked(_));
-            if before.chain != effect.chain || !is_cause {
+            let earlier_event = &self.events[index as usize];
+            let is_cause = matches!(
+                earlier_event.what,
+                EventKind::Received(_) | EventKind::Invoked(_)
+            );
+            if earlier_event.chain != effect.chain || !is_cause {
                 continue;
             }
-            last = last.or(Some(index));
-            if request == NO_REQUEST || self.request_of(before.what) == request {
+            fallback_cause = fallback_cause.or(Some(index));
+            if request == NO_REQUEST || self.request_of(earlier_event.what) == request {
                 return Some(index);
             }
         }
-        last
+        fallback_cause
     }
 
-    fn request_of(&self, what: EventKind) -> u32 {
-        match what {
+    fn request_of(&self, kind: EventKind) -> u32 {
+        match kind {
             EventKind::Sent(message) | EventKind::Received(message) => {
                 self.messages[message as usize].request
             }
@@ -92,17 +97,17 @@ impl CausalTrace {
 
     fn future(&self, event: u32) -> Vec<bool> {
         let mut effects = vec![false; self.events.len()];
-        let mut chains = vec![false; self.chains as usize];
+        let mut affected_chains = vec![false; self.chains as usize];
         effects[event as usize] = true;
         for index in event as usize..self.events.len() {
-            let here = &self.events[index];
-            if let EventKind::Received(message) = here.what {
+            let current_event = &self.events[index];
+            if let EventKind::Received(message) = current_event.what {
                 let source = self.messages[message as usize].source;
                 effects[index] |= effects[source as usize];
             }
-            let chain = &mut chains[here.chain as usize];
-            effects[index] |= *chain;
-            *chain = effects[index];
+            let is_chain_affected = &mut affected_chains[current_event.chain as usize];
+            effects[index] |= *is_chain_affected;
+            *is_chain_affected = effects[index];
         }
         effects
     }

@@ -54,7 +54,7 @@ pub struct Because {
     pub code: String,
 }
 
-/// An operation that is shown.
+/// An operation selected for display.
 struct ShownOperation<'a> {
     process: &'a str,
     from: Moment,
@@ -65,12 +65,12 @@ struct ShownOperation<'a> {
 /// Selects the operations around a history's violation, or its first operations if there is no violation.
 pub fn excerpt(judged: &Judged) -> Excerpt {
     match judged {
-        Judged::Keys(judged) => of_keys(judged),
-        Judged::Workload(judged) => of_workload(judged),
+        Judged::Keys(judged) => key_value_excerpt(judged),
+        Judged::Workload(judged) => workload_excerpt(judged),
     }
 }
 
-fn of_keys(judged: &JudgedKeys) -> Excerpt {
+fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
     let history = &judged.history;
     let violation = judged.finding.violation.as_ref();
     let proof = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
@@ -78,11 +78,11 @@ fn of_keys(judged: &JudgedKeys) -> Excerpt {
     let key = |index: &usize| history.operations[*index].key;
     let keys: SortedSet<u32> = proof.iter().map(key).collect();
     let operations = history.operations.iter().enumerate();
-    let related =
+    let related_operations =
         operations.filter(|(_, operation)| keys.is_empty() || keys.contains(&operation.key));
-    let related: Vec<usize> = related.map(|(index, _)| index).collect();
-    let chosen = around(&related, proof);
-    let seen = chosen.iter().map(|index| {
+    let related_indices: Vec<usize> = related_operations.map(|(index, _)| index).collect();
+    let selected_indices = select_with_context(&related_indices, proof);
+    let shown_operations = selected_indices.iter().map(|index| {
         let operation = &history.operations[*index];
         let process = &history.processes[operation.process as usize];
         ShownOperation {
@@ -92,115 +92,131 @@ fn of_keys(judged: &JudgedKeys) -> Excerpt {
             bar: bar(*index, operation, &client(process), judged, keys.len() > 1),
         }
     });
-    let place = match keys.len() {
+    let key_qualifier = match keys.len() {
         1 if history.keys.len() > 1 => " on the same key",
         _ if keys.len() < history.keys.len() && !keys.is_empty() => " on the same keys",
         _ => "",
     };
     Excerpt {
         last: violation.map(|violation| violation.last as u32),
-        ..lay_out(seen.collect(), proof, related.len(), place, false)
+        ..lay_out(
+            shown_operations.collect(),
+            proof,
+            related_indices.len(),
+            key_qualifier,
+            false,
+        )
     }
 }
 
-fn of_workload(judged: &JudgedWorkload) -> Excerpt {
-    let fault = judged.judgement.evidence.first();
-    let circle = fault.map_or(&[][..], |fault| &fault.circle);
-    let place = |turn: &u32| judged.steps.partition_point(|step| step.turns.0 < *turn);
-    let turns = fault.into_iter().flat_map(|fault| &fault.turns);
-    let proof: Vec<usize> = turns.take(MAX_EVIDENCE).map(place).collect();
+fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
+    let anomaly = judged.judgement.evidence.first();
+    let cycle = anomaly.map_or(&[][..], |anomaly| &anomaly.circle);
+    let step_index = |event_index: &u32| {
+        judged
+            .steps
+            .partition_point(|step| step.turns.0 < *event_index)
+    };
+    let event_indices = anomaly.into_iter().flat_map(|anomaly| &anomaly.turns);
+    let proof: Vec<usize> = event_indices.take(MAX_EVIDENCE).map(step_index).collect();
     let indices: Vec<usize> = (0..judged.steps.len()).collect();
-    let seen = around(&indices, &proof).into_iter().map(|index| {
-        let step = &judged.steps[index];
-        ShownOperation {
-            process: &step.process,
-            from: Moment::nanos(u64::from(step.turns.0)),
-            to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
-            bar: bar_of_step(index, step, circle),
-        }
-    });
-    let because = |link: &Link| Because {
-        from: place(&link.from) as u32,
-        to: place(&link.to) as u32,
+    let shown_operations = select_with_context(&indices, &proof)
+        .into_iter()
+        .map(|index| {
+            let step = &judged.steps[index];
+            ShownOperation {
+                process: &step.process,
+                from: Moment::nanos(u64::from(step.turns.0)),
+                to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
+                bar: bar_of_step(index, step, cycle),
+            }
+        });
+    let to_edge = |link: &Link| Because {
+        from: step_index(&link.from) as u32,
+        to: step_index(&link.to) as u32,
         code: link.code.to_owned(),
     };
     Excerpt {
-        circle: circle.iter().map(because).collect(),
+        circle: cycle.iter().map(to_edge).collect(),
         ..lay_out(
-            seen.collect(),
+            shown_operations.collect(),
             &proof,
             indices.len(),
             "",
-            !circle.is_empty(),
+            !cycle.is_empty(),
         )
     }
 }
 
 /// Selects the evidence and its nearest neighbours in `related`. Without evidence, selects the first operations.
-fn around(related: &[usize], proof: &[usize]) -> Vec<usize> {
-    let places = proof
+fn select_with_context(related: &[usize], proof: &[usize]) -> Vec<usize> {
+    let evidence_positions = proof
         .iter()
         .filter_map(|index| related.binary_search(index).ok());
-    let places: Vec<usize> = places.collect();
-    let limit = if places.is_empty() {
+    let evidence_positions: Vec<usize> = evidence_positions.collect();
+    let limit = if evidence_positions.is_empty() {
         MAX_WITHOUT_VIOLATION
     } else {
-        places.len() + MAX_CONTEXT
+        evidence_positions.len() + MAX_CONTEXT
     };
     let limit = limit.min(related.len());
-    let mut chosen: SortedSet<usize> = places.iter().copied().collect();
+    let mut selection: SortedSet<usize> = evidence_positions.iter().copied().collect();
     let mut distance = 1;
-    while chosen.len() < limit && !places.is_empty() {
-        for place in &places {
-            let neighbours = [place.checked_sub(distance), Some(place + distance)];
+    while selection.len() < limit && !evidence_positions.is_empty() {
+        for position in &evidence_positions {
+            let neighbours = [position.checked_sub(distance), Some(position + distance)];
             let neighbours = neighbours.into_iter().flatten();
-            for near in neighbours.filter(|near| *near < related.len()) {
-                if chosen.len() < limit {
-                    chosen.insert(near);
+            for neighbour in neighbours.filter(|near| *near < related.len()) {
+                if selection.len() < limit {
+                    selection.insert(neighbour);
                 }
             }
         }
         distance += 1;
     }
-    if places.is_empty() {
-        chosen.extend(0..limit);
+    if evidence_positions.is_empty() {
+        selection.extend(0..limit);
     }
-    chosen.into_iter().map(|place| related[place]).collect()
+    selection
+        .into_iter()
+        .map(|position| related[position])
+        .collect()
 }
 
 /// Puts operations into lanes, and replaces their times with ranks.
 fn lay_out(
-    mut seen: Vec<ShownOperation<'_>>,
+    mut operations: Vec<ShownOperation<'_>>,
     proof: &[usize],
-    related: usize,
-    which: &str,
+    related_count: usize,
+    key_qualifier: &str,
     is_cycle: bool,
 ) -> Excerpt {
     let proof: Vec<u32> = proof.iter().map(|index| *index as u32).collect();
     let is_proof = |operation: &ShownOperation<'_>| proof.contains(&operation.bar.request);
     let is_context = |operation: &ShownOperation<'_>| is_cycle && !is_proof(operation);
-    sort::by(&mut seen, |left, right| {
-        let ranks = is_context(left).cmp(&is_context(right));
-        let names = (left.process.len(), left.process).cmp(&(right.process.len(), right.process));
-        ranks.then(names)
+    sort::by(&mut operations, |left, right| {
+        let by_relevance = is_context(left).cmp(&is_context(right));
+        let by_name = (left.process.len(), left.process).cmp(&(right.process.len(), right.process));
+        by_relevance.then(by_name)
     });
     // At the same moment an invocation comes before a completion.
-    let ends = |operation: &ShownOperation<'_>| {
+    let endpoints = |operation: &ShownOperation<'_>| {
         [
             Some((operation.from, false)),
             operation.to.map(|to| (to, true)),
         ]
     };
-    let mut moments: Vec<(Moment, bool)> = seen.iter().flat_map(ends).flatten().collect();
+    let mut moments: Vec<(Moment, bool)> =
+        operations.iter().flat_map(endpoints).flatten().collect();
     sort::ascending(&mut moments);
     moments.dedup();
-    let place = |moment| moments.partition_point(|other| *other < moment) as f64;
+    let rank = |moment| moments.partition_point(|other| *other < moment) as f64;
     let mut lanes: Vec<Lane> = Vec::new();
-    let shown = seen.len();
-    for operation in seen {
+    let shown_count = operations.len();
+    for operation in operations {
         let bar = Bar {
-            from: place((operation.from, false)),
-            to: operation.to.map(|to| place((to, true))),
+            from: rank((operation.from, false)),
+            to: operation.to.map(|to| rank((to, true))),
             ..operation.bar
         };
         let node = client(operation.process);
@@ -221,41 +237,46 @@ fn lay_out(
     Excerpt {
         lanes,
         places: moments.len() as u32,
-        note: note(proof.len(), shown, related, which),
+        note: note(proof.len(), shown_count, related_count, key_qualifier),
         proof,
         last: None,
         circle: Vec::new(),
     }
 }
 
-fn note(proof: usize, shown: usize, related: usize, which: &str) -> String {
-    let (others, total) = (shown - proof, related - proof);
-    let context = match (proof, others) {
-        (0, _) if shown == related => "All operations are shown".to_owned(),
-        (0, _) => format!("The first {shown} of {related} operations are shown"),
+fn note(
+    evidence_count: usize,
+    shown_count: usize,
+    related_count: usize,
+    key_qualifier: &str,
+) -> String {
+    let (context_count, total) = (shown_count - evidence_count, related_count - evidence_count);
+    let context = match (evidence_count, context_count) {
+        (0, _) if shown_count == related_count => "All operations are shown".to_owned(),
+        (0, _) => format!("The first {shown_count} of {related_count} operations are shown"),
         (_, 0) => "Only the operations that prove the violation are shown".to_owned(),
-        (_, _) if others == total => {
+        (_, _) if context_count == total => {
             format!(
-                "All operations{which} are shown, and those that prove the violation are highlighted"
+                "All operations{key_qualifier} are shown, and those that prove the violation are highlighted"
             )
         }
         (_, _) => format!(
-            "Operations that prove the violation are highlighted; the nearest {others} of {total} other operations{which} are dimmed"
+            "Operations that prove the violation are highlighted; the nearest {context_count} of {total} other operations{key_qualifier} are dimmed"
         ),
     };
     format!("{context}. Events are drawn in order, but the time axis is not to scale.")
 }
 
-/// The bar of an operation. With `names_key`, its label includes the key.
+/// Builds the timeline bar of an operation. The label includes the key if `show_key` is true.
 fn bar(
     index: usize,
     operation: &Operation,
     client: &str,
     judged: &JudgedKeys,
-    names_key: bool,
+    show_key: bool,
 ) -> Bar {
     let key = &judged.history.keys[operation.key as usize];
-    let key = if names_key {
+    let key = if show_key {
         format!(" {}", format_value(key))
     } else {
         String::new()
@@ -302,9 +323,9 @@ fn format_value(value: &Value) -> String {
     }
 }
 
-fn bar_of_step(index: usize, step: &Step, circle: &[Link]) -> Bar {
+fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
     let (client, line) = (client(&step.process), step.line);
-    let label = label(step, circle);
+    let label = label(step, cycle);
     Bar {
         request: index as u32,
         key: 0,
@@ -322,48 +343,52 @@ fn bar_of_step(index: usize, step: &Step, circle: &[Link]) -> Bar {
 }
 
 /// The label of an operation. A transaction gets a line per micro-operation, limited to the cycle's keys if it touches any.
-fn label(step: &Step, circle: &[Link]) -> String {
+fn label(step: &Step, cycle: &[Link]) -> String {
     let value = if step.end == End::Done {
         &step.told
     } else {
         &step.asked
     };
     if step.function != "txn" {
-        let is_answer = matches!(step.function.as_str(), "read" | "dequeue" | "drain");
-        let arrow = if is_answer && step.end == End::Done {
+        let returns_value = matches!(step.function.as_str(), "read" | "dequeue" | "drain");
+        let arrow = if returns_value && step.end == End::Done {
             "\u{2192} "
         } else {
             ""
         };
         return format!("{} {arrow}{value}", step.function);
     }
-    let parts = value.list().unwrap_or_default();
-    let is_about = |part: &&Tree| {
-        let key = part.list().and_then(|part| part.get(1));
+    let micro_ops = value.list().unwrap_or_default();
+    let touches_cycle_key = |micro_op: &&Tree| {
+        let key = micro_op.list().and_then(|part| part.get(1));
         let key = key.and_then(Tree::leaf).map(Value::to_string);
-        circle.iter().any(|link| Some(&link.key) == key.as_ref())
+        cycle.iter().any(|link| Some(&link.key) == key.as_ref())
     };
-    let mut lines: Vec<String> = parts.iter().filter(is_about).map(format_micro_op).collect();
+    let mut lines: Vec<String> = micro_ops
+        .iter()
+        .filter(touches_cycle_key)
+        .map(format_micro_op)
+        .collect();
     if lines.is_empty() {
-        lines = parts.iter().map(format_micro_op).collect();
+        lines = micro_ops.iter().map(format_micro_op).collect();
     }
-    let omitted = parts.len() - lines.len().min(MAX_LABEL_LINES);
+    let omitted_count = micro_ops.len() - lines.len().min(MAX_LABEL_LINES);
     lines.truncate(MAX_LABEL_LINES);
-    if omitted > 0 {
-        lines.push(format!("\u{2026} {omitted} more"));
+    if omitted_count > 0 {
+        lines.push(format!("\u{2026} {omitted_count} more"));
     }
     lines.join("\n")
 }
 
 /// Formats a micro-operation of a transaction.
-fn format_micro_op(part: &Tree) -> String {
-    match part.list() {
+fn format_micro_op(micro_op: &Tree) -> String {
+    match micro_op.list() {
         Some([word, key, value]) => match word.to_string().as_str() {
             "r" => format!("read {key} \u{2192} {value}"),
             "w" => format!("write {key} {value}"),
             word => format!("{word} {key} {value}"),
         },
-        _ => part.to_string(),
+        _ => micro_op.to_string(),
     }
 }
 
@@ -390,7 +415,7 @@ mod tests {
         labels.collect()
     }
 
-    /// Operations of client 7 that follow one another.
+    /// The events of `count` sequential reads by client 7.
     fn unrelated_reads(count: usize) -> Vec<(u32, &'static str, &'static str, &'static str)> {
         let read = [(7, "invoke", "read", "nil"), (7, "ok", "read", "2")];
         std::iter::repeat_n(read, count).flatten().collect()
@@ -451,9 +476,12 @@ mod tests {
             (2, "ok", "txn", "[[:r x [2]] [:r y [1]]]"),
         ]);
         assert_eq!(excerpt.proof, [0, 1]);
-        let codes = excerpt.circle.iter().map(|because| because.code.as_str());
+        let codes = excerpt.circle.iter().map(|edge| edge.code.as_str());
         assert_eq!(codes.collect::<Vec<_>>(), ["rw", "rw"]);
-        let first = excerpt.lanes[0].bars[0].label.as_str();
-        assert_eq!(first, "read x \u{2192} []\nappend y 1\n\u{2026} 1 more");
+        let first_label = excerpt.lanes[0].bars[0].label.as_str();
+        assert_eq!(
+            first_label,
+            "read x \u{2192} []\nappend y 1\n\u{2026} 1 more"
+        );
     }
 }

@@ -1,13 +1,13 @@
-//! The rows of overlapping operations.
+//! Assigns overlapping operations to separate timeline rows (lanes).
 
 pub use netsplit_base::internal::Lanes;
 
 /// Operations with their rows, in order of start time.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LaneAssignment {
-    /// Each operation's index in its source, and its row.
+    /// Each operation's index in the recording's client requests or store calls, paired with its row.
     pub(super) operations: Vec<(u32, Row)>,
 }
 
-/// A row: a group, and a lane in it.
+/// A timeline row, identified by a client or store node and a lane number within that node.
 pub(super) type Row = (u16, u32);

@@ -1,7 +1,7 @@
 //! View data for a time range of a run: operation timelines, space-time diagrams, causal chains and per-request latency breakdowns.
 //!
-//! Lanes and happened-before are computed over the whole recording. A view returns only the requested range, capped at what a page can
-//! draw, with notes on the omissions.
+//! Lanes and the happened-before relation are computed over the whole recording. A view returns only the requested time range, limited to as many
+//! items as the UI can draw, with notes about the omitted items.
 
 mod causal_trace;
 mod causality;
@@ -42,7 +42,7 @@ pub struct Viewer {
     plan: Arc<Plan>,
     recording: Arc<Recording>,
     causal_trace: Option<CausalTrace>,
-    /// Lanes of the operations of a source, on one key or on all keys.
+    /// Cached lane assignments by `(store, key)`. A `None` store means client requests, and a `None` key means all keys.
     lanes: SortedMap<(Option<u32>, Option<u32>), LaneAssignment>,
 }
 

@@ -1,4 +1,4 @@
-//! Requests of clients, or calls to a store: bars from invocation to completion, in lanes.
+//! Builds operation timelines, which draw each client request or store call as a bar from invocation to completion.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
@@ -172,8 +172,8 @@ impl TimelineOperation {
 
     fn label(&self) -> String {
         let Self { key, value, .. } = self;
-        let read = self.outcome.is_some_and(Outcome::is_success);
-        match (self.kind, read, value) {
+        let succeeded = self.outcome.is_some_and(Outcome::is_success);
+        match (self.kind, succeeded, value) {
             (Verb::Write | Verb::Event, ..) => format!("w k{key}={value}"),
             (Verb::CompareAndSet, ..) => {
                 format!("c k{key}: {}>{value}", format_optional(self.expected))
@@ -206,19 +206,22 @@ impl TimelineOperation {
             (Verb::Read, Some(Outcome::Success), _) => format!(", returned value {value}"),
             _ => String::new(),
         };
-        let end = match self.outcome {
+        let outcome_text = match self.outcome {
             None => "still in flight at the end of the run".to_owned(),
             Some(outcome) => {
-                let took = Unit::Seconds.print((self.to - *from).as_secs());
-                format!("{}{result}, after {took}", outcome.word())
+                let latency = Unit::Seconds.print((self.to - *from).as_secs());
+                format!("{}{result}, after {latency}", outcome.word())
             }
         };
-        let open = if self.is_open() {
+        let indeterminate_note = if self.is_open() {
             "; it may or may not have taken effect"
         } else {
             ""
         };
-        format!("{caller} {action} at {:.6} s: {end}{open}.", from.as_secs())
+        format!(
+            "{caller} {action} at {:.6} s: {outcome_text}{indeterminate_note}.",
+            from.as_secs()
+        )
     }
 }
 
@@ -232,36 +235,37 @@ impl Viewer {
         };
         let store = wanted.store.filter(is_store);
         let key = wanted.key.or_else(|| self.key_of(wanted.key_of?));
-        let place = (store, key);
-        if !self.lanes.contains_key(&place) {
-            let assigned = self.assign(store, key);
-            self.lanes.insert(place, assigned);
+        let cache_key = (store, key);
+        if !self.lanes.contains_key(&cache_key) {
+            let assignment = self.assign_lanes(store, key);
+            self.lanes.insert(cache_key, assignment);
         }
-        let operations = &self.lanes[&place].operations;
-        let limits = self.limits(&wanted.stretch, store, operations);
-        let mut inside: Vec<(u32, Row)> = operations
+        let operations = &self.lanes[&cache_key].operations;
+        let range = self.limits(&wanted.stretch, store, operations);
+        let mut visible_operations: Vec<(u32, Row)> = operations
             .iter()
-            .filter(|(number, _)| self.seen(store, *number).overlaps(limits))
+            .filter(|(number, _)| self.operation(store, *number).overlaps(range))
             .copied()
             .collect();
-        let total = inside.len();
-        let marked = |number: u32| {
-            let request = self.seen(store, number).request;
+        let total = visible_operations.len();
+        let is_marked = |number: u32| {
+            let request = self.operation(store, number).request;
             wanted.marked.contains(&request)
         };
-        keep_first(&mut inside, wanted.bars as usize, &marked);
-        let rows = rows(&inside, wanted.rows as usize, &marked);
-        inside.retain(|(_, row)| rows.contains(row));
+        keep_first(&mut visible_operations, wanted.bars as usize, &is_marked);
+        let rows = rows(&visible_operations, wanted.rows as usize, &is_marked);
+        visible_operations.retain(|(_, row)| rows.contains(row));
         Operations {
-            from: limits.0.as_secs(),
-            to: limits.1.as_secs(),
-            lanes: self.build_lanes(store, &rows, &inside),
+            from: range.0.as_secs(),
+            to: range.1.as_secs(),
+            lanes: self.build_lanes(store, &rows, &visible_operations),
             key,
             store,
             sources: self.sources(),
             total: total as u64,
-            note: (inside.len() < total).then(|| {
-                let [shown, total] = [inside.len(), total].map(|n| Unit::Count.print(n as f64));
+            note: (visible_operations.len() < total).then(|| {
+                let [shown, total] =
+                    [visible_operations.len(), total].map(|n| Unit::Count.print(n as f64));
                 format!("Showing {shown} of {total} operations. Zoom in to see every operation.")
             }),
         }
@@ -273,7 +277,7 @@ impl Viewer {
     }
 
     /// Looks up an operation by its index among a store's calls, or among the client requests.
-    fn seen(&self, store: Option<u32>, number: u32) -> TimelineOperation {
+    fn operation(&self, store: Option<u32>, number: u32) -> TimelineOperation {
         let index = number as usize;
         match store {
             None => TimelineOperation::request(number, &self.recording.operations[index]),
@@ -281,8 +285,8 @@ impl Viewer {
         }
     }
 
-    /// The row of every operation of a source, on one key or on all.
-    fn assign(&self, store: Option<u32>, key: Option<u32>) -> LaneAssignment {
+    /// Assigns a row to each call to `store`, or to each client request if `store` is `None`. A `key` restricts the result to operations on that key.
+    fn assign_lanes(&self, store: Option<u32>, key: Option<u32>) -> LaneAssignment {
         let recording = &self.recording;
         let count = match store {
             None => recording.operations.len(),
@@ -291,56 +295,62 @@ impl Viewer {
         let mut lanes = Lanes::default();
         let mut operations = Vec::new();
         for number in 0..count {
-            let seen = self.seen(store, number);
+            let operation = self.operation(store, number);
             let group = match store {
                 None => recording.operations[number as usize].client,
                 Some(_) => recording.store_calls[number as usize].store,
             };
-            let apart = store.is_some_and(|store| u32::from(group) != store);
-            if apart || key.is_some_and(|key| key != seen.key) {
+            let is_other_store = store.is_some_and(|store| u32::from(group) != store);
+            if is_other_store || key.is_some_and(|key| key != operation.key) {
                 continue;
             }
             let lane = if store.is_none() && self.is_closed_loop(group) {
                 recording.operations[number as usize].user
             } else {
-                lanes.give(group, seen.from, seen.to)
+                lanes.give(group, operation.from, operation.to)
             };
             operations.push((number, (group, lane)));
         }
         LaneAssignment { operations }
     }
 
-    /// True if the users of a client wait for their responses; then each user has a row.
+    /// True if the client's users wait for each response. Such users each get their own row.
     fn is_closed_loop(&self, client: u16) -> bool {
         let workload = &self.plan.settings[0].nodes[client as usize].workload;
         let load = workload.as_ref().map(|workload| &workload.load);
         matches!(load, Some(Load::Closed { .. }))
     }
 
-    fn limits(&self, wanted: &Stretch, store: Option<u32>, operations: &[(u32, Row)]) -> TimeRange {
+    fn limits(&self, range: &Stretch, store: Option<u32>, operations: &[(u32, Row)]) -> TimeRange {
         let end = self.recording.end;
-        let seen = |number: u32| self.seen(store, number);
-        match wanted {
+        let lookup = |number: u32| self.operation(store, number);
+        match range {
             Stretch::Between { from, to } => {
                 time_range::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
             Stretch::Around { at, about } => {
                 let starts: Vec<_> = operations
                     .iter()
-                    .map(|(number, _)| seen(*number).from)
+                    .map(|(number, _)| lookup(*number).from)
                     .collect();
                 time_range::around(&starts, *at, *about, end)
             }
             Stretch::Of { requests } => {
-                let operations = operations.iter().map(|(number, _)| seen(*number));
-                let operations = operations.filter(|seen| requests.contains(&seen.request));
-                let spans = operations.map(|seen| (seen.from, seen.to));
+                let operations = operations.iter().map(|(number, _)| lookup(*number));
+                let operations =
+                    operations.filter(|operation| requests.contains(&operation.request));
+                let spans = operations.map(|operation| (operation.from, operation.to));
                 time_range::enclosing(spans, end).unwrap_or((Instant::ZERO, end))
             }
         }
     }
 
-    fn build_lanes(&self, store: Option<u32>, rows: &[Row], inside: &[(u32, Row)]) -> Vec<Lane> {
+    fn build_lanes(
+        &self,
+        store: Option<u32>,
+        rows: &[Row],
+        operations: &[(u32, Row)],
+    ) -> Vec<Lane> {
         let nodes = &self.plan.shape.topology.nodes;
         let mut lanes: Vec<Lane> = rows
             .iter()
@@ -350,30 +360,30 @@ impl Viewer {
                 bars: Vec::new(),
             })
             .collect();
-        for (number, row) in inside {
-            if let Ok(place) = rows.binary_search(row) {
-                lanes[place].bars.push(self.bar(store, *number));
+        for (number, row) in operations {
+            if let Ok(row_index) = rows.binary_search(row) {
+                lanes[row_index].bars.push(self.bar(store, *number));
             }
         }
         lanes
     }
 
     pub(super) fn bar(&self, store: Option<u32>, number: u32) -> Bar {
-        let seen = self.seen(store, number);
-        let caller = self.caller(seen.request);
+        let operation = self.operation(store, number);
+        let caller = self.caller(operation.request);
         Bar {
-            request: seen.request,
-            key: seen.key,
-            from: seen.from.as_secs(),
-            to: (seen.to != Instant::NEVER).then(|| seen.to.as_secs()),
-            open: seen.is_open(),
-            label: seen.label(),
-            says: seen.says(&caller),
-            tone: seen.tone(),
+            request: operation.request,
+            key: operation.key,
+            from: operation.from.as_secs(),
+            to: (operation.to != Instant::NEVER).then(|| operation.to.as_secs()),
+            open: operation.is_open(),
+            label: operation.label(),
+            says: operation.says(&caller),
+            tone: operation.tone(),
         }
     }
 
-    /// The subject of a sentence about an operation: its request and client, if it has one.
+    /// Names the caller of an operation for display: a request and its client, or a background task.
     fn caller(&self, request: u32) -> String {
         let Some(operation) = self.recording.operations.get(request as usize) else {
             return "A background task".to_owned();
@@ -406,51 +416,56 @@ impl Viewer {
 }
 
 /// Keeps the marked operations and the earliest others, up to `max` in total.
-fn keep_first(inside: &mut Vec<(u32, Row)>, max: usize, marked: &impl Fn(u32) -> bool) {
-    if inside.len() <= max {
+fn keep_first(operations: &mut Vec<(u32, Row)>, max: usize, is_marked: &impl Fn(u32) -> bool) {
+    if operations.len() <= max {
         return;
     }
-    let marked_count = inside.iter().filter(|(number, _)| marked(*number)).count();
-    let mut room = max.saturating_sub(marked_count);
-    inside.retain(|(number, _)| {
-        let kept = marked(*number) || room > 0;
-        room = room.saturating_sub(usize::from(kept && !marked(*number)));
-        kept
+    let marked_count = operations
+        .iter()
+        .filter(|(number, _)| is_marked(*number))
+        .count();
+    let mut remaining_quota = max.saturating_sub(marked_count);
+    operations.retain(|(number, _)| {
+        let is_kept = is_marked(*number) || remaining_quota > 0;
+        remaining_quota =
+            remaining_quota.saturating_sub(usize::from(is_kept && !is_marked(*number)));
+        is_kept
     });
 }
 
 /// The rows to draw, in order. Empty rows between used rows are included only if they fit.
-fn rows(inside: &[(u32, Row)], max: usize, marked: &impl Fn(u32) -> bool) -> Vec<Row> {
-    let mut used: Vec<Row> = inside.iter().map(|(_, row)| *row).collect();
-    sort::ascending(&mut used);
-    used.dedup();
-    let last_of = |group: u16| {
-        used.iter()
+fn rows(operations: &[(u32, Row)], max: usize, is_marked: &impl Fn(u32) -> bool) -> Vec<Row> {
+    let mut used_rows: Vec<Row> = operations.iter().map(|(_, row)| *row).collect();
+    sort::ascending(&mut used_rows);
+    used_rows.dedup();
+    let last_lane = |group: u16| {
+        used_rows
+            .iter()
             .rfind(|row| row.0 == group)
             .map_or(0, |row| row.1)
     };
-    let mut groups: Vec<u16> = used.iter().map(|row| row.0).collect();
+    let mut groups: Vec<u16> = used_rows.iter().map(|row| row.0).collect();
     groups.dedup();
     let row_count: usize = groups
         .iter()
-        .map(|group| last_of(*group) as usize + 1)
+        .map(|group| last_lane(*group) as usize + 1)
         .sum();
     if row_count <= max {
-        let rows = groups.iter().map(|group| (*group, last_of(*group)));
+        let rows = groups.iter().map(|group| (*group, last_lane(*group)));
         return rows
             .flat_map(|(group, last)| (0..=last).map(move |lane| (group, lane)))
             .collect();
     }
     let has_marked = |row: &Row| {
-        let mut in_row = inside.iter().filter(|(_, other)| other == row);
-        in_row.any(|(number, _)| marked(*number))
+        let mut in_row = operations.iter().filter(|(_, other)| other == row);
+        in_row.any(|(number, _)| is_marked(*number))
     };
-    let needed = used.iter().filter(|row| has_marked(row)).count();
-    let mut room = max.saturating_sub(needed);
-    used.retain(|row| {
-        let kept = has_marked(row) || room > 0;
-        room = room.saturating_sub(usize::from(kept && !has_marked(row)));
-        kept
+    let marked_row_count = used_rows.iter().filter(|row| has_marked(row)).count();
+    let mut remaining_quota = max.saturating_sub(marked_row_count);
+    used_rows.retain(|row| {
+        let is_kept = has_marked(row) || remaining_quota > 0;
+        remaining_quota = remaining_quota.saturating_sub(usize::from(is_kept && !has_marked(row)));
+        is_kept
     });
-    used
+    used_rows
 }

@@ -1,40 +1,40 @@
 //! Downsamples a long list evenly, by priority.
 
-/// Keeps at most `room` items, in their original order.
+/// Keeps at most `limit` items, in their original order.
 ///
 /// Lower ranks take priority. A rank that does not fit is sampled at regular intervals, which preserves the relative density over time.
-pub(super) fn evenly<T>(elements: Vec<T>, room: usize, rank: impl Fn(&T) -> Rank) -> Vec<T> {
-    let mut counts = [0; RANKS];
+pub(super) fn evenly<T>(elements: Vec<T>, limit: usize, rank: impl Fn(&T) -> Rank) -> Vec<T> {
+    let mut counts = [0; RANK_COUNT];
     for element in &elements {
         counts[rank(element) as usize] += 1;
     }
-    let mut left = room;
-    let rooms = counts.map(|count: usize| {
-        let room = count.min(left);
-        left -= room;
-        room
+    let mut remaining_quota = limit;
+    let quotas = counts.map(|count: usize| {
+        let quota = count.min(remaining_quota);
+        remaining_quota -= quota;
+        quota
     });
-    let mut seen = [0; RANKS];
-    let mut kept = |element: &T| {
+    let mut visited_counts = [0; RANK_COUNT];
+    let mut should_keep = |element: &T| {
         let rank = rank(element) as usize;
-        let place = seen[rank];
-        seen[rank] += 1;
-        kept_count(place + 1, rooms[rank], counts[rank])
-            > kept_count(place, rooms[rank], counts[rank])
+        let index = visited_counts[rank];
+        visited_counts[rank] += 1;
+        kept_count(index + 1, quotas[rank], counts[rank])
+            > kept_count(index, quotas[rank], counts[rank])
     };
     elements
         .into_iter()
-        .filter(|element| kept(element))
+        .filter(|element| should_keep(element))
         .collect()
 }
 
-/// The number of items kept among the first `first`, when `room` of `total` items are kept.
-fn kept_count(first: usize, room: usize, total: usize) -> u64 {
-    first as u64 * room as u64 / total.max(1) as u64
+/// The number of items kept among the first `prefix_len`, when `quota` of `total` items are kept.
+fn kept_count(prefix_len: usize, quota: usize, total: usize) -> u64 {
+    prefix_len as u64 * quota as u64 / total.max(1) as u64
 }
 
 /// Number of ranks.
-const RANKS: usize = 3;
+const RANK_COUNT: usize = 3;
 
 /// An item's sampling priority, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -65,21 +65,21 @@ mod tests {
 
     #[test]
     fn the_sample_covers_the_list_evenly() {
-        let kept = evenly((0..1000).collect(), 112, rank);
-        assert_eq!(kept.len(), 112);
-        assert!(kept.is_sorted());
-        for part in 0..10 {
-            let in_part = kept.iter().filter(|number| **number / 100 == part);
-            let expected = if part == 5 { 13 } else { 11 };
-            assert!(in_part.count().abs_diff(expected) <= 1, "part {part}");
+        let sample = evenly((0..1000).collect(), 112, rank);
+        assert_eq!(sample.len(), 112);
+        assert!(sample.is_sorted());
+        for decile in 0..10 {
+            let in_decile = sample.iter().filter(|number| **number / 100 == decile);
+            let expected = if decile == 5 { 13 } else { 11 };
+            assert!(in_decile.count().abs_diff(expected) <= 1, "part {decile}");
         }
     }
 
     #[test]
     fn lower_ranks_go_first() {
         assert_eq!(evenly((0..1000).collect(), 2, rank), [500, 501]);
-        let few = evenly((0..1000).collect(), 12, rank);
-        assert!(few.iter().all(|number| rank(number) != Rank::Common));
+        let sample = evenly((0..1000).collect(), 12, rank);
+        assert!(sample.iter().all(|number| rank(number) != Rank::Common));
         assert_eq!(evenly(vec![1, 2, 3], 3, rank), [1, 2, 3]);
         assert!(evenly(Vec::new(), 3, rank).is_empty());
         assert!(evenly(vec![1, 2, 3], 0, rank).is_empty());

@@ -162,38 +162,40 @@ impl Viewer {
             .causal_trace
             .take()
             .unwrap_or_else(|| CausalTrace::new(&self.plan, &self.recording));
-        let seen = self.build_diagram(&causal_trace, wanted);
+        let diagram = self.build_diagram(&causal_trace, wanted);
         self.causal_trace = Some(causal_trace);
-        seen
+        diagram
     }
 
-    fn build_diagram(&self, causal_trace: &CausalTrace, wanted: &WantedSpaceTime) -> SpaceTime {
-        let limits = self.time_range(causal_trace, &wanted.stretch);
-        let known = |event: &u32| (*event as usize) < causal_trace.events.len();
-        let chosen = wanted.chosen.filter(known);
-        let cone = chosen.map(|event| causal_trace.cone(event));
-        let ties = CausalRelations {
+    fn build_diagram(&self, causal_trace: &CausalTrace, query: &WantedSpaceTime) -> SpaceTime {
+        let range = self.time_range(causal_trace, &query.stretch);
+        let exists = |event: &u32| (*event as usize) < causal_trace.events.len();
+        let selected_event = query.chosen.filter(exists);
+        let cone = selected_event.map(|event| causal_trace.cone(event));
+        let relations = CausalRelations {
             causal_trace,
-            chosen,
+            chosen: selected_event,
             cone: cone.as_ref(),
         };
         let messages: Vec<(&Message, Tie)> = causal_trace
             .messages
             .iter()
-            .filter(|message| message.sent <= limits.1 && message.until() >= limits.0)
-            .map(|message| (message, ties.of_message(message)))
+            .filter(|message| message.sent <= range.1 && message.until() >= range.0)
+            .map(|message| (message, relations.of_message(message)))
             .collect();
         let events: Vec<(u32, &Event, Tie)> = (0..)
             .zip(&causal_trace.events)
-            .filter(|(_, event)| (limits.0..=limits.1).contains(&event.at) && is_shown(event.what))
-            .map(|(number, event)| (number, event, ties.of_event(number)))
+            .filter(|(_, event)| {
+                (range.0..=range.1).contains(&event.at) && is_drawn_as_event(event.what)
+            })
+            .map(|(number, event)| (number, event, relations.of_event(number)))
             .collect();
-        let caps = (wanted.messages as usize, wanted.events as usize);
+        let caps = (query.messages as usize, query.events as usize);
         SpaceTime {
-            from: limits.0.as_secs(),
-            to: limits.1.as_secs(),
+            from: range.0.as_secs(),
+            to: range.1.as_secs(),
             notes: self.notes(causal_trace, (messages.len(), events.len()), caps),
-            traffic: traffic(&messages, limits, caps.0),
+            traffic: traffic(&messages, range, caps.0),
             messages: evenly(messages, caps.0, |(_, tie)| rank_of(*tie, false))
                 .into_iter()
                 .map(|(message, tie)| self.arrow(message, tie))
@@ -202,16 +204,16 @@ impl Viewer {
                 rank_of(*tie, is_rare(event.what))
             })
             .into_iter()
-            .map(|(number, event, tie)| self.happening(number, event, tie))
+            .map(|(number, event, tie)| self.diagram_event(number, event, tie))
             .collect(),
-            statuses: self.statuses(causal_trace, limits),
-            chosen: chosen.map(|event| self.chosen(&ties, event)),
+            statuses: self.statuses(causal_trace, range),
+            chosen: selected_event.map(|event| self.chosen(&relations, event)),
         }
     }
 
-    fn time_range(&self, causal_trace: &CausalTrace, wanted: &Stretch) -> TimeRange {
+    fn time_range(&self, causal_trace: &CausalTrace, range: &Stretch) -> TimeRange {
         let end = self.recording.end;
-        match wanted {
+        match range {
             Stretch::Between { from, to } => {
                 time_range::within(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
@@ -236,23 +238,27 @@ impl Viewer {
         caps: (usize, usize),
     ) -> Vec<String> {
         let print = |count: usize| Unit::Count.print(count as f64);
-        let part = |noun: &str, total: usize, max: usize, reason: &str| {
+        let omission_note = |noun: &str, total: usize, max: usize, reason: &str| {
             let [shown, all] = [print(max), print(total)];
             (total > max).then(|| format!("Showing {shown} of {all} {noun}, {reason}"))
         };
         let total = self.recording.operations.len();
         let traced = causal_trace.requests;
-        let sampled = ((traced as usize) < total).then(|| {
+        let sampling_note = ((traced as usize) < total).then(|| {
             let [traced, total] = [print(traced as usize), print(total)];
             format!(
                 "The trace is sampled: it covers {traced} of {total} requests. When you select an event, its causes and effects are highlighted only if they belong to a sampled request."
             )
         });
         let reason = "sampled at regular intervals. The histogram at the top counts all messages; zoom in to see individual messages.";
-        let messages = part("messages", totals.0, caps.0, reason);
+        let messages = omission_note("messages", totals.0, caps.0, reason);
         let reason = "because not all fit. Request starts and completions are hidden first; zoom in to see them.";
-        let events = part("events", totals.1, caps.1, reason);
-        messages.into_iter().chain(events).chain(sampled).collect()
+        let events = omission_note("events", totals.1, caps.1, reason);
+        messages
+            .into_iter()
+            .chain(events)
+            .chain(sampling_note)
+            .collect()
     }
 
     fn arrow(&self, message: &Message, tie: Tie) -> Arrow {
@@ -271,31 +277,31 @@ impl Viewer {
             },
             kind: message.kind.word().to_owned(),
             request: (message.request != NO_REQUEST).then_some(message.request),
-            says: self.message_says(message),
+            says: self.describe_message(message),
             tie,
         }
     }
 
-    fn message_says(&self, message: &Message) -> String {
-        let way = self.plan.shape.topology.way(message.link);
-        let about = match (message.request, message.attempt) {
+    fn describe_message(&self, message: &Message) -> String {
+        let endpoints = self.plan.shape.topology.way(message.link);
+        let request_text = match (message.request, message.attempt) {
             (NO_REQUEST, _) => String::new(),
             (request, 0 | 1) => format!(" for request #{request}"),
             (request, attempt) => format!(" for request #{request}, attempt {attempt}"),
         };
-        let travelled = |at: Instant| Unit::Seconds.print((at - message.sent).as_secs());
-        let fate = match message.end {
-            End::Received(at, _) => format!("arrived after {}", travelled(at)),
+        let transit_time = |at: Instant| Unit::Seconds.print((at - message.sent).as_secs());
+        let delivery = match message.end {
+            End::Received(at, _) => format!("arrived after {}", transit_time(at)),
             End::Lost(at) if at == message.sent => "was lost".to_owned(),
-            End::Lost(at) => format!("was lost after {}", travelled(at)),
+            End::Lost(at) => format!("was lost after {}", transit_time(at)),
             End::Flying(_) => "was in flight at the end of the run".to_owned(),
         };
         let (kind, sent) = (message.kind.word(), message.sent.as_secs());
-        format!("{kind}{about}, {way}, sent at {sent:.6} s, {fate}")
+        format!("{kind}{request_text}, {endpoints}, sent at {sent:.6} s, {delivery}")
     }
 
-    fn happening(&self, number: u32, event: &Event, tie: Tie) -> Happening {
-        let (says, tone) = self.event_says(event);
+    fn diagram_event(&self, number: u32, event: &Event, tie: Tie) -> Happening {
+        let (says, tone) = self.describe_event(event);
         Happening {
             number,
             at: event.at.as_secs(),
@@ -306,7 +312,7 @@ impl Viewer {
         }
     }
 
-    fn event_says(&self, event: &Event) -> (String, Tone) {
+    fn describe_event(&self, event: &Event) -> (String, Tone) {
         match event.what {
             EventKind::Sent(message) => (format!("sends message #{message}"), Tone::Plain),
             EventKind::Received(message) => (format!("receives message #{message}"), Tone::Plain),
@@ -355,10 +361,10 @@ impl Viewer {
                 EventKind::Status(status) => Some((event.process, event.at, status)),
                 _ => None,
             });
-        let mut next = vec![self.recording.end; self.plan.shape.topology.processes.len()];
+        let mut next_change = vec![self.recording.end; self.plan.shape.topology.processes.len()];
         let mut spans = Vec::new();
         for (process, at, status) in changes.rev() {
-            let until = std::mem::replace(&mut next[process as usize], at);
+            let until = std::mem::replace(&mut next_change[process as usize], at);
             if !matches!(status, Status::Up | Status::Absent) && at <= to && until >= from {
                 spans.push(StatusSpan {
                     process,
@@ -372,55 +378,56 @@ impl Viewer {
         spans
     }
 
-    fn chosen(&self, ties: &CausalRelations<'_>, number: u32) -> Chosen {
-        let event = &ties.causal_trace.events[number as usize];
+    fn chosen(&self, relations: &CausalRelations<'_>, number: u32) -> Chosen {
+        let event = &relations.causal_trace.events[number as usize];
         let says = match event.what {
             EventKind::Sent(message) | EventKind::Received(message) => {
-                self.message_says(&ties.causal_trace.messages[message as usize])
+                self.describe_message(&relations.causal_trace.messages[message as usize])
             }
             EventKind::Invoked(_)
             | EventKind::Completed(..)
             | EventKind::Status(_)
             | EventKind::Observed(_) => {
                 let (process, at) = (self.plan.process_label(event.process), event.at.as_secs());
-                format!("{process} at {at:.6} s: {}", self.event_says(event).0)
+                format!("{process} at {at:.6} s: {}", self.describe_event(event).0)
             }
         };
         Chosen {
             number,
             at: event.at.as_secs(),
             says,
-            ties: self.causes(ties, number),
+            ties: self.describe_causes(relations, number),
         }
     }
 
-    /// The messages that led to an event, the last one first.
-    fn causes(&self, ties: &CausalRelations<'_>, number: u32) -> String {
-        let trace = ties.causal_trace;
-        let past = (0..number)
+    /// Describes the messages that led to an event, most recent first.
+    fn describe_causes(&self, relations: &CausalRelations<'_>, number: u32) -> String {
+        let trace = relations.causal_trace;
+        let past_events = (0..number)
             .rev()
-            .filter(|event| ties.of_event(*event) == Tie::Past);
-        let received = past.filter_map(|event| match trace.events[event as usize].what {
-            EventKind::Received(message) => Some(&trace.messages[message as usize]),
-            _ => None,
-        });
+            .filter(|event| relations.of_event(*event) == Tie::Past);
+        let received_messages =
+            past_events.filter_map(|event| match trace.events[event as usize].what {
+                EventKind::Received(message) => Some(&trace.messages[message as usize]),
+                _ => None,
+            });
         let describe = |message: &Message| {
-            let way = self.plan.shape.topology.way(message.link);
+            let endpoints = self.plan.shape.topology.way(message.link);
             let (kind, at) = (message.kind.word(), message.until().as_secs());
-            format!("{kind} from {way} at {at:.6} s")
+            format!("{kind} from {endpoints} at {at:.6} s")
         };
-        let mut named: Vec<String> = received.map(describe).collect();
-        let omitted = named.len().saturating_sub(MAX_NAMED_CAUSES);
-        named.truncate(MAX_NAMED_CAUSES);
-        match (named.is_empty(), omitted) {
+        let mut descriptions: Vec<String> = received_messages.map(describe).collect();
+        let omitted_count = descriptions.len().saturating_sub(MAX_NAMED_CAUSES);
+        descriptions.truncate(MAX_NAMED_CAUSES);
+        match (descriptions.is_empty(), omitted_count) {
             (true, _) => "No earlier message caused this event.".to_owned(),
             (false, 0) => format!(
                 "Causal chain of this event, most recent first: {}.",
-                named.join("; ")
+                descriptions.join("; ")
             ),
             (false, _) => format!(
-                "Causal chain of this event, most recent first: {}; earlier messages not shown: {omitted}.",
-                named.join("; ")
+                "Causal chain of this event, most recent first: {}; earlier messages not shown: {omitted_count}.",
+                descriptions.join("; ")
             ),
         }
     }
@@ -430,11 +437,11 @@ impl Viewer {
 const MAX_NAMED_CAUSES: usize = 4;
 
 /// False for sends and receives, which are drawn as the ends of an arrow instead of as events.
-fn is_shown(kind: EventKind) -> bool {
+fn is_drawn_as_event(kind: EventKind) -> bool {
     !matches!(kind, EventKind::Sent(_) | EventKind::Received(_))
 }
 
-/// Relations of events and messages to the chosen one.
+/// Classifies events and messages as causes or effects of the selected event.
 struct CausalRelations<'a> {
     causal_trace: &'a CausalTrace,
     chosen: Option<u32>,
@@ -454,7 +461,7 @@ impl CausalRelations<'_> {
         }
     }
 
-    /// A message belongs to the past if its receipt does, and to the future if its sending does.
+    /// A message is a cause of the selection if its receive event is a cause, and an effect if its send event is an effect.
     fn of_message(&self, message: &Message) -> Tie {
         if self.chosen == Some(message.source) {
             return Tie::Chosen;
@@ -483,11 +490,12 @@ fn traffic(messages: &[(&Message, Tie)], (from, to): TimeRange, max: usize) -> V
         return Vec::new();
     }
     let mut counts = vec![0; TRAFFIC_BINS as usize];
-    let whole = (to - from).0.max(1);
-    let sent = messages.iter().map(|(message, _)| message.sent);
-    for sent in sent.filter(|sent| *sent >= from) {
-        let part = u128::from((sent - from).0) * u128::from(TRAFFIC_BINS) / u128::from(whole);
-        counts[part.min(u128::from(TRAFFIC_BINS - 1)) as usize] += 1;
+    let range_nanos = (to - from).0.max(1);
+    let send_times = messages.iter().map(|(message, _)| message.sent);
+    for sent_at in send_times.filter(|sent| *sent >= from) {
+        let bin =
+            u128::from((sent_at - from).0) * u128::from(TRAFFIC_BINS) / u128::from(range_nanos);
+        counts[bin.min(u128::from(TRAFFIC_BINS - 1)) as usize] += 1;
     }
     counts
 }

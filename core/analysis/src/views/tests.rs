@@ -64,10 +64,10 @@ fn all_messages(stretch: Stretch, chosen: Option<u32>) -> WantedSpaceTime {
     }
 }
 
-/// The transitive closure of process order and messages, one pair after the other.
-fn closure(causal_trace: &CausalTrace) -> Vec<Vec<bool>> {
+/// Computes the happened-before relation by brute force, as the transitive closure of process order and message delivery.
+fn transitive_closure(causal_trace: &CausalTrace) -> Vec<Vec<bool>> {
     let count = causal_trace.events.len();
-    let mut before = vec![vec![false; count]; count];
+    let mut predecessors = vec![vec![false; count]; count];
     for later in 0..count {
         let event = &causal_trace.events[later];
         let mut causes: Vec<usize> = (0..later)
@@ -77,13 +77,13 @@ fn closure(causal_trace: &CausalTrace) -> Vec<Vec<bool>> {
             causes.push(causal_trace.messages[message as usize].source as usize);
         }
         for cause in causes {
-            let inherited = before[cause].clone();
-            let flags = before[later].iter_mut().zip(inherited);
+            let inherited = predecessors[cause].clone();
+            let flags = predecessors[later].iter_mut().zip(inherited);
             flags.for_each(|(precedes, inherited)| *precedes |= inherited);
-            before[later][cause] = true;
+            predecessors[later][cause] = true;
         }
     }
-    before
+    predecessors
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn effects_are_the_transitive_closure_and_causes_a_part_of_it() {
     for seed in 1..=5 {
         let run = run(seed);
         let causal_trace = CausalTrace::new(&run.plan, &run.recording);
-        let before = closure(&causal_trace);
+        let predecessors = transitive_closure(&causal_trace);
         let count = causal_trace.events.len();
         assert!(count > 300, "{count} events");
         for event in (0..count).step_by(7) {
@@ -104,11 +104,17 @@ fn effects_are_the_transitive_closure_and_causes_a_part_of_it() {
                 },
                 _ => event,
             };
-            for (other, reaches) in before.iter().enumerate() {
-                let cause = other == event || before[event][other];
-                assert!(cause || !cone.past[other], "{seed}: {other} before {event}");
-                let result = other == effect || reaches[effect];
-                assert_eq!(cone.future[other], result, "{seed}: {other} after {event}");
+            for (other, other_predecessors) in predecessors.iter().enumerate() {
+                let is_cause = other == event || predecessors[event][other];
+                assert!(
+                    is_cause || !cone.past[other],
+                    "{seed}: {other} before {event}"
+                );
+                let is_effect = other == effect || other_predecessors[effect];
+                assert_eq!(
+                    cone.future[other], is_effect,
+                    "{seed}: {other} after {event}"
+                );
             }
         }
     }
@@ -124,8 +130,8 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
             .events
             .iter()
             .filter(|event| event.chain == chain);
-        let places: BTreeSet<u32> = chain_events.map(|event| event.process).collect();
-        assert!(places.len() <= 1, "chain {chain} is at {places:?}");
+        let processes: BTreeSet<u32> = chain_events.map(|event| event.process).collect();
+        assert!(processes.len() <= 1, "chain {chain} is at {processes:?}");
     }
     for event in &causal_trace.events {
         if let EventKind::Received(message) = event.what {
@@ -144,9 +150,9 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
 fn a_time_range_shows_all_its_messages() {
     for seed in 1..=5 {
         let run = run(seed);
-        let count = |wanted: fn(&What) -> bool| {
+        let count = |predicate: fn(&What) -> bool| {
             let entries = run.recording.entries.iter();
-            entries.filter(|entry| wanted(&entry.what)).count()
+            entries.filter(|entry| predicate(&entry.what)).count()
         };
         let sent = count(|entry| matches!(entry, What::Sent { .. }));
         let received = count(|entry| matches!(entry, What::Received { .. }));
@@ -154,29 +160,32 @@ fn a_time_range_shows_all_its_messages() {
         let arrows = viewer(&run)
             .space_time(&all_messages(whole_run(), None))
             .messages;
-        let fates =
-            |wanted: fn(&Arrow) -> bool| arrows.iter().filter(|arrow| wanted(arrow)).count();
-        let never_left = fates(|arrow| arrow.fate == Fate::Lost { at: arrow.sent });
-        assert!(received > 100 && lost > 5 && never_left > 0);
+        let count_arrows =
+            |predicate: fn(&Arrow) -> bool| arrows.iter().filter(|arrow| predicate(arrow)).count();
+        let lost_at_sender = count_arrows(|arrow| arrow.fate == Fate::Lost { at: arrow.sent });
+        assert!(received > 100 && lost > 5 && lost_at_sender > 0);
         assert_eq!(
-            fates(|arrow| matches!(arrow.fate, Fate::Received { .. })),
+            count_arrows(|arrow| matches!(arrow.fate, Fate::Received { .. })),
             received
         );
-        assert_eq!(fates(|arrow| matches!(arrow.fate, Fate::Lost { .. })), lost);
-        assert_eq!(arrows.len(), sent + never_left);
+        assert_eq!(
+            count_arrows(|arrow| matches!(arrow.fate, Fate::Lost { .. })),
+            lost
+        );
+        assert_eq!(arrows.len(), sent + lost_at_sender);
         let window = Stretch::Between {
             from: 0.1,
             to: 0.15,
         };
-        let part = viewer(&run).space_time(&all_messages(window, None));
-        let until = |arrow: &Arrow| match arrow.fate {
+        let partial_view = viewer(&run).space_time(&all_messages(window, None));
+        let end_time = |arrow: &Arrow| match arrow.fate {
             Fate::Received { at } | Fate::Lost { at } => at,
             Fate::Flying { until } => until,
         };
-        let inside = arrows
+        let arrows_in_window = arrows
             .iter()
-            .filter(|arrow| arrow.sent <= 0.15 && until(arrow) >= 0.1);
-        assert!(inside.eq(&part.messages), "seed {seed}");
+            .filter(|arrow| arrow.sent <= 0.15 && end_time(arrow) >= 0.1);
+        assert!(arrows_in_window.eq(&partial_view.messages), "seed {seed}");
     }
 }
 
@@ -184,24 +193,28 @@ fn a_time_range_shows_all_its_messages() {
 fn causal_relations_do_not_depend_on_the_time_range() {
     let run = run(2);
     let mut viewer = viewer(&run);
-    let complete = viewer.space_time(&all_messages(whole_run(), None));
-    let middle = &complete.messages[complete.messages.len() / 2];
+    let full_view = viewer.space_time(&all_messages(whole_run(), None));
+    let middle = &full_view.messages[full_view.messages.len() / 2];
     let chosen = Some(middle.number);
-    let complete = viewer.space_time(&all_messages(whole_run(), chosen));
-    let around = Stretch::Between {
+    let full_view = viewer.space_time(&all_messages(whole_run(), chosen));
+    let window = Stretch::Between {
         from: middle.sent - 0.02,
         to: middle.sent + 0.02,
     };
-    let part = viewer.space_time(&all_messages(around, chosen));
-    assert_eq!(part.chosen, complete.chosen);
-    let ties: BTreeSet<u8> = part.messages.iter().map(|arrow| arrow.tie as u8).collect();
+    let partial_view = viewer.space_time(&all_messages(window, chosen));
+    assert_eq!(partial_view.chosen, full_view.chosen);
+    let relations: BTreeSet<u8> = partial_view
+        .messages
+        .iter()
+        .map(|arrow| arrow.tie as u8)
+        .collect();
     assert_eq!(
-        ties.len(),
+        relations.len(),
         4,
         "past, future, chosen and apart are all there"
     );
-    for message in &part.messages {
-        assert!(complete.messages.contains(message));
+    for message in &partial_view.messages {
+        assert!(full_view.messages.contains(message));
     }
 }
 
@@ -210,44 +223,56 @@ fn downsampling_is_noted_and_keeps_causally_related_messages() {
     let run = run(2);
     let mut viewer = viewer(&run);
     let chosen = viewer.space_time(&all_messages(whole_run(), None)).messages[40].number;
-    let few = viewer.space_time(&WantedSpaceTime {
+    let sampled_view = viewer.space_time(&WantedSpaceTime {
         messages: 30,
         events: 30,
         ..all_messages(whole_run(), Some(chosen))
     });
-    assert_eq!(few.messages.len(), 30);
-    assert_eq!(few.notes.len(), 2, "{:?}", few.notes);
-    assert!(few.messages.iter().all(|arrow| arrow.tie != Tie::Apart));
+    assert_eq!(sampled_view.messages.len(), 30);
+    assert_eq!(sampled_view.notes.len(), 2, "{:?}", sampled_view.notes);
+    assert!(
+        sampled_view
+            .messages
+            .iter()
+            .all(|arrow| arrow.tie != Tie::Apart)
+    );
 }
 
 #[test]
 fn downsampling_preserves_message_density() {
     let run = run(2);
     let mut viewer = viewer(&run);
-    let complete = viewer.space_time(&all_messages(whole_run(), None));
-    assert!(complete.traffic.is_empty(), "all are drawn");
-    let few = viewer.space_time(&WantedSpaceTime {
+    let full_view = viewer.space_time(&all_messages(whole_run(), None));
+    assert!(full_view.traffic.is_empty(), "all are drawn");
+    let sampled_view = viewer.space_time(&WantedSpaceTime {
         messages: 60,
         ..all_messages(whole_run(), None)
     });
-    assert_eq!(few.messages.len(), 60);
+    assert_eq!(sampled_view.messages.len(), 60);
     // Each quarter of the run keeps the same fraction of its messages.
     let quarter = |messages: &[Arrow], quarter: f64| {
-        let (from, to) = (few.to * quarter / 4.0, few.to * (quarter + 1.0) / 4.0);
+        let (from, to) = (
+            sampled_view.to * quarter / 4.0,
+            sampled_view.to * (quarter + 1.0) / 4.0,
+        );
         let in_quarter = messages
             .iter()
             .filter(|arrow| (from..to).contains(&arrow.sent));
         in_quarter.count() as f64
     };
-    let share = few.messages.len() as f64 / complete.messages.len() as f64;
+    let sampling_ratio = sampled_view.messages.len() as f64 / full_view.messages.len() as f64;
     for part in 0..4 {
         let part = f64::from(part);
-        let expected = quarter(&complete.messages, part) * share;
-        assert!((quarter(&few.messages, part) - expected).abs() <= 1.0);
+        let expected = quarter(&full_view.messages, part) * sampling_ratio;
+        assert!((quarter(&sampled_view.messages, part) - expected).abs() <= 1.0);
     }
-    let counted: u32 = few.traffic.iter().sum();
-    assert_eq!(counted as usize, complete.messages.len());
-    assert!(few.notes[0].contains("60 of "), "{:?}", few.notes);
+    let histogram_total: u32 = sampled_view.traffic.iter().sum();
+    assert_eq!(histogram_total as usize, full_view.messages.len());
+    assert!(
+        sampled_view.notes[0].contains("60 of "),
+        "{:?}",
+        sampled_view.notes
+    );
 }
 
 #[test]
@@ -283,7 +308,7 @@ fn bars_of_a_lane_never_overlap_and_every_operation_has_one() {
 fn an_operation_keeps_its_lane_across_time_ranges() {
     let run = run(1);
     let mut viewer = viewer(&run);
-    let complete = viewer.operations(&all_operations(whole_run(), None));
+    let full_view = viewer.operations(&all_operations(whole_run(), None));
     let lane_in = |view: &Operations, request: u32| {
         let mut lanes = view.lanes.iter();
         lanes.position(|lane| lane.bars.iter().any(|bar| bar.request == request))
@@ -294,10 +319,13 @@ fn an_operation_keeps_its_lane_across_time_ranges() {
             from,
             to: from + 0.08,
         };
-        let part = viewer.operations(&all_operations(stretch, None));
-        let strangers = part.lanes.iter().filter(|lane| lane.user.is_none());
-        for bar in strangers.flat_map(|lane| &lane.bars) {
-            assert_eq!(lane_in(&part, bar.request), lane_in(&complete, bar.request));
+        let partial_view = viewer.operations(&all_operations(stretch, None));
+        let open_loop_lanes = partial_view.lanes.iter().filter(|lane| lane.user.is_none());
+        for bar in open_loop_lanes.flat_map(|lane| &lane.bars) {
+            assert_eq!(
+                lane_in(&partial_view, bar.request),
+                lane_in(&full_view, bar.request)
+            );
         }
     }
 }
@@ -306,9 +334,9 @@ fn an_operation_keeps_its_lane_across_time_ranges() {
 fn marked_operations_survive_the_display_limits() {
     let run = run(1);
     let mut viewer = viewer(&run);
-    let last = run.recording.operations.len() as u32 - 1;
+    let last_request = run.recording.operations.len() as u32 - 1;
     let view = viewer.operations(&WantedOperations {
-        marked: vec![last],
+        marked: vec![last_request],
         bars: 5,
         rows: 2,
         ..all_operations(whole_run(), None)
@@ -318,7 +346,7 @@ fn marked_operations_survive_the_display_limits() {
         .iter()
         .flat_map(|lane| lane.bars.iter().map(|bar| bar.request))
         .collect();
-    assert!(bars.contains(&last), "{bars:?}");
+    assert!(bars.contains(&last_request), "{bars:?}");
     assert!(bars.len() <= 5 && view.lanes.len() <= 2);
     let note = view.note.unwrap();
     assert!(note.contains(&format!("of {}", view.total)), "{note}");
@@ -326,14 +354,14 @@ fn marked_operations_survive_the_display_limits() {
 
 #[test]
 fn the_time_range_of_a_stale_read_contains_its_evidence() {
-    let violated = (1..60).map(run).find_map(|run| {
+    let failing_run = (1..60).map(run).find_map(|run| {
         let verdicts = run.summary.verdicts.iter();
         let violation = verdicts
             .clone()
             .find(|verdict| verdict.id == "linearizable" && verdict.holds == Holds::No);
         violation.cloned().map(|verdict| (run, verdict))
     });
-    let (run, verdict) = violated.expect("a leader that was cut off answers from its own state");
+    let (run, verdict) = failing_run.expect("a leader that was cut off answers from its own state");
     let evidence = verdict.evidence.unwrap();
     let mut viewer = viewer(&run);
     let store = viewer
@@ -351,9 +379,9 @@ fn the_time_range_of_a_stale_read_contains_its_evidence() {
         )
     });
     assert!(view.from < evidence.at && evidence.at < view.to);
-    let shown = |request: &u32| {
+    let is_shown = |request: &u32| {
         let mut bars = view.lanes.iter().flat_map(|lane| &lane.bars);
         bars.any(|bar| bar.request == *request && Some(bar.key) == view.key)
     };
-    assert!(evidence.requests.iter().all(shown));
+    assert!(evidence.requests.iter().all(is_shown));
 }

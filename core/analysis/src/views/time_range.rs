@@ -41,20 +41,20 @@ pub(super) fn within(from: Instant, to: Instant, end: Instant) -> TimeRange {
     (from, to.min(end).max(from + MIN_LENGTH))
 }
 
-/// A range with about `about` of the sorted `starts`, half before `at` and half after it.
-pub(super) fn around(starts: &[Instant], at: f64, about: u32, end: Instant) -> TimeRange {
+/// Returns a range that contains roughly `count` of the sorted `starts`, half before `at` and half after.
+pub(super) fn around(starts: &[Instant], at: f64, count: u32, end: Instant) -> TimeRange {
     let middle = starts.partition_point(|start| *start <= Instant::from_secs(at));
-    let half = about as usize / 2;
-    let first = middle.saturating_sub(half);
-    let from = match first {
+    let half = count as usize / 2;
+    let first_index = middle.saturating_sub(half);
+    let from = match first_index {
         0 => Instant::ZERO,
-        _ => starts[first],
+        _ => starts[first_index],
     };
     let to = starts.get(middle + half).copied().unwrap_or(end);
     within(from, to, end)
 }
 
-/// From the first start to the last end, with a margin on both sides.
+/// Returns the range that covers all `spans`, with a margin on both sides.
 pub(super) fn enclosing(spans: impl Iterator<Item = TimeRange>, end: Instant) -> Option<TimeRange> {
     let (from, to) = spans
         .map(|(from, to)| (from, if to == Instant::NEVER { from } else { to }))

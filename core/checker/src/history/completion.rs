@@ -1,8 +1,8 @@
 //! Interprets completion events, and matches them to their invocations.
 //!
-//! A failed compare-and-set implies a value mismatch if it gives no reason, or a reason such as "mismatch" or "precondition failed". Other
-//! errors, such as `:connection-refused` or `[:temporarily-unavailable "..."]`, imply only that it had no effect. The reason is in its own
-//! field or, in old logs, replaces the value (`:fail :cas :timed-out`).
+//! A failed compare-and-set implies a value mismatch if it gives no reason, or a reason such as "mismatch" or "precondition failed". Other errors,
+//! such as `:connection-refused` or `[:temporarily-unavailable "..."]`, imply only that the operation had no effect. The reason has its own field,
+//! except in old logs, where it replaces the value (`:fail :cas :timed-out`).
 
 use netsplit_base::params::Issue;
 
@@ -28,12 +28,12 @@ pub(super) fn outcome(event: &HistoryEvent) -> Completion {
 
 /// The error of a failed operation.
 fn reason(event: &HistoryEvent) -> Option<&Form> {
-    let named = event.value.as_ref().filter(|value| value.name().is_some());
-    event.error.as_ref().or(named)
+    let reason_in_value = event.value.as_ref().filter(|value| value.name().is_some());
+    event.error.as_ref().or(reason_in_value)
 }
 
-/// Words for "the value was not the expected one".
-const MISMATCH: [&str; 12] = [
+/// Substrings of error names that mean the value differed from the expected value.
+const MISMATCH_WORDS: [&str; 12] = [
     "mismatch",
     "precondition",
     "notmatch",
@@ -48,7 +48,7 @@ const MISMATCH: [&str; 12] = [
     "wrongvalue",
 ];
 
-/// Words for a mismatch of something other than the value, which reveals nothing about the value.
+/// Substrings of error names that indicate a mismatch of something other than the value. Such errors reveal nothing about the value.
 const NON_VALUE_MISMATCHES: [&str; 8] = [
     "version", "revision", "epoch", "leader", "cluster", "type", "schema", "checksum",
 ];
@@ -62,15 +62,15 @@ pub(super) fn is_mismatch(error: &Form) -> bool {
         Form::Tagged(_, form) => return is_mismatch(form),
         Form::Map(pairs) => {
             let is_type = |name: &Form| matches!(name.name(), Some("type" | "name" | "kind"));
-            let named = pairs.iter().find(|(name, _)| is_type(name));
-            return named.is_some_and(|(_, form)| is_mismatch(form));
+            let type_entry = pairs.iter().find(|(name, _)| is_type(name));
+            return type_entry.is_some_and(|(_, form)| is_mismatch(form));
         }
         other => other.name().unwrap_or_default(),
     };
     let letters = name.chars().filter(|letter| letter.is_alphanumeric());
-    let plain: String = letters.flat_map(char::to_lowercase).collect();
-    let has = |word: &&str| plain.contains(word);
-    MISMATCH.iter().any(has) && !NON_VALUE_MISMATCHES.iter().any(has)
+    let normalized_name: String = letters.flat_map(char::to_lowercase).collect();
+    let contains_word = |word: &&str| normalized_name.contains(word);
+    MISMATCH_WORDS.iter().any(contains_word) && !NON_VALUE_MISMATCHES.iter().any(contains_word)
 }
 
 /// True if a completion can belong to an invocation.
@@ -85,10 +85,11 @@ pub(super) fn check_matches(
     invocation: &HistoryEvent,
     completion: &HistoryEvent,
 ) -> Result<(), Issue> {
-    let of_value = || invocation.function.takes_argument() && value_differs(invocation, completion);
-    let (name, found, began) = if key_differs(invocation, completion) {
+    let argument_differs =
+        || invocation.function.takes_argument() && value_differs(invocation, completion);
+    let (name, found, expected) = if key_differs(invocation, completion) {
         ("key", &completion.key, &invocation.key)
-    } else if of_value() {
+    } else if argument_differs() {
         ("value", &completion.value, &invocation.value)
     } else {
         return Ok(());
@@ -100,25 +101,26 @@ pub(super) fn check_matches(
             "expected {name} {2} in the completion of {1}, as invoked on line {3}, found {0}",
             value(found),
             invocation.function.name(),
-            value(began),
+            value(expected),
             invocation.line,
         ),
     ))
 }
 
 fn key_differs(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
-    let began = invocation.key.as_ref().unwrap_or(&Form::Nil);
-    non_nil(completion.key.as_ref()).is_some_and(|key| key != began)
+    let invoked_key = invocation.key.as_ref().unwrap_or(&Form::Nil);
+    non_nil(completion.key.as_ref()).is_some_and(|key| key != invoked_key)
 }
 
 /// True if the values differ. A completion may omit the value, and an unsuccessful one may replace it with a reason.
 fn value_differs(invocation: &HistoryEvent, completion: &HistoryEvent) -> bool {
-    let began = invocation.value.as_ref().unwrap_or(&Form::Nil);
+    let invoked_value = invocation.value.as_ref().unwrap_or(&Form::Nil);
     let is_reason = |value: &Form| {
-        let is_free = completion.kind != Kind::Ok && completion.error.is_none();
-        is_free && value.name().is_some()
+        let may_hold_reason = completion.kind != Kind::Ok && completion.error.is_none();
+        may_hold_reason && value.name().is_some()
     };
-    non_nil(completion.value.as_ref()).is_some_and(|value| value != began && !is_reason(value))
+    non_nil(completion.value.as_ref())
+        .is_some_and(|value| value != invoked_value && !is_reason(value))
 }
 
 /// Treats a nil field as absent, as many libraries do.

@@ -6,8 +6,8 @@
 //!  {:process 0, :type :ok, :f :read, :value 3}]
 //! ```
 //!
-//! The fields are those of `json`, as keywords. Key-value histories add `:key`, as those of Porcupine do. Other keys of
-//! a map are ignored, and so is the tag of a record such as `#jepsen.history.Op{...}`.
+//! The fields are the same as in the `json` module, but written as keywords. Key-value histories, such as Porcupine's, add `:key`. Other map keys are
+//! ignored, as is a record tag such as `#jepsen.history.Op{...}`.
 
 use netsplit_base::params::Issue;
 

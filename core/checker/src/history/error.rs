@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Issue;
 
-/// An error at a line.
+/// Creates an error located at `line` of the history file.
 pub(super) fn at_line(line: u32, problem: impl Into<String>) -> Issue {
     Issue {
         path: format!("line {line}"),

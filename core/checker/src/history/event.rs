@@ -12,7 +12,7 @@ pub(super) struct HistoryEvent {
     pub(super) line: u32,
     pub(super) process: String,
     pub(super) kind: Kind,
-    /// The session, if it may span several processes.
+    /// The event's explicit session name, if any. A session can span several processes.
     pub(super) session: Option<String>,
     pub(super) function: Function,
     pub(super) key: Option<Form>,
@@ -58,7 +58,7 @@ pub(super) enum Kind {
     Info,
 }
 
-/// Function of an operation. `get` and `put` are the words of key-value stores for `read` and `write`.
+/// The function that an operation invokes. `get` and `put` are accepted as aliases of `read` and `write`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Function {
     Read,
@@ -103,7 +103,7 @@ impl Function {
 }
 
 /// The error for a field with an invalid value.
-pub(super) fn invalid_field(line: u32, name: &str, found: &Form, allowed: &str) -> Issue {
+pub(super) fn invalid_field(line: u32, name: &str, found: &Form, expected: &str) -> Issue {
     let found = Value::from(found.clone());
-    at_line(line, format!("expected {allowed}, found {name} {found}"))
+    at_line(line, format!("expected {expected}, found {name} {found}"))
 }

@@ -32,12 +32,12 @@ pub(super) enum Field {
 }
 
 /// Number of [`Field`]s.
-const FIELDS: usize = 17;
+const FIELD_COUNT: usize = 17;
 
 impl Field {
     /// Looks a field up by name. Record fields ignore case and underscores, because libraries spell them differently.
     fn of(name: &str) -> Option<Self> {
-        let exact = match name {
+        let exact_match = match name {
             "process" => Some(Self::Process),
             "session" => Some(Self::Session),
             "end-to-end" => Some(Self::EndToEnd),
@@ -51,7 +51,7 @@ impl Field {
             "index" => Some(Self::Index),
             _ => None,
         };
-        exact.or_else(|| match plain(name).as_str() {
+        exact_match.or_else(|| match plain(name).as_str() {
             "client" | "clientid" => Some(Self::Client),
             "call" => Some(Self::Call),
             "return" => Some(Self::Return),
@@ -88,7 +88,7 @@ impl Field {
 pub(super) struct Fields<'o> {
     pub(super) line: u32,
     pub(super) options: &'o ReadOptions,
-    found: [Option<Form>; FIELDS],
+    found: [Option<Form>; FIELD_COUNT],
 }
 
 impl<'o> Fields<'o> {
@@ -117,9 +117,11 @@ impl<'o> Fields<'o> {
         match Field::of(name) {
             // Jepsen logs both an exception and a shorter error for a crashed operation. Prefer the error.
             Some(Field::Error) => {
-                let slot = &mut self.found[Field::Error as usize];
-                if !slot.as_ref().is_some_and(is_error) || name == "error" && is_error(&form) {
-                    *slot = Some(form);
+                let stored_error = &mut self.found[Field::Error as usize];
+                if !stored_error.as_ref().is_some_and(is_error)
+                    || name == "error" && is_error(&form)
+                {
+                    *stored_error = Some(form);
                 }
                 Ok(())
             }
@@ -130,15 +132,15 @@ impl<'o> Fields<'o> {
 
     /// Stores a field, and rejects a duplicate.
     pub(super) fn set(&mut self, field: Field, form: Option<Form>) -> Result<(), Issue> {
-        let slot = &mut self.found[field as usize];
-        if slot.is_some() {
+        let stored_value = &mut self.found[field as usize];
+        if stored_value.is_some() {
             let problem = format!(
                 "the field {} appears twice in this operation; remove one",
                 field.name()
             );
             return Err(at_line(self.line, problem));
         }
-        *slot = form;
+        *stored_value = form;
         Ok(())
     }
 
@@ -173,7 +175,7 @@ impl<'o> Fields<'o> {
             None => UNNAMED.to_owned(),
         };
         let kind = kind(line, &self.required(Field::Type)?)?;
-        // Elle needs no function: all of its operations are transactions.
+        // Elle histories may omit the function, because every operation is a transaction.
         let form = self.take(Field::Function);
         let form = form.unwrap_or_else(|| Form::Keyword("txn".to_owned()));
         let function = form
@@ -200,7 +202,7 @@ impl<'o> Fields<'o> {
             .is_some_and(|name| functions.contains(&name))
     }
 
-    /// A register, key-value or lock event, or `None` for a nemesis event.
+    /// Converts the fields to a register, key-value or lock event; `None` for a nemesis (fault injector) event.
     pub(super) fn event(mut self) -> Result<Option<HistoryEvent>, Issue> {
         let line = self.line;
         // Some Jepsen tests store unrelated objects in the `session` field.
@@ -214,7 +216,7 @@ impl<'o> Fields<'o> {
         let kind = kind(line, &self.required(Field::Type)?)?;
         let function = function(line, &self.required(Field::Function)?)?;
         let value = match (kind, function) {
-            (Kind::Ok, Function::Read) => Some(self.returned()?),
+            (Kind::Ok, Function::Read) => Some(self.take_read_result()?),
             _ => self.take(Field::Value),
         };
         Ok(Some(HistoryEvent {
@@ -251,15 +253,15 @@ impl<'o> Fields<'o> {
         let Some(Form::Map(entries)) = self.take(Field::EndToEnd) else {
             return Ok(None);
         };
-        let mut inner = Self::new(self.line, self.options);
+        let mut nested_fields = Self::new(self.line, self.options);
         for (name, form) in entries {
-            inner.put(name.name().unwrap_or_default(), form)?;
+            nested_fields.put(name.name().unwrap_or_default(), form)?;
         }
-        inner.event()
+        nested_fields.event()
     }
 
     /// The value that a read returned. A missing field is an error rather than nil, because the value may be in another field.
-    fn returned(&mut self) -> Result<Form, Issue> {
+    fn take_read_result(&mut self) -> Result<Form, Issue> {
         let (field, name) = match &self.options.read_value {
             Some(name) => (Field::ReadValue, shorten(name)),
             None => (Field::Value, Field::Value.name().to_owned()),
@@ -268,9 +270,9 @@ impl<'o> Fields<'o> {
             .ok_or_else(|| missing_value_error(self.line, &name))
     }
 
-    fn parse_unsigned(&mut self, field: Field, allowed: &str) -> Result<Option<u64>, Issue> {
+    fn parse_unsigned(&mut self, field: Field, expected: &str) -> Result<Option<u64>, Issue> {
         let form = self.take(field);
-        form.map(|form| parse_unsigned(self.line, field.name(), &form, allowed))
+        form.map(|form| parse_unsigned(self.line, field.name(), &form, expected))
             .transpose()
     }
 }
@@ -289,7 +291,7 @@ fn is_integer(number: &str) -> bool {
     number.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// The name of a process.
+/// Parses a process name, which may be an integer, a string or a keyword.
 pub(super) fn process(line: u32, field: Field, form: Form) -> Result<String, Issue> {
     match form {
         Form::Int(number) => Ok(number.to_string()),
@@ -309,25 +311,25 @@ pub(super) fn parse_unsigned(
     line: u32,
     name: &str,
     form: &Form,
-    allowed: &str,
+    expected: &str,
 ) -> Result<u64, Issue> {
     let number = match form {
         Form::Int(number) => u64::try_from(*number).ok(),
         Form::Number(digits) => digits.parse().ok(),
         _ => None,
     };
-    number.ok_or_else(|| invalid_field(line, name, form, allowed))
+    number.ok_or_else(|| invalid_field(line, name, form, expected))
 }
 
 /// False for nil, `false` and the empty string, which all mean "no error".
 pub(super) fn is_error(form: &Form) -> bool {
-    let is_nothing = match form {
+    let is_blank = match form {
         Form::Nil => true,
         Form::Text(text) => text.is_empty(),
         Form::Literal(literal) => literal == "false",
         _ => false,
     };
-    !is_nothing
+    !is_blank
 }
 
 fn kind(line: u32, form: &Form) -> Result<Kind, Issue> {
@@ -357,7 +359,7 @@ fn function(line: u32, form: &Form) -> Result<Function, Issue> {
     })
 }
 
-/// A name in lower case, without underscores and hyphens.
+/// Normalizes a name by lowercasing it and removing underscores and hyphens.
 pub(super) fn plain(name: &str) -> String {
     let letters = name.chars().filter(|letter| !matches!(letter, '_' | '-'));
     letters.flat_map(char::to_lowercase).collect()

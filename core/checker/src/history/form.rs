@@ -16,7 +16,7 @@ pub(super) enum Form {
     /// A keyword, without its colon.
     Keyword(String),
     Symbol(String),
-    /// A boolean, a character, `##Inf` or a pattern, as it is written.
+    /// A boolean, a character, a special number such as `##Inf`, or a regular expression, stored as text.
     Literal(String),
     /// A vector or a list.
     List(Vec<Form>),
@@ -37,7 +37,7 @@ impl Form {
         }
     }
 
-    /// Builds a set. The error is a duplicate item.
+    /// Builds a set. If an item occurs twice, returns that item as the error.
     pub(super) fn set(mut items: Vec<Self>) -> Result<Self, Self> {
         netsplit_base::sort::ascending(&mut items);
         let duplicate = items.windows(2).find(|pair| pair[0] == pair[1]);
@@ -47,7 +47,7 @@ impl Form {
         }
     }
 
-    /// Builds a map. The error is a duplicate key.
+    /// Builds a map. If a key occurs twice, returns that key as the error.
     pub(super) fn map(mut pairs: Vec<(Self, Self)>) -> Result<Self, Self> {
         netsplit_base::sort::by(&mut pairs, |(key, _), (next_key, _)| key.cmp(&next_key));
         let duplicate = pairs
@@ -59,7 +59,7 @@ impl Form {
         }
     }
 
-    /// A number in canonical form.
+    /// Builds a number from its canonical spelling, using `Int` if the number fits.
     pub(super) fn number(spelling: String) -> Self {
         spelling
             .parse()

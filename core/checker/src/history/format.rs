@@ -30,7 +30,7 @@ pub struct ReadHistory {
 /// # Errors
 /// Returns the first parse error, with its line.
 pub fn read(bytes: &[u8]) -> Result<History, Issue> {
-    read_with(bytes, &ReadOptions::default()).map(|read| read.history)
+    read_with(bytes, &ReadOptions::default()).map(|parsed| parsed.history)
 }
 
 /// Reads a history with options.
@@ -49,7 +49,7 @@ pub fn read_with(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Iss
 
 /// Parses the history's `end-to-end` events (client requests). If it has none, parses its store operations.
 pub(crate) fn read_sessions(bytes: &[u8], options: &ReadOptions) -> Result<ReadHistory, Issue> {
-    let events = values_of(bytes, "end-to-end", Fields::end_to_end)?;
+    let events = optional_field_values(bytes, "end-to-end", Fields::end_to_end)?;
     if events.is_empty() {
         return read_with(bytes, options);
     }
@@ -58,12 +58,15 @@ pub(crate) fn read_sessions(bytes: &[u8], options: &ReadOptions) -> Result<ReadH
 
 /// The order of writes that a history declares.
 pub(crate) fn write_order(bytes: &[u8]) -> Result<WriteOrder, Issue> {
-    let declared = values_of(bytes, "write-order", Fields::write_order)?;
-    Ok(declared.first().copied().unwrap_or(WriteOrder::Causal))
+    let declared_orders = optional_field_values(bytes, "write-order", Fields::write_order)?;
+    Ok(declared_orders
+        .first()
+        .copied()
+        .unwrap_or(WriteOrder::Causal))
 }
 
-/// The values of an optional field. A history that never mentions it is not parsed.
-fn values_of<T>(
+/// Collects the values of an optional field. Skips parsing if the field's name never occurs in the text.
+fn optional_field_values<T>(
     bytes: &[u8],
     field: &str,
     convert: fn(Fields<'static>) -> Result<Option<T>, Issue>,
@@ -113,8 +116,8 @@ fn history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Is
             Entry::Record(record) => records.push(record),
         }
     }
-    if let Some(first) = records.first() {
-        let keys = keys::for_records(first.invocation.line, options.keys)?;
+    if let Some(first_record) = records.first() {
+        let keys = keys::for_records(first_record.invocation.line, options.keys)?;
         if keys == Keys::None {
             for record in &mut records {
                 record.invocation.key = None;
@@ -163,7 +166,7 @@ fn text(bytes: &[u8]) -> Result<&str, Issue> {
     }
     if let Some((_, name)) = BINARY_SIGNATURES
         .iter()
-        .find(|(mark, _)| bytes.starts_with(mark))
+        .find(|(signature, _)| bytes.starts_with(signature))
     {
         return Err(at_line(1, format!("expected UTF-8 text, found {name}")));
     }
@@ -182,10 +185,14 @@ enum Format {
 /// Detects the format from the first characters after any whitespace and comments.
 fn format(text: &str) -> Result<Format, Issue> {
     let (line, start) = start(text);
-    let mut marks = start.chars().filter(|c| !c.is_whitespace());
-    match (marks.next(), marks.next(), marks.next()) {
+    let mut leading_chars = start.chars().filter(|c| !c.is_whitespace());
+    match (
+        leading_chars.next(),
+        leading_chars.next(),
+        leading_chars.next(),
+    ) {
         (None, ..) => Err(Issue::whole(format!(
-            "expected {FORMATS}, found an empty history"
+            "expected {EXPECTED_FORMATS}, found an empty history"
         ))),
         (Some('{'), Some('"'), _) | (Some('['), Some('{'), Some('"')) => Ok(Format::Json),
         (Some('{' | '[' | '(' | '#' | '^'), ..) => Ok(Format::EdnMaps),
@@ -193,30 +200,33 @@ fn format(text: &str) -> Result<Format, Issue> {
         _ => Err(at_line(
             line,
             format!(
-                "expected {FORMATS}, found \"{}\"",
+                "expected {EXPECTED_FORMATS}, found \"{}\"",
                 shorten(start.lines().next().unwrap_or_default())
             ),
         )),
     }
 }
 
-const FORMATS: &str = "JSON objects, EDN operation maps or lines of a jepsen.log";
+const EXPECTED_FORMATS: &str = "JSON objects, EDN operation maps or lines of a jepsen.log";
 
-/// Number of the first line with content, and the text from there on.
+/// Skips leading blank lines and comments. Returns the next line's number and the remaining text.
 fn start(text: &str) -> (u32, &str) {
     let (mut line, mut rest) = (1, text);
     loop {
-        let (first, others) = rest.split_once('\n').unwrap_or((rest, ""));
-        let words = first.trim_start();
-        if !words.is_empty() && !words.starts_with(';') || others.is_empty() {
+        let (current_line, later_lines) = rest.split_once('\n').unwrap_or((rest, ""));
+        let content = current_line.trim_start();
+        if !content.is_empty() && !content.starts_with(';') || later_lines.is_empty() {
             let rest = rest.trim_start();
             return (line, if rest.starts_with(';') { "" } else { rest });
         }
-        (line, rest) = (line + 1, others);
+        (line, rest) = (line + 1, later_lines);
     }
 }
 
 fn invalid_utf8_error(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
-    let before = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
-    at_line(before.count() as u32, "the history is not valid UTF-8 text")
+    let valid_lines = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
+    at_line(
+        valid_lines.count() as u32,
+        "the history is not valid UTF-8 text",
+    )
 }

@@ -7,9 +7,8 @@
 //! INFO  jepsen.util - 5   :fail   :cas    [1 2]   [:temporarily-unavailable "not a leader"]
 //! ```
 //!
-//! An operation line has a process, a type (`:invoke`, `:ok`, `:fail` or `:info`), a function, a value and an optional free-text
-//! error. Other lines are ignored. So are timestamps, which are too coarse to order operations; the line order is exact.
-//! Source: jepsen.util/log-op.
+//! An operation line has a process, a type (`:invoke`, `:ok`, `:fail` or `:info`), a function, a value and an optional free-text error. Other lines
+//! are ignored. Operations are ordered by line, because the timestamps are too coarse. Source: jepsen.util/log-op.
 
 use netsplit_base::params::Issue;
 
@@ -20,11 +19,12 @@ use super::form::Form;
 use super::options::ReadOptions;
 
 /// The event types that mark an operation line.
-const KINDS: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
+const EVENT_TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// True if the text has an operation line.
 pub(super) fn has_operation_line(text: &str) -> bool {
-    text.lines().any(|line| split(line).is_some())
+    text.lines()
+        .any(|line| split_operation_line(line).is_some())
 }
 
 /// Parses the log, and converts each operation line with `convert`.
@@ -35,7 +35,7 @@ pub(super) fn entries<'o, T>(
 ) -> Result<Vec<T>, Issue> {
     let mut entries = Vec::new();
     for (index, line) in text.lines().enumerate() {
-        if let Some((process, rest)) = split(line)
+        if let Some((process, rest)) = split_operation_line(line)
             && !process.starts_with(':')
         {
             entries.extend(convert(fields(index as u32 + 1, process, rest, options)?)?);
@@ -45,12 +45,12 @@ pub(super) fn entries<'o, T>(
 }
 
 /// Splits an operation line into its process and the rest, which starts with the event type.
-fn split(line: &str) -> Option<(&str, &str)> {
+fn split_operation_line(line: &str) -> Option<(&str, &str)> {
     let mut process = "";
     for word in line.split_whitespace() {
-        if KINDS.contains(&word) && is_process(process) {
-            let at = word.as_ptr() as usize - line.as_ptr() as usize;
-            return Some((process, &line[at..]));
+        if EVENT_TYPES.contains(&word) && is_process(process) {
+            let offset = word.as_ptr() as usize - line.as_ptr() as usize;
+            return Some((process, &line[offset..]));
         }
         process = word;
     }
@@ -78,21 +78,21 @@ fn fields<'o>(
     let may_have_error = matches!(kind.as_ref().and_then(Form::name), Some("fail" | "info"));
     fields.set(Field::Type, kind)?;
     fields.set(Field::Function, reader.form()?)?;
-    let before = reader.rest();
+    let value_text = reader.rest();
     match reader.form() {
         Ok(value) => {
             fields.set(Field::Value, value)?;
-            fields.set(Field::Error, error(reader.rest()))?;
+            fields.set(Field::Error, parse_error_field(reader.rest()))?;
         }
         // An unparsable exception may replace the value.
-        Err(_) if may_have_error => fields.set(Field::Error, error(before))?,
+        Err(_) if may_have_error => fields.set(Field::Error, parse_error_field(value_text))?,
         Err(issue) => return Err(issue),
     }
     Ok(fields)
 }
 
 /// Parses an error as EDN, or else keeps it as a string.
-fn error(text: &str) -> Option<Form> {
+fn parse_error_field(text: &str) -> Option<Form> {
     let text = text.trim();
     let form = edn::parse_single_form(text).ok().flatten();
     let as_text = || (!text.is_empty()).then(|| Form::Text(text.to_owned()));

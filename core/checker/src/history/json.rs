@@ -16,8 +16,8 @@
 //! | `index` | place in the order, optional: counts if every line has it, and before `time` | a whole number, each once |
 //! | `error` | reason of a failure, optional | anything; see `completion` |
 //!
-//! Other fields are ignored. Records of whole operations are in `record`. Numbers are compared exactly, as decimals of any length;
-//! JSON has one kind of number, so `1`, `1.0` and `10e-1` are equal.
+//! Other fields are ignored. The `record` module handles records of whole operations. Numbers are compared exactly, as decimals of any length. JSON
+//! has only one number type, so `1`, `1.0` and `10e-1` are equal.
 
 use std::fmt;
 
@@ -41,11 +41,11 @@ pub(super) fn entries<'o, T>(
     convert: fn(Fields<'o>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
     let objects = if text.trim_start().starts_with('[') {
-        array(text)?
+        split_array(text)?
     } else {
-        stream(text)?
+        split_stream(text)?
     };
-    let mut lines = Lines {
+    let mut lines = LineCounter {
         text,
         at: 0,
         line: 1,
@@ -58,7 +58,7 @@ pub(super) fn entries<'o, T>(
     Ok(entries)
 }
 
-fn array(text: &str) -> Result<Vec<&RawValue>, Issue> {
+fn split_array(text: &str) -> Result<Vec<&RawValue>, Issue> {
     serde_json::from_str(text).map_err(|error| {
         let line = error.line() as u32;
         let found = text.lines().nth(error.line().saturating_sub(1));
@@ -72,23 +72,23 @@ fn array(text: &str) -> Result<Vec<&RawValue>, Issue> {
 }
 
 /// Splits concatenated JSON values.
-fn stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
+fn split_stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
     let mut values = serde_json::Deserializer::from_str(text).into_iter();
-    let mut read = Vec::new();
+    let mut raw_values = Vec::new();
     loop {
-        let at = values.byte_offset();
+        let offset = values.byte_offset();
         match values.next() {
-            None => return Ok(read),
-            Some(Ok(value)) => read.push(value),
+            None => return Ok(raw_values),
+            Some(Ok(value)) => raw_values.push(value),
             Some(Err(error)) => {
-                let begin = text.len() - text[at..].trim_start().len();
-                let mut lines = Lines {
+                let value_start = text.len() - text[offset..].trim_start().len();
+                let mut lines = LineCounter {
                     text,
                     at: 0,
                     line: 1,
                 };
-                let line = lines.line_at(begin);
-                let found = text[begin..].lines().next().unwrap_or_default();
+                let line = lines.line_at(value_start);
+                let found = text[value_start..].lines().next().unwrap_or_default();
                 return Err(syntax_error(line, found, "a complete JSON object", &error));
             }
         }
@@ -96,41 +96,41 @@ fn stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
 }
 
 /// Maps byte offsets to line numbers. Offsets must be queried in ascending order.
-struct Lines<'a> {
+struct LineCounter<'a> {
     text: &'a str,
     at: usize,
     line: u32,
 }
 
-impl Lines<'_> {
+impl LineCounter<'_> {
     /// The line on which a part of the text begins.
     fn line_of(&mut self, part: &str) -> u32 {
         self.line_at(part.as_ptr() as usize - self.text.as_ptr() as usize)
     }
 
     fn line_at(&mut self, offset: usize) -> u32 {
-        let between = &self.text.as_bytes()[self.at..offset];
-        self.line += between.split(|byte| *byte == b'\n').count() as u32 - 1;
+        let skipped_bytes = &self.text.as_bytes()[self.at..offset];
+        self.line += skipped_bytes.split(|byte| *byte == b'\n').count() as u32 - 1;
         self.at = offset;
         self.line
     }
 }
 
-fn syntax_error(line: u32, found: &str, allowed: &str, error: &serde_json::Error) -> Issue {
+fn syntax_error(line: u32, found: &str, expected: &str, error: &serde_json::Error) -> Issue {
     let error = error.to_string();
-    let why = error.split(" at line ").next().unwrap_or_default();
+    let reason = error.split(" at line ").next().unwrap_or_default();
     at_line(
         line,
         format!(
-            "expected {allowed}, found \"{}\" ({why})",
+            "expected {expected}, found \"{}\" ({reason})",
             shorten(found.trim())
         ),
     )
 }
 
 fn fields<'o>(line: u32, text: &str, options: &'o ReadOptions) -> Result<Fields<'o>, Issue> {
-    let wrong = |error| syntax_error(line, text, "a JSON object", &error);
-    let object: Object<'_> = serde_json::from_str(text).map_err(wrong)?;
+    let to_issue = |error| syntax_error(line, text, "a JSON object", &error);
+    let object: Object<'_> = serde_json::from_str(text).map_err(to_issue)?;
     let mut fields = Fields::new(line, options);
     for (name, value) in object.0 {
         if fields.has(&name) {
@@ -217,44 +217,45 @@ impl<'a> Reader<'a> {
     }
 
     /// Consumes an opening bracket or a comma. At the end of the collection, consumes the closing bracket and returns false.
-    fn has_next_item(&mut self, end: u8) -> bool {
-        let is_over = self.next() == Some(end);
+    fn has_next_item(&mut self, closing_bracket: u8) -> bool {
+        let is_closed = self.next() == Some(closing_bracket);
         self.take(1);
-        if !is_over && self.next() == Some(end) {
+        if !is_closed && self.next() == Some(closing_bracket) {
             self.take(1);
             return false;
         }
-        !is_over
+        !is_closed
     }
 
-    /// The first byte after white space.
+    /// Skips whitespace and returns the next byte without consuming it.
     fn next(&mut self) -> Option<u8> {
         self.rest = self.rest.trim_ascii_start();
         self.rest.as_bytes().first().copied()
     }
 
     fn take(&mut self, length: usize) -> &'a str {
-        let (taken, rest) = self.rest.split_at(length.min(self.rest.len()));
+        let (prefix, rest) = self.rest.split_at(length.min(self.rest.len()));
         self.rest = rest;
-        taken
+        prefix
     }
 
     /// Consumes a number or a literal such as `null`.
     fn word(&mut self) -> &'a str {
-        let ends = |byte: u8| matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace();
-        let length = self.rest.bytes().position(ends);
+        let is_delimiter =
+            |byte: u8| matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace();
+        let length = self.rest.bytes().position(is_delimiter);
         self.take(length.unwrap_or(self.rest.len()))
     }
 
     /// Consumes a quoted string.
     fn text(&mut self) -> Result<String, Issue> {
         let mut is_escaped = false;
-        let ends = |byte: u8| {
-            let ends = byte == b'"' && !is_escaped;
+        let is_closing_quote = |byte: u8| {
+            let is_end = byte == b'"' && !is_escaped;
             is_escaped = byte == b'\\' && !is_escaped;
-            ends
+            is_end
         };
-        let length = self.rest.bytes().skip(1).position(ends);
+        let length = self.rest.bytes().skip(1).position(is_closing_quote);
         let text = self.take(length.map_or(self.rest.len(), |length| length + 2));
         serde_json::from_str(text)
             .map_err(|error| syntax_error(self.line, text, "a JSON value", &error))

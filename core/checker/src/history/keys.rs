@@ -54,13 +54,13 @@ impl FromStr for Keys {
 }
 
 /// Sets the key of each event, and returns where the keys were stored.
-pub(super) fn place(events: &mut [HistoryEvent], wanted: Keys) -> Result<Keys, Issue> {
-    let keys = match wanted {
+pub(super) fn place(events: &mut [HistoryEvent], requested_location: Keys) -> Result<Keys, Issue> {
+    let keys = match requested_location {
         Keys::Detect => detect_location(events)?,
         other => other,
     };
     match keys {
-        Keys::Tuples => events.iter_mut().try_for_each(split)?,
+        Keys::Tuples => events.iter_mut().try_for_each(split_tuple)?,
         Keys::None => events.iter_mut().for_each(|event| event.key = None),
         Keys::Detect | Keys::Field => {}
     }
@@ -76,7 +76,7 @@ fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
     let is_read =
         |event: &&HistoryEvent| event.kind == Kind::Invoke && event.function == Function::Read;
     let reads = || events.iter().filter(is_read);
-    let Some(tuple) = reads().find(|event| is_tuple(event)) else {
+    let Some(tuple_read) = reads().find(|event| is_tuple(event)) else {
         return Ok(Keys::Field);
     };
     if events.iter().any(has_key) {
@@ -84,27 +84,27 @@ fn detect_location(events: &[HistoryEvent]) -> Result<Keys, Issue> {
     }
     match reads().find(|event| !is_tuple(event)) {
         None => Ok(Keys::Tuples),
-        Some(other) => Err(invalid_field(
-            other.line,
+        Some(non_tuple_read) => Err(invalid_field(
+            non_tuple_read.line,
             "a read invoked with",
-            other.value.as_ref().unwrap_or(&Form::Nil),
+            non_tuple_read.value.as_ref().unwrap_or(&Form::Nil),
             &format!(
                 "[key nil] as on line {} (or choose a format with --keys tuples or --keys none)",
-                tuple.line
+                tuple_read.line
             ),
         )),
     }
 }
 
-/// Takes the key of an event out of its value.
-fn split(event: &mut HistoryEvent) -> Result<(), Issue> {
-    let is_uninformative = match (event.kind, event.function, &event.value) {
+/// Splits an event's `[key value]` tuple into its key and value fields.
+fn split_tuple(event: &mut HistoryEvent) -> Result<(), Issue> {
+    let omits_tuple = match (event.kind, event.function, &event.value) {
         (Kind::Ok, Function::Read, _) | (Kind::Invoke, ..) => false,
         (_, _, None | Some(Form::Nil)) => true,
         (Kind::Fail | Kind::Info, _, Some(value)) => value.name().is_some(),
         (Kind::Ok, ..) => false,
     };
-    if is_uninformative {
+    if omits_tuple {
         return Ok(());
     }
     match event.value.take() {
@@ -116,15 +116,15 @@ fn split(event: &mut HistoryEvent) -> Result<(), Issue> {
         }
         other => {
             let found = other.unwrap_or(Form::Nil);
-            let allowed = "a tuple [key value] such as [7 3] (or use --keys none)";
-            Err(invalid_field(event.line, "value", &found, allowed))
+            let expected = "a tuple [key value] such as [7 3] (or use --keys none)";
+            Err(invalid_field(event.line, "value", &found, expected))
         }
     }
 }
 
 /// Rejects tuple keys for operation records, which have a `key` field.
-pub(super) fn for_records(line: u32, wanted: Keys) -> Result<Keys, Issue> {
-    match wanted {
+pub(super) fn for_records(line: u32, requested_location: Keys) -> Result<Keys, Issue> {
+    match requested_location {
         Keys::Detect | Keys::Field => Ok(Keys::Field),
         Keys::None => Ok(Keys::None),
         Keys::Tuples => Err(at_line(

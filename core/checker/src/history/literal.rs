@@ -13,9 +13,9 @@ impl FromStr for Value {
     /// starts like EDN but is malformed is an error.
     fn from_str(text: &str) -> Result<Self, String> {
         let as_text = || Self::Text(text.to_owned());
-        let read = edn::parse_single_form(text)
+        let parse_result = edn::parse_single_form(text)
             .or_else(|issue| json::parse_single_form(text).map(Some).ok_or(issue));
-        match read {
+        match parse_result {
             Ok(Some(Form::Symbol(word))) if word == "null" => Ok(Self::Nil),
             Ok(None | Some(Form::Symbol(_))) => Ok(as_text()),
             Ok(Some(form)) => Ok(Self::from(form)),

@@ -9,9 +9,9 @@ use std::fmt;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Decimal {
     is_negative: bool,
-    /// Digits without zeros at either end; empty for zero.
+    /// The significant digits, without leading or trailing zeros. Empty if the number is zero.
     digits: String,
-    /// Power of ten by which the digits, read as a whole number, are multiplied.
+    /// The number's magnitude is `digits` times ten to this power.
     exponent: i64,
 }
 
@@ -29,14 +29,15 @@ impl Decimal {
             None => (false, text),
         };
         let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
-        let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-        if !is_digits(whole) || !(fraction.is_empty() || is_digits(fraction)) {
+        let (integer_part, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+        if !is_digits(integer_part) || !(fraction.is_empty() || is_digits(fraction)) {
             return None;
         }
-        let digits = [whole, fraction].concat();
-        let kept = digits.trim_end_matches('0');
-        let exponent = parse_exponent(exponent)? - length(fraction) + length(&digits[kept.len()..]);
-        let digits = kept.trim_start_matches('0').to_owned();
+        let digits = [integer_part, fraction].concat();
+        let trimmed_digits = digits.trim_end_matches('0');
+        let exponent = parse_exponent(exponent)? - signed_len(fraction)
+            + signed_len(&digits[trimmed_digits.len()..]);
+        let digits = trimmed_digits.trim_start_matches('0').to_owned();
         Some(Self {
             is_negative: is_negative && !digits.is_empty(),
             exponent: if digits.is_empty() { 0 } else { exponent },
@@ -45,7 +46,7 @@ impl Decimal {
     }
 }
 
-fn length(text: &str) -> i64 {
+fn signed_len(text: &str) -> i64 {
     text.len().cast_signed() as i64
 }
 
@@ -60,7 +61,7 @@ fn parse_exponent(text: &str) -> Option<i64> {
 }
 
 impl fmt::Display for Decimal {
-    /// The canonical form of the number: a whole number as its digits, a fraction with a point.
+    /// Writes the number's canonical form, in which an integer has no decimal point.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (digits, exponent) = (&self.digits, self.exponent);
         if digits.is_empty() {
@@ -69,14 +70,16 @@ impl fmt::Display for Decimal {
         if self.is_negative {
             f.write_str("-")?;
         }
-        let point = length(digits) + exponent;
+        let point_position = signed_len(digits) + exponent;
         match exponent {
             0..=MAX_ZEROS => write!(f, "{digits}{}", zeros(exponent)),
-            ..0 if point > 0 => {
-                let (whole, fraction) = digits.split_at(point as usize);
-                write!(f, "{whole}.{fraction}")
+            ..0 if point_position > 0 => {
+                let (integer_part, fraction) = digits.split_at(point_position as usize);
+                write!(f, "{integer_part}.{fraction}")
             }
-            ..0 if -point <= MAX_ZEROS => write!(f, "0.{}{digits}", zeros(-point)),
+            ..0 if -point_position <= MAX_ZEROS => {
+                write!(f, "0.{}{digits}", zeros(-point_position))
+            }
             _ => write!(f, "{digits}e{exponent}"),
         }
     }

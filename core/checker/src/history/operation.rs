@@ -139,11 +139,11 @@ impl Operation {
 impl Moment {
     /// Formats a nanosecond timestamp as seconds, truncated to `decimals` decimal places (1 to 9).
     pub fn seconds(self, decimals: usize) -> String {
-        const NANOS: u64 = 1_000_000_000;
-        let fraction = format!("{:09}", self.at % NANOS);
+        const NANOS_PER_SECOND: u64 = 1_000_000_000;
+        let fraction = format!("{:09}", self.at % NANOS_PER_SECOND);
         format!(
             "{}.{} s",
-            self.at / NANOS,
+            self.at / NANOS_PER_SECOND,
             &fraction[..decimals.clamp(1, 9)]
         )
     }
@@ -154,14 +154,14 @@ pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
     let mut moments: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
     sort::ascending(&mut moments);
     moments.dedup();
-    let apart = |unit: u64| {
+    let are_distinct_at = |resolution: u64| {
         moments
             .windows(2)
-            .all(|pair| pair[0] / unit != pair[1] / unit)
+            .all(|pair| pair[0] / resolution != pair[1] / resolution)
     };
     match () {
-        () if apart(1_000_000) => 3,
-        () if apart(1_000) => 6,
+        () if are_distinct_at(1_000_000) => 3,
+        () if are_distinct_at(1_000) => 6,
         () => 9,
     }
 }

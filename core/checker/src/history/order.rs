@@ -1,9 +1,9 @@
 //! Orders events by index, time or line.
 //!
-//! If every event has an index, the index is the order, whatever the times say: clocks of several machines drift apart, and
-//! Jepsen numbers events as it sees them. Otherwise times decide, if every event has one. Events at the same time may have
-//! happened in either order, so an invocation comes before a completion, unless one process does both: it completes an
-//! operation before it begins the next. The order of lines counts only if there is neither index nor time.
+//! If every event has an index, events are ordered by index regardless of their timestamps, because clocks on different machines drift apart while
+//! Jepsen numbers events as it observes them. Otherwise, if every event has a timestamp, events are ordered by time. Simultaneous events may have
+//! happened in either order, so invocations come before completions, except that a process completes one operation before it invokes the next. Line
+//! order is the last resort.
 
 use netsplit_base::params::Issue;
 
@@ -13,7 +13,7 @@ use super::operation::{Clock, Moment};
 
 /// Sorts the events and returns the sort order, which also determines their timestamps.
 pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {
-    let every_event = |has: fn(&HistoryEvent) -> bool| events.iter().all(has);
+    let every_event = |predicate: fn(&HistoryEvent) -> bool| events.iter().all(predicate);
     let has_times = every_event(|event| event.time.is_some());
     if every_event(|event| event.index.is_some()) {
         events.sort_by_key(|event| event.index);
@@ -23,12 +23,12 @@ pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<Order, Issue> {
                 .windows(2)
                 .all(|pair| sort_key(&pair[0]) <= sort_key(&pair[1]))
         };
-        let agrees = if has_times {
+        let agrees_with_index = if has_times {
             is_ascending(|event| event.time)
         } else {
             is_ascending(|event| Some(u64::from(event.line)))
         };
-        return Ok(match (agrees, has_times) {
+        return Ok(match (agrees_with_index, has_times) {
             (true, true) => Order::IndexWithTime,
             (true, false) => Order::Lines,
             (false, _) => Order::Index,
@@ -58,12 +58,12 @@ fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
 /// The field by which events are ordered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Order {
-    /// By index. The times agree with it, and are used for display.
+    /// Events are ordered by index. Their timestamps agree with that order and are used for display.
     IndexWithTime,
-    /// By index, which contradicts the timestamps or the line order.
+    /// Events are ordered by index, which contradicts their timestamps or line order.
     Index,
     Time,
-    /// By line number.
+    /// Events are ordered by line number.
     Lines,
 }
 

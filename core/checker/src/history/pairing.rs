@@ -19,15 +19,16 @@ pub(super) fn history(mut events: Vec<HistoryEvent>) -> Result<History, Issue> {
     let order = order::sort(&mut events)?;
     let mut pairing = Pairing::default();
     let mut events = events.into_iter().zip(0..).peekable();
-    while let Some((event, turn)) = events.next() {
-        let at = order.moment(&event, turn);
-        let is_same = |(next, turn): &(HistoryEvent, u32)| order.moment(next, *turn) == at;
-        if !events.peek().is_some_and(is_same) {
+    while let Some((event, position)) = events.next() {
+        let at = order.moment(&event, position);
+        let is_simultaneous =
+            |(next, position): &(HistoryEvent, u32)| order.moment(next, *position) == at;
+        if !events.peek().is_some_and(is_simultaneous) {
             pairing.add(at, event)?;
             continue;
         }
         let mut group = vec![event];
-        while let Some((event, _)) = events.next_if(is_same) {
+        while let Some((event, _)) = events.next_if(is_simultaneous) {
             group.push(event);
         }
         pairing.add_all(at, group)?;
@@ -37,14 +38,14 @@ pub(super) fn history(mut events: Vec<HistoryEvent>) -> Result<History, Issue> {
 
 /// Builds a history from records of whole operations.
 pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Issue> {
-    let ends = |record: &Record| {
+    let time_range = |record: &Record| {
         let completion = record.completion.as_ref();
         (
             record.invocation.time,
             completion.map_or(u64::MAX, |event| event.time.unwrap_or_default()),
         )
     };
-    records.sort_by_key(ends);
+    records.sort_by_key(time_range);
     let overlapping = overlapping_clients(&records);
     let mut pairing = Pairing::default();
     for record in records {
@@ -65,16 +66,16 @@ pub(super) fn history_of_records(mut records: Vec<Record>) -> Result<History, Is
 
 /// The clients that have overlapping operations. `records` must be sorted by invocation time.
 fn overlapping_clients(records: &[Record]) -> SortedSet<String> {
-    let mut free: SortedMap<&str, Option<u64>> = SortedMap::new();
+    let mut busy_until: SortedMap<&str, Option<u64>> = SortedMap::new();
     let mut overlapping = SortedSet::new();
     for record in records {
         let name = record.invocation.process.as_str();
-        let returned = record.completion.as_ref().and_then(|event| event.time);
-        let before = free.get(name).copied().flatten();
-        if before > record.invocation.time {
+        let return_time = record.completion.as_ref().and_then(|event| event.time);
+        let previous_return = busy_until.get(name).copied().flatten();
+        if previous_return > record.invocation.time {
             overlapping.insert(name.to_owned());
         }
-        free.insert(name, before.max(returned));
+        busy_until.insert(name, previous_return.max(return_time));
     }
     overlapping
 }
@@ -102,30 +103,36 @@ impl Pairing {
 
     /// Adds simultaneous events, in an order that is valid for each process.
     fn add_all(&mut self, at: Moment, events: Vec<HistoryEvent>) -> Result<(), Issue> {
-        let mut turns: Vec<SimultaneousEvents> = Vec::new();
-        let mut places = SortedMap::new();
+        let mut events_by_process: Vec<SimultaneousEvents> = Vec::new();
+        let mut process_positions = SortedMap::new();
         for event in events {
             let process = self.process(&event);
-            let index = *places.entry(process).or_insert(turns.len());
-            if index == turns.len() {
-                turns.push(SimultaneousEvents::default());
+            let index = *process_positions
+                .entry(process)
+                .or_insert(events_by_process.len());
+            if index == events_by_process.len() {
+                events_by_process.push(SimultaneousEvents::default());
             }
             match event.kind {
-                Kind::Invoke => turns[index].invocations.push_back(event),
-                Kind::Ok | Kind::Fail | Kind::Info => turns[index].completions.push_back(event),
+                Kind::Invoke => events_by_process[index].invocations.push_back(event),
+                Kind::Ok | Kind::Fail | Kind::Info => {
+                    events_by_process[index].completions.push_back(event)
+                }
             }
         }
-        let mut processes: Vec<(u32, usize)> = places.into_iter().collect();
+        let mut processes: Vec<(u32, usize)> = process_positions.into_iter().collect();
         sort::by_key(&mut processes, |(_, index)| *index);
         for (process, index) in processes {
-            while let Some(event) = turns[index].next(self.open[process as usize].as_ref()) {
+            while let Some(event) =
+                events_by_process[index].next(self.open[process as usize].as_ref())
+            {
                 self.add(at, event)?;
             }
         }
         Ok(())
     }
 
-    /// The index of the process of an event. A new process takes the name of its session, if it has one.
+    /// Returns the index of the event's process, registering the process if it is new. A new process is named after the event's session, if any.
     fn process(&mut self, event: &HistoryEvent) -> u32 {
         let name = &event.process;
         if let Some(index) = self.indices.get(name) {
@@ -145,9 +152,9 @@ impl Pairing {
     /// Starts an operation. If the process already has an operation in flight, that operation stays indeterminate.
     fn invoke(&mut self, process: u32, at: Moment, event: HistoryEvent) -> Result<(), Issue> {
         let call = call(&event)?;
-        let next = self.keys.len() as u32;
+        let next_key_index = self.keys.len() as u32;
         let key = event.key.clone().map_or(Value::Nil, Value::from);
-        let key = *self.keys.entry(key).or_insert(next);
+        let key = *self.keys.entry(key).or_insert(next_key_index);
         let source = event.line;
         self.open[process as usize] = Some((self.operations.len(), event));
         self.operations.push(Operation {
@@ -163,8 +170,8 @@ impl Pairing {
     }
 
     fn complete(&mut self, process: u32, at: Moment, event: &HistoryEvent) -> Result<(), Issue> {
-        let open = self.open[process as usize].take();
-        let Some((index, invocation)) = open else {
+        let in_flight = self.open[process as usize].take();
+        let Some((index, invocation)) = in_flight else {
             return Err(unmatched_error(event, "which has no operation in flight"));
         };
         if invocation.function != event.function {
@@ -201,14 +208,14 @@ struct SimultaneousEvents {
     completions: VecDeque<HistoryEvent>,
 }
 
-/// Maximum number of a process's simultaneous events searched for a match. Beyond it, line order decides.
+/// The maximum number of a process's simultaneous events to search for a match. Events beyond this limit are taken in line order.
 const LOOK_AHEAD: usize = 16;
 
 impl SimultaneousEvents {
-    /// The next event: the completion of the operation in flight, if there is one; else an invocation, preferably one that
-    /// completes at this moment too.
-    fn next(&mut self, open: Option<&(usize, HistoryEvent)>) -> Option<HistoryEvent> {
-        if let Some(index) = open.and_then(|(_, invocation)| self.completion_of(invocation)) {
+    /// Takes the next event. This is the completion of the in-flight operation if present. Otherwise it is an invocation, preferably one whose
+    /// completion has the same timestamp.
+    fn next(&mut self, in_flight: Option<&(usize, HistoryEvent)>) -> Option<HistoryEvent> {
+        if let Some(index) = in_flight.and_then(|(_, invocation)| self.completion_of(invocation)) {
             return self.completions.remove(index);
         }
         let mut invocations = self.invocations.iter().take(LOOK_AHEAD);
@@ -248,10 +255,10 @@ fn call(event: &HistoryEvent) -> Result<Call, Issue> {
     }
 }
 
-fn unmatched_error(event: &HistoryEvent, why: &str) -> Issue {
+fn unmatched_error(event: &HistoryEvent, reason: &str) -> Issue {
     let process = shorten(&event.process);
     at_line(
         event.line,
-        format!("no invocation matches this completion for process {process}, {why}"),
+        format!("no invocation matches this completion for process {process}, {reason}"),
     )
 }

@@ -33,8 +33,8 @@ pub(super) struct Record {
     pub(super) has_client: bool,
 }
 
-const NANOSECONDS: &str = "a non-negative integer (nanoseconds)";
-const OPERATIONS: &str =
+const EXPECTED_TIMESTAMP: &str = "a non-negative integer (nanoseconds)";
+const EXPECTED_OPERATIONS: &str =
     "get, put, append, read, write, cas, acquire, release, 0 (get), 1 (put) or 2 (append or cas)";
 
 impl Record {
@@ -42,7 +42,7 @@ impl Record {
     pub(super) fn of(fields: &mut Fields<'_>, read_value: Option<&str>) -> Result<Self, Issue> {
         let line = fields.line;
         let input = Object::of(fields.take(Field::Input), line, "input")?;
-        let called = parse_timestamp(fields.take(Field::Call), line, "call")?;
+        let call_time = parse_timestamp(fields.take(Field::Call), line, "call")?;
         let client = fields
             .take(Field::Client)
             .or_else(|| fields.take(Field::Process));
@@ -59,18 +59,18 @@ impl Record {
             key: input.get(&["key", "k"]).cloned(),
             value: input_value(&input, function),
             error: None,
-            time: called,
+            time: call_time,
             index: None,
         };
-        let returned = parse_timestamp(fields.take(Field::Return), line, "return")?;
+        let return_time = parse_timestamp(fields.take(Field::Return), line, "return")?;
         let output = Output {
             form: fields.take(Field::Output),
             error: fields.take(Field::Error).filter(is_error),
             read_value,
         };
-        let completion = match returned {
+        let completion = match return_time {
             None => None,
-            Some(_) if returned < called => {
+            Some(_) if return_time < call_time => {
                 let problem = "this operation's return time is earlier than its call time";
                 return Err(at_line(line, problem));
             }
@@ -87,7 +87,9 @@ impl Record {
 fn parse_timestamp(form: Option<Form>, line: u32, name: &str) -> Result<Option<u64>, Issue> {
     match form {
         None | Some(Form::Nil) if name == "return" => Ok(None),
-        form => parse_unsigned(line, name, &form.unwrap_or(Form::Nil), NANOSECONDS).map(Some),
+        form => {
+            parse_unsigned(line, name, &form.unwrap_or(Form::Nil), EXPECTED_TIMESTAMP).map(Some)
+        }
     }
 }
 
@@ -111,8 +113,8 @@ impl Object {
     }
 
     fn new(pairs: Vec<(Form, Form)>) -> Self {
-        let named = |(name, form): (Form, Form)| Some((plain(name.name()?), form));
-        Self(pairs.into_iter().filter_map(named).collect())
+        let normalize_entry = |(name, form): (Form, Form)| Some((plain(name.name()?), form));
+        Self(pairs.into_iter().filter_map(normalize_entry).collect())
     }
 
     /// The value of the first field in `names` that is present.
@@ -126,7 +128,7 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
     let Some(op) = input.get(&["op", "f", "operation", "function", "type", "kind"]) else {
         return Err(at_line(
             line,
-            format!("this record's input has no op field; set op to {OPERATIONS}"),
+            format!("this record's input has no op field; set op to {EXPECTED_OPERATIONS}"),
         ));
     };
     let function = match op {
@@ -141,39 +143,44 @@ fn function(input: &Object, line: u32) -> Result<Function, Issue> {
             name => Function::of(name),
         }),
     };
-    function.ok_or_else(|| invalid_field(line, "op", op, OPERATIONS))
+    function.ok_or_else(|| invalid_field(line, "op", op, EXPECTED_OPERATIONS))
 }
 
 /// The two values of a compare-and-set: the expected one and the new one.
 fn cas_arguments(input: &Object) -> Option<Form> {
-    const NAMES: [(&str, &str); 4] = [
+    const FIELD_PAIRS: [(&str, &str); 4] = [
         ("expected", "new"),
         ("old", "new"),
         ("from", "to"),
         ("arg1", "arg2"),
     ];
-    let both = |(expected, new): &(&str, &str)| {
+    let from_field_pair = |(expected, new): &(&str, &str)| {
         let pair = vec![
             input.get(&[*expected])?.clone(),
             input.get(&[*new])?.clone(),
         ];
         Some(Form::List(pair))
     };
-    let listed = || match input.get(&VALUE) {
+    let from_value_list = || match input.get(&VALUE_FIELDS) {
         Some(list @ Form::List(items)) if items.len() == 2 => Some(list.clone()),
         _ => None,
     };
-    NAMES.iter().find_map(both).or_else(listed)
+    FIELD_PAIRS
+        .iter()
+        .find_map(from_field_pair)
+        .or_else(from_value_list)
 }
 
-const VALUE: [&str; 3] = ["value", "val", "v"];
+const VALUE_FIELDS: [&str; 3] = ["value", "val", "v"];
 
 fn input_value(input: &Object, function: Function) -> Option<Form> {
     match function {
         Function::Read | Function::Acquire | Function::Release => None,
-        Function::CompareAndSet => cas_arguments(input).or_else(|| input.get(&VALUE).cloned()),
+        Function::CompareAndSet => {
+            cas_arguments(input).or_else(|| input.get(&VALUE_FIELDS).cloned())
+        }
         Function::Write | Function::Append => {
-            let names = [&VALUE[..], &["arg1", "arg"]].concat();
+            let names = [&VALUE_FIELDS[..], &["arg1", "arg"]].concat();
             input.get(&names).cloned()
         }
     }
@@ -199,7 +206,7 @@ impl Output<'_> {
         let error = self.error.clone();
         let error = error.or_else(|| field("error").or(field("err")).cloned());
         let error = error.filter(|error| is_error(error) && !is_ok_status(error));
-        let is_refused =
+        let returned_false =
             has_literal("ok", "false") || self.form == Some(Form::Literal("false".to_owned()));
         let kind = match error {
             _ if has_literal("unknown", "true") => return Ok(None),
@@ -209,11 +216,11 @@ impl Output<'_> {
                 Kind::Fail
             }
             Some(_) => return Ok(None),
-            None if can_return_false(function) && is_refused => Kind::Fail,
+            None if can_return_false(function) && returned_false => Kind::Fail,
             None => Kind::Ok,
         };
         let value = match function {
-            Function::Read => Some(self.returned(object.as_ref(), invocation.line)?),
+            Function::Read => Some(self.read_result(object.as_ref(), invocation.line)?),
             _ => None,
         };
         Ok(Some(HistoryEvent {
@@ -225,19 +232,19 @@ impl Output<'_> {
         }))
     }
 
-    fn returned(&self, object: Option<&Object>, line: u32) -> Result<Form, Issue> {
+    fn read_result(&self, object: Option<&Object>, line: u32) -> Result<Form, Issue> {
         let Some(object) = object else {
-            let missing = || missing_value_error(line, "output");
-            return self.form.clone().ok_or_else(missing);
+            let missing_output_error = || missing_value_error(line, "output");
+            return self.form.clone().ok_or_else(missing_output_error);
         };
-        let named = self.read_value.map(plain);
-        let value = match &named {
+        let custom_field = self.read_value.map(plain);
+        let value = match &custom_field {
             Some(name) => object.get(&[name]),
-            None => object.get(&VALUE),
+            None => object.get(&VALUE_FIELDS),
         };
-        let absent = Form::Literal("false".to_owned());
+        let false_literal = Form::Literal("false".to_owned());
         match value {
-            _ if object.get(&["exists"]) == Some(&absent) => Ok(Form::Nil),
+            _ if object.get(&["exists"]) == Some(&false_literal) => Ok(Form::Nil),
             Some(value) => Ok(value.clone()),
             None => Err(missing_value_error(line, "a value in its output")),
         }

@@ -109,13 +109,13 @@ impl From<Form> for Tree {
     }
 }
 
-/// The numbers of leading and trailing items that are printed of a long list.
+/// How many leading and trailing items of a long list are printed.
 const PRINTED_ITEMS: (usize, usize) = (2, 3);
 
 impl fmt::Display for Tree {
     /// Formats the value, eliding the middle of a long list.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (items, [start, gap, end]) = match self {
+        let (items, [start, separator, end]) = match self {
             Self::Leaf(Value::Text(word)) => return f.write_str(&shorten(word)),
             Self::Leaf(value) => return value.fmt(f),
             Self::List(items) => (items.iter().map(Self::to_string).collect(), ["[", " ", "]"]),
@@ -127,14 +127,14 @@ impl fmt::Display for Tree {
                 (pairs.collect::<Vec<_>>(), ["{", ", ", "}"])
             }
         };
-        let (first, last) = PRINTED_ITEMS;
-        let inside = if items.len() > first + last + 1 {
-            let (first, last) = (&items[..first], &items[items.len() - last..]);
-            [&first.join(gap), "\u{2026}", &last.join(gap)].join(gap)
+        let (head_count, tail_count) = PRINTED_ITEMS;
+        let contents = if items.len() > head_count + tail_count + 1 {
+            let (head, tail) = (&items[..head_count], &items[items.len() - tail_count..]);
+            [&head.join(separator), "\u{2026}", &tail.join(separator)].join(separator)
         } else {
-            items.join(gap)
+            items.join(separator)
         };
-        write!(f, "{start}{inside}{end}")
+        write!(f, "{start}{contents}{end}")
     }
 }
 
@@ -148,26 +148,28 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         events.sort_by_key(|event| event.index);
     } else if events.iter().all(|event| event.time.is_some()) {
         events.sort_by_key(|event| event.time);
-        events = overlap_ties(events);
+        events = reorder_simultaneous(events);
     }
     let mut steps: Vec<Step> = Vec::new();
-    let mut open: SortedMap<String, usize> = SortedMap::new();
-    for (turn, event) in (0..).zip(events) {
+    let mut in_flight: SortedMap<String, usize> = SortedMap::new();
+    for (position, event) in (0..).zip(events) {
         let end = match event.kind {
             Kind::Invoke => {
-                let overlaps = open.insert(event.process.clone(), steps.len()).is_some();
+                let overlaps = in_flight
+                    .insert(event.process.clone(), steps.len())
+                    .is_some();
                 if overlaps && event.process == UNNAMED {
                     let problem = "this operation overlaps another, so it needs a process field to match its invocation with its completion";
                     return Err(at_line(event.line, problem));
                 }
-                steps.push(Step::from_invocation(event, turn));
+                steps.push(Step::from_invocation(event, position));
                 continue;
             }
             Kind::Ok => End::Done,
             Kind::Fail => End::Failed,
             Kind::Info => End::Unknown,
         };
-        let Some(index) = open.remove(&event.process) else {
+        let Some(index) = in_flight.remove(&event.process) else {
             let process = shorten(&event.process);
             let problem = format!(
                 "no invocation matches this completion for process {process}, which has no operation in flight"
@@ -177,7 +179,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         let step = &mut steps[index];
         step.end = end;
         if end != End::Unknown {
-            step.turns.1 = turn;
+            step.turns.1 = position;
         }
         if let Some(value) = event.value {
             step.told = value.into();
@@ -186,59 +188,59 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
     Ok(steps)
 }
 
-/// True if a history calls a function that only workloads have, before its first syntax error.
+/// True if the history calls a workload-specific function such as `txn`. Only the text before the first syntax error is examined.
 pub(crate) fn is_workload(bytes: &[u8]) -> bool {
-    const FUNCTIONS: [&str; 6] = ["txn", "add", "transfer", "enqueue", "dequeue", "drain"];
+    const WORKLOAD_FUNCTIONS: [&str; 6] = ["txn", "add", "transfer", "enqueue", "dequeue", "drain"];
     // An empty error stops the parser at the first match.
-    let stop = |fields: Fields<'static>| {
-        if fields.calls_any(&FUNCTIONS) {
+    let stop_on_match = |fields: Fields<'static>| {
+        if fields.calls_any(&WORKLOAD_FUNCTIONS) {
             Err(Issue::whole(""))
         } else {
             Ok(None::<()>)
         }
     };
-    format::events(bytes, stop) == Err(Issue::whole(""))
+    format::events(bytes, stop_on_match) == Err(Issue::whole(""))
 }
 
 /// Reorders simultaneous events so that invocations precede completions, as far as the order of each process allows.
-fn overlap_ties(events: Vec<WorkloadEvent>) -> Vec<WorkloadEvent> {
-    let ties = || events.chunk_by(|event, next| event.time == next.time);
-    if ties().count() == events.len() {
+fn reorder_simultaneous(events: Vec<WorkloadEvent>) -> Vec<WorkloadEvent> {
+    let simultaneous_groups = || events.chunk_by(|event, next| event.time == next.time);
+    if simultaneous_groups().count() == events.len() {
         return events;
     }
     let mut ranks = Vec::with_capacity(events.len());
-    for tie in ties() {
-        let mut spans = SortedMap::new();
-        for (position, event) in tie.iter().enumerate() {
-            spans
+    for group in simultaneous_groups() {
+        let mut position_ranges = SortedMap::new();
+        for (position, event) in group.iter().enumerate() {
+            position_ranges
                 .entry(&event.process)
                 .or_insert((position, position))
                 .1 = position;
         }
-        for (position, event) in tie.iter().enumerate() {
-            let (first, last) = spans[&event.process];
+        for (position, event) in group.iter().enumerate() {
+            let (first, last) = position_ranges[&event.process];
             ranks.push(match event.kind {
                 Kind::Invoke => u8::from(position != first),
                 Kind::Ok | Kind::Fail | Kind::Info => 1 + u8::from(position == last),
             });
         }
     }
-    let mut ranked: Vec<_> = ranks.into_iter().zip(events).collect();
-    ranked.sort_by_key(|(rank, event)| (event.time, *rank));
-    ranked.into_iter().map(|(_, event)| event).collect()
+    let mut ranked_events: Vec<_> = ranks.into_iter().zip(events).collect();
+    ranked_events.sort_by_key(|(rank, event)| (event.time, *rank));
+    ranked_events.into_iter().map(|(_, event)| event).collect()
 }
 
 impl Step {
-    fn from_invocation(event: WorkloadEvent, turn: u32) -> Self {
-        let asked = event.value.map_or(Tree::Leaf(Value::Nil), Tree::from);
+    fn from_invocation(event: WorkloadEvent, position: u32) -> Self {
+        let argument = event.value.map_or(Tree::Leaf(Value::Nil), Tree::from);
         Self {
             line: event.line,
             process: event.process,
             function: event.function,
-            told: asked.clone(),
-            asked,
+            told: argument.clone(),
+            asked: argument,
             end: End::Unknown,
-            turns: (turn, u32::MAX),
+            turns: (position, u32::MAX),
         }
     }
 }

@@ -21,7 +21,7 @@ pub struct Row {
 pub fn rows(judged: &Judged) -> Vec<Row> {
     match judged {
         Judged::Keys(judged) => of_keys(judged),
-        Judged::Workload(judged) => of_workload(judged),
+        Judged::Workload(judged) => workload_rows(judged),
     }
 }
 
@@ -32,23 +32,24 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
         return Vec::new();
     };
     let history = &judged.history;
-    let shown = violation.with_writes(history);
-    let operations = shown.iter();
+    let evidence_indices = violation.with_writes(history);
+    let operations = evidence_indices.iter();
     let operations = operations.map(|index| (*index, &history.operations[*index]));
-    let ends = operations.clone();
-    let ends = ends.flat_map(|(_, operation)| [Some(operation.invoked), operation.known()]);
-    let decimals = history::decimals(ends.flatten());
+    let timestamps = operations.clone();
+    let timestamps =
+        timestamps.flat_map(|(_, operation)| [Some(operation.invoked), operation.known()]);
+    let decimals = history::decimals(timestamps.flatten());
     let mut keys = operations.clone().map(|(_, operation)| operation.key);
-    let first = keys.next();
-    let names_key = keys.any(|key| Some(key) != first);
-    let asked = |operation: &Operation| match &history.keys[operation.key as usize] {
-        key if names_key => format!("{} (key {key})", operation.call),
+    let first_key = keys.next();
+    let has_several_keys = keys.any(|key| Some(key) != first_key);
+    let describe_call = |operation: &Operation| match &history.keys[operation.key as usize] {
+        key if has_several_keys => format!("{} (key {key})", operation.call),
         _ => operation.call.to_string(),
     };
     let row = |(index, operation): (usize, &Operation)| Row {
         cells: [
             client(&history.processes[operation.process as usize]),
-            asked(operation),
+            describe_call(operation),
             told(&judged.options, operation),
             format_invocation(history, operation, decimals),
             operation
@@ -61,12 +62,12 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
 }
 
 /// The operations of the first anomaly.
-fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
-    let shows = |step: &&Step| {
-        let fault = judged.judgement.evidence.first();
-        fault.is_some_and(|fault| fault.turns.contains(&step.turns.0))
+fn workload_rows(judged: &JudgedWorkload) -> Vec<Row> {
+    let is_evidence = |step: &&Step| {
+        let anomaly = judged.judgement.evidence.first();
+        anomaly.is_some_and(|anomaly| anomaly.turns.contains(&step.turns.0))
     };
-    let steps = judged.steps.iter().filter(shows);
+    let steps = judged.steps.iter().filter(is_evidence);
     let row = |step: &Step| Row {
         cells: [
             client(&step.process),
@@ -86,23 +87,23 @@ fn of_workload(judged: &JudgedWorkload) -> Vec<Row> {
 
 /// Notes on parser decisions that may surprise the user, such as detected key tuples.
 pub fn remarks(judged: &JudgedKeys) -> Vec<&'static str> {
-    let keys = "values are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally";
-    let order = "events are ordered by index, although their timestamps or their order in the file disagree with the index field";
-    let order = match judged.history.clock {
-        Clock::Index => Some(order),
+    let keys_note = "values are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally";
+    let order_note = "events are ordered by index, although their timestamps or their order in the file disagree with the index field";
+    let order_note = match judged.history.clock {
+        Clock::Index => Some(order_note),
         Clock::Nanoseconds | Clock::Lines => None,
     };
-    let keys = judged.is_detected.then_some(keys);
-    keys.into_iter().chain(order).collect()
+    let keys_note = judged.is_detected.then_some(keys_note);
+    keys_note.into_iter().chain(order_note).collect()
 }
 
 /// A process's display name, shortened to one line.
 pub fn client(name: &str) -> String {
-    let short = Value::Form(name.to_owned()).to_string();
+    let short_name = Value::Form(name.to_owned()).to_string();
     if name.bytes().all(|byte| byte.is_ascii_digit()) {
-        format!("client {short}")
+        format!("client {short_name}")
     } else {
-        short
+        short_name
     }
 }
 

@@ -1,4 +1,4 @@
-//! Suggests the initial value with which a failed history passes.
+//! Suggests an initial value that would make a failed history pass.
 
 use std::fmt::Write as _;
 
@@ -8,7 +8,8 @@ use super::guarantees::{self, Guarantee};
 use super::linearizability::{Finding, Options};
 use crate::history::{Call, Completion, History, Operation, WriteOrder};
 
-/// Extends a failed verdict if the value that its last operation saw explains the whole history as the initial value.
+/// Appends a hint to a failed finding if the history would pass with a different initial value. The only value tried is the one that the violating
+/// operation observed.
 pub(super) fn add(
     finding: &mut Finding,
     history: &History,
@@ -19,24 +20,31 @@ pub(super) fn add(
     let Some(violation) = &finding.violation else {
         return;
     };
-    let last = &history.operations[violation.last];
-    let ((Call::Read, Completion::Returned(seen))
-    | (Call::CompareAndSet { expected: seen, .. }, Completion::Done)) = (&last.call, &last.outcome)
+    let violating_operation = &history.operations[violation.last];
+    let ((Call::Read, Completion::Returned(observed_value))
+    | (
+        Call::CompareAndSet {
+            expected: observed_value,
+            ..
+        },
+        Completion::Done,
+    )) = (&violating_operation.call, &violating_operation.outcome)
     else {
         return;
     };
-    // After a completed write, no initial value is visible, so the second check would be wasted.
-    let overwrites = |operation: &Operation| {
-        operation.key == last.key
+    // A completed write hides the initial value, so rechecking linearizability would be pointless.
+    let hides_initial_value = |operation: &Operation| {
+        operation.key == violating_operation.key
             && operation.outcome == Completion::Done
-            && operation.known() < Some(last.invoked)
+            && operation.known() < Some(violating_operation.invoked)
     };
-    if *seen == options.initial
-        || guarantee == Guarantee::Linearizable && history.operations.iter().any(overwrites)
+    if *observed_value == options.initial
+        || guarantee == Guarantee::Linearizable
+            && history.operations.iter().any(hides_initial_value)
     {
         return;
     }
-    let initial = seen.clone();
+    let initial = observed_value.clone();
     let options = Options {
         initial,
         ..options.clone()
@@ -46,7 +54,7 @@ pub(super) fn add(
     {
         let _ = write!(
             finding.says,
-            " The history passes if every key starts with that value (--initial {seen})."
+            " The history passes if every key starts with that value (--initial {observed_value})."
         );
     }
 }

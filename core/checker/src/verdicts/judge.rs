@@ -1,4 +1,4 @@
-//! The entry point for history files: parses one, and runs the requested or detected checker.
+//! The entry point for checking a history file: parses the file, then runs the requested or detected checker.
 
 use std::str::FromStr;
 
@@ -37,10 +37,12 @@ impl FromStr for Judge {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let keys = text.parse().map(Self::Keys);
-        keys.or_else(|of_keys: String| {
+        let key_checker = text.parse().map(Self::Keys);
+        key_checker.or_else(|key_error: String| {
             let workload = text.parse().map(Self::Workload);
-            workload.map_err(|of_all: String| format!("{of_keys}; for a whole workload, {of_all}"))
+            workload.map_err(|workload_error: String| {
+                format!("{key_error}; for a whole workload, {workload_error}")
+            })
         })
     }
 }
@@ -68,9 +70,9 @@ impl FromStr for Consistency {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let of_keys = text.parse().map(Self::Keys);
-        let parsed = of_keys.or_else(|_| text.parse().map(Self::Transactions));
-        parsed.map_err(|_: String| unknown_name(text, &listed(LEVELS.map(|(_, name)| name))))
+        let key_guarantee = text.parse().map(Self::Keys);
+        let parsed = key_guarantee.or_else(|_| text.parse().map(Self::Transactions));
+        parsed.map_err(|_: String| unknown_name_error(text, &listed(LEVELS.map(|(_, name)| name))))
     }
 }
 
@@ -107,9 +109,9 @@ impl FromStr for ConsistencyModel {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let of_keys = text.parse().map(Self::Keys);
-        let parsed = of_keys.or_else(|_| text.parse().map(Self::Transactions));
-        parsed.map_err(|_: String| unknown_name(text, &level_names()))
+        let key_guarantee = text.parse().map(Self::Keys);
+        let parsed = key_guarantee.or_else(|_| text.parse().map(Self::Transactions));
+        parsed.map_err(|_: String| unknown_name_error(text, &level_names()))
     }
 }
 
@@ -117,7 +119,7 @@ fn level_names() -> String {
     listed(IsolationLevel::ALL.iter().map(|level| level.name()))
 }
 
-fn unknown_name(text: &str, levels: &str) -> String {
+fn unknown_name_error(text: &str, levels: &str) -> String {
     format!(
         "expected a consistency model ({1}) or an isolation level ({levels}), found \"{0}\"",
         shorten(text),
@@ -209,16 +211,16 @@ pub struct Report {
     pub anomalies: Vec<String>,
 }
 
-/// Parses and checks a history. `begins` is called with the number of operations before the check starts.
+/// Parses and checks a history. `on_start` is called with the number of operations before the check starts.
 ///
 /// # Errors
 /// Returns the first invalid line of the history, or an option that does not apply to its model.
 pub fn judge(
     bytes: &[u8],
     question: &Question,
-    begins: impl FnOnce(usize),
+    on_start: impl FnOnce(usize),
 ) -> Result<Judged, Issue> {
-    check(bytes, question, None, begins).map(|report| report.judged)
+    check(bytes, question, None, on_start).map(|report| report.judged)
 }
 
 /// Parses and checks a history like [`judge`], but supports every consistency model and also names the anomalies. If set, `consistency` overrides
@@ -230,14 +232,14 @@ pub fn check(
     bytes: &[u8],
     question: &Question,
     consistency: Option<ConsistencyModel>,
-    begins: impl FnOnce(usize),
+    on_start: impl FnOnce(usize),
 ) -> Result<Report, Issue> {
     let consistency = consistency.or(question.consistency.map(ConsistencyModel::from));
     if let Some(Judge::Workload(workload)) = question.judge {
         let steps = history::workload::read(bytes)?;
-        return check_workload(workload, steps, question, consistency, begins);
+        return check_workload(workload, steps, question, consistency, on_start);
     }
-    let (read, order) = match consistency {
+    let (parse_result, write_order) = match consistency {
         Some(ConsistencyModel::Keys(guarantee)) if guarantee != Guarantee::Linearizable => (
             history::read_sessions(bytes, &question.reading),
             history::write_order(bytes)?,
@@ -247,28 +249,30 @@ pub fn check(
             WriteOrder::Causal,
         ),
     };
-    // A history with operations other than single-key ones may be a Jepsen workload.
-    let is_plain = read.as_ref().is_ok_and(|read| !read.has_nested_lists);
-    if !is_plain && question.judge.is_none() {
+    // A history that does not parse as single-key operations may be a Jepsen workload.
+    let is_key_history = parse_result
+        .as_ref()
+        .is_ok_and(|parsed| !parsed.has_nested_lists);
+    if !is_key_history && question.judge.is_none() {
         let steps = history::workload::read(bytes);
         if let Some(workload) = steps.as_deref().ok().and_then(Workload::of) {
-            return check_workload(workload, steps?, question, consistency, begins);
+            return check_workload(workload, steps?, question, consistency, on_start);
         }
-        if read.is_err() && history::workload::is_workload(bytes) {
+        if parse_result.is_err() && history::workload::is_workload(bytes) {
             return Err(steps.err().unwrap_or_else(|| Issue::whole(
                 "expected a transaction that shows the workload, such as [[:append 1 2]] or [[:w 1 2]], found none; choose the workload with --model"
             )));
         }
     }
-    let read = read?;
+    let parsed_history = parse_result?;
     Ok(Report {
         judged: check_keys(
-            read.history,
-            read.keys,
-            order,
+            parsed_history.history,
+            parsed_history.keys,
+            write_order,
             question,
             consistency,
-            begins,
+            on_start,
         )?,
         level: None,
         anomalies: Vec::new(),
@@ -280,17 +284,17 @@ fn check_workload(
     steps: Vec<Step>,
     question: &Question,
     consistency: Option<ConsistencyModel>,
-    begins: impl FnOnce(usize),
+    on_start: impl FnOnce(usize),
 ) -> Result<Report, Issue> {
     let level = level(workload, consistency)?;
     settings::validate(Judge::Workload(workload), question, &steps)?;
-    begins(steps.len());
-    let checked = level.unwrap_or_default();
+    on_start(steps.len());
+    let effective_level = level.unwrap_or_default();
     let (judgement, anomalies) =
-        workloads::check_with_anomalies(workload, &steps, checked, &question.options)?;
+        workloads::check_with_anomalies(workload, &steps, effective_level, &question.options)?;
     let judged = Judged::Workload(JudgedWorkload {
         workload,
-        level: checked.closest(),
+        level: effective_level.closest(),
         steps,
         judgement,
     });
@@ -310,8 +314,8 @@ fn level(
     match consistency {
         None => Ok(is_transactional.then(IsolationLevel::default)),
         Some(requested) if workload == Workload::MultiRegister => {
-            let fits = requested == ConsistencyModel::Keys(Guarantee::Linearizable);
-            fits.then_some(None).ok_or_else(|| {
+            let is_linearizable = requested == ConsistencyModel::Keys(Guarantee::Linearizable);
+            is_linearizable.then_some(None).ok_or_else(|| {
                 inapplicable_model_error(requested, "the transactions", "linearizable")
             })
         }
@@ -339,21 +343,21 @@ fn check_keys(
     order: WriteOrder,
     question: &Question,
     consistency: Option<ConsistencyModel>,
-    begins: impl FnOnce(usize),
+    on_start: impl FnOnce(usize),
 ) -> Result<Judged, Issue> {
     let guarantee = match consistency {
         None => Guarantee::default(),
         Some(ConsistencyModel::Keys(guarantee)) => guarantee,
         Some(requested) => {
-            let allowed = listed(GUARANTEES.map(|(_, name)| name));
+            let guarantee_names = listed(GUARANTEES.map(|(_, name)| name));
             return Err(inapplicable_model_error(
                 requested,
                 "the key-value operations",
-                &allowed,
+                &guarantee_names,
             ));
         }
     };
-    begins(history.operations.len());
+    on_start(history.operations.len());
     let model = match question.judge {
         Some(Judge::Keys(model)) => model,
         Some(Judge::Workload(_)) | None => Model::of(&history),
@@ -383,7 +387,7 @@ fn check_keys(
     }))
 }
 
-/// Relabels an error's operation number as a line number, which it is in a file.
+/// Changes an error's location from "operation N" to "line N", because operations read from a file are numbered by line.
 fn with_line_number(issue: Issue) -> Issue {
     Issue {
         path: issue.path.replace("operation ", "line "),
@@ -405,10 +409,10 @@ mod tests {
 
     /// The name of the checker that is detected for `(function, value)` operations.
     fn detected_checker(operations: &[(&str, &str)]) -> &'static str {
-        let both = operations.iter().map(|(function, value)| {
+        let event_pairs = operations.iter().map(|(function, value)| {
             event("invoke", function, value) + &event("ok", function, value)
         });
-        let judged = judged(&both.collect::<String>()).unwrap();
+        let judged = judged(&event_pairs.collect::<String>()).unwrap();
         judged.judge().name()
     }
 
@@ -448,14 +452,14 @@ mod tests {
         assert_eq!(detected_checker(&[("write", "[[:w 1 1]]")]), "rw-register");
         assert_eq!(detected_checker(&[("write", "[[1 2] [3 4]]")]), "register");
         assert_eq!(detected_checker(&[("read", "[[:r 1 1]]")]), "long-fork");
-        let unnamed = judged("{:process 0, :type :invoke, :value [[:append :x 1]]}");
-        assert_eq!(unnamed.unwrap().judge().name(), "list-append");
+        let without_function = judged("{:process 0, :type :invoke, :value [[:append :x 1]]}");
+        assert_eq!(without_function.unwrap().judge().name(), "list-append");
     }
 
     #[test]
     fn unknown_functions_are_rejected_by_the_key_checker() {
-        let refused = judged(&event("invoke", "fly", "1")).unwrap_err();
-        let problem = refused.to_string();
+        let error = judged(&event("invoke", "fly", "1")).unwrap_err();
+        let problem = error.to_string();
         assert!(
             problem.starts_with(
                 "line 1: expected read, write, cas, get, put, append, acquire or release, found f "
@@ -471,8 +475,8 @@ mod tests {
             ..Question::default()
         };
         let cas = event("invoke", "cas", "[1 2]");
-        let refused = judge(cas.as_bytes(), &question, |_| {}).unwrap_err();
-        let problem = refused.to_string();
+        let error = judge(cas.as_bytes(), &question, |_| {}).unwrap_err();
+        let problem = error.to_string();
         assert!(
             problem.starts_with(
                 "line 1: expected read or write for model register, found compare-and-set"
@@ -494,35 +498,35 @@ mod tests {
 
     #[test]
     fn consistency_model_must_match_the_history_type() {
-        let stale = event("invoke", "write", "1")
+        let stale_read = event("invoke", "write", "1")
             + &event("ok", "write", "1")
             + &event("invoke", "read", "nil").replace("process 0", "process 1")
             + &event("ok", "read", "nil").replace("process 0", "process 1");
-        assert_eq!(judged(&stale).unwrap().holds(), Holds::No);
+        assert_eq!(judged(&stale_read).unwrap().holds(), Holds::No);
         assert_eq!(
-            check_against(&stale, "sequential").unwrap().holds(),
+            check_against(&stale_read, "sequential").unwrap().holds(),
             Holds::Yes
         );
-        let refused = check_against(&stale, "serializable").unwrap_err();
+        let error = check_against(&stale_read, "serializable").unwrap_err();
         assert!(
-            refused.starts_with(
+            error.starts_with(
                 "expected a consistency model that applies to the key-value operations"
             ),
-            "{refused}"
+            "{error}"
         );
         let transaction = event("invoke", "txn", "[[:w 1 1]]");
-        let refused = check_against(&transaction, "causal").unwrap_err();
-        assert!(refused.contains("read-committed"), "{refused}");
+        let error = check_against(&transaction, "causal").unwrap_err();
+        assert!(error.contains("read-committed"), "{error}");
         let bank = event("invoke", "transfer", "{}");
-        let refused = check_against(&bank, "serializable").unwrap_err();
+        let error = check_against(&bank, "serializable").unwrap_err();
         assert!(
-            refused.ends_with("of this history (none), found serializable"),
-            "{refused}"
+            error.ends_with("of this history (none), found serializable"),
+            "{error}"
         );
-        let unknown = check_against(&stale, "strong").unwrap_err();
+        let unknown_model_error = check_against(&stale_read, "strong").unwrap_err();
         assert!(
-            unknown.starts_with("expected a consistency model (linearizable"),
-            "{unknown}"
+            unknown_model_error.starts_with("expected a consistency model (linearizable"),
+            "{unknown_model_error}"
         );
     }
 }

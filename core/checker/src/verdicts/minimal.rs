@@ -12,7 +12,7 @@ pub(super) trait Oracle {
     fn is_exhausted(&self) -> bool;
 }
 
-/// The first violation in `low..=high`. The predicate must be monotone, and true at `high`.
+/// Finds the smallest index in `low..=high` for which `is_violation` is true. The predicate must be monotone, and true at `high`.
 ///
 /// Uses exponential search, because the result is usually near `low`.
 pub(super) fn first(
@@ -37,20 +37,20 @@ pub(super) fn needed(oracle: &mut impl Oracle, last: usize, candidates: &[usize]
     let mut needed = vec![last];
     let mut rest = candidates;
     // Invariant: `needed` and `rest` together are a violation. If the budget runs out, all of `rest` is kept.
-    while let Some(removable) = removable(oracle, &needed, rest) {
+    while let Some(removable_len) = removable_len(oracle, &needed, rest) {
         let end = if oracle.is_exhausted() {
             rest.len()
         } else {
-            removable + 1
+            removable_len + 1
         };
-        needed.extend(&rest[removable..end]);
+        needed.extend(&rest[removable_len..end]);
         rest = &rest[end..];
     }
     needed
 }
 
-/// The length of the longest removable prefix of `rest`; `None` if all of it is removable.
-fn removable(oracle: &mut impl Oracle, needed: &[usize], rest: &[usize]) -> Option<usize> {
+/// The length of the longest prefix of `rest` that can be removed while keeping the violation; `None` if all of `rest` can be removed.
+fn removable_len(oracle: &mut impl Oracle, needed: &[usize], rest: &[usize]) -> Option<usize> {
     if oracle.is_violation(needed, &[]) {
         return None;
     }

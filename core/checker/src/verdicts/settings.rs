@@ -1,4 +1,4 @@
-//! Refuses the options of a check that its model would ignore.
+//! Rejects options that the selected model would silently ignore.
 
 use netsplit_base::params::Issue;
 
@@ -13,14 +13,14 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     let Question {
         options, reading, ..
     } = question;
-    let refuse = |found: &str, allowed: &str| {
+    let refuse = |found: &str, expected: &str| {
         Err(Issue::whole(format!(
-            "expected {allowed} for model {}, found {found}",
+            "expected {expected} for model {}, found {found}",
             judge.name()
         )))
     };
     let initial = &options.initial;
-    let (fits, allowed) = match judge {
+    let (is_valid_initial, expected) = match judge {
         Judge::Workload(Workload::Bank | Workload::Counter) => {
             (matches!(initial, Value::Int(_)), "an integer")
         }
@@ -34,17 +34,17 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
             (true, "")
         }
     };
-    if *initial != Value::Nil && !fits {
-        return refuse(&format!("--initial {initial}"), allowed);
+    if *initial != Value::Nil && !is_valid_initial {
+        return refuse(&format!("--initial {initial}"), expected);
     }
     let Judge::Workload(workload) = judge else {
         return Ok(());
     };
-    let reads_keys = matches!(
+    let supports_unknown_nil = matches!(
         workload,
         Workload::ListAppend | Workload::RwRegister | Workload::MultiRegister
     );
-    if options.nil == Nil::Unknown && !reads_keys {
+    if options.nil == Nil::Unknown && !supports_unknown_nil {
         return refuse("--nil unknown", "--nil absent");
     }
     if options.failed_cas == FailedCas::NoEffect {
@@ -57,7 +57,7 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     {
         return refuse("--read-value", "only the field \"value\"");
     }
-    let actual = match workload {
+    let supported_keys = match workload {
         Workload::Set if is_keyed_set(steps) => Keys::Tuples,
         Workload::Set | Workload::Bank | Workload::Counter | Workload::Queue => Keys::None,
         Workload::ListAppend
@@ -65,9 +65,10 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
         | Workload::MultiRegister
         | Workload::LongFork => Keys::Detect,
     };
-    if ![Keys::Detect, actual].contains(&reading.keys) {
-        let [found, allowed] = [reading.keys, actual].map(|keys| format!("--keys {}", keys.name()));
-        return refuse(&found, &allowed);
+    if ![Keys::Detect, supported_keys].contains(&reading.keys) {
+        let [found, expected_option] =
+            [reading.keys, supported_keys].map(|keys| format!("--keys {}", keys.name()));
+        return refuse(&found, &expected_option);
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The runs of one design, and the rules that drop it.
+//! The runs of one candidate design, and the rules for eliminating a candidate.
 
 use std::cmp::Ordering;
 
@@ -9,7 +9,7 @@ use super::trial::{Measurement, Sample};
 use super::{Options, Status};
 use crate::experiment::seeds::Estimate;
 
-/// Number of paired runs before a design can be dropped for its measured cost.
+/// The minimum number of paired runs needed to eliminate a design because of its measured cost.
 const MIN_PAIRS: u32 = 3;
 
 /// A design and its runs so far.
@@ -17,13 +17,13 @@ const MIN_PAIRS: u32 = 3;
 pub(super) struct Candidate {
     /// The design's index in the parameter space.
     pub(super) design: u32,
-    /// Runs on the shared seeds.
+    /// The runs on the screening seeds, which all designs share.
     pub(super) screening: Vec<Sample>,
-    /// Runs on the fresh seeds.
+    /// The runs on the confirmation seeds, which screening did not use.
     pub(super) confirmation: Vec<Sample>,
-    /// Mean cost on the shared seeds.
+    /// The mean cost of the screening runs.
     pub(super) cost: Option<f64>,
-    /// Set once the design can no longer win.
+    /// The reason for eliminating the design; `None` while the design can still win.
     pub(super) rejection: Option<Status>,
     /// Why the design is invalid.
     pub(super) error: Option<String>,
@@ -41,7 +41,7 @@ impl Candidate {
         }
     }
 
-    /// Adds a run. All runs on shared seeds come before those on fresh seeds.
+    /// Adds a run. All screening runs must be added before any confirmation run.
     pub(super) fn add(&mut self, result: Measurement, options: &Options) {
         match result.0 {
             Err(error) => (self.rejection, self.error) = (Some(Status::Invalid), Some(error)),
@@ -62,18 +62,18 @@ impl Candidate {
         self.screening.iter().chain(&self.confirmation)
     }
 
-    /// False if this design is known to cost more than the leader, or to cost the same and come later.
+    /// Returns false if this design is known to cost more than `leader`, or costs the same and has a higher index.
     pub(super) fn may_beat(&self, leader: &Self) -> bool {
         let is_cheaper = compare_cost(self, leader).is_lt();
         if self.screening.iter().any(|run| run.is_cost_fixed) {
             return is_cheaper;
         }
         let differences = self.screening.iter().filter_map(|sample| {
-            let paired = leader
+            let leader_run = leader
                 .screening
                 .iter()
                 .find(|run| run.seed == sample.seed)?;
-            Some(sample.cost? - paired.cost?)
+            Some(sample.cost? - leader_run.cost?)
         });
         let difference = Estimate::of(&differences.collect::<Vec<_>>());
         !difference.is_some_and(|estimate| {
@@ -84,7 +84,7 @@ impl Candidate {
 
 /// Orders by cost, then by position in the space. An unknown cost comes last.
 pub(super) fn compare_cost(left: &Candidate, right: &Candidate) -> Ordering {
-    // Sums of equal prices differ in their last bits, which must not break a tie.
+    // Compare as `f32`, so that rounding errors in sums of equal prices do not break a tie.
     let key = |candidate: &Candidate| candidate.cost.map_or(f32::INFINITY, |cost| cost as f32);
     let by_cost = key(left).total_cmp(&key(right));
     by_cost.then(left.design.cmp(&right.design))
@@ -99,13 +99,13 @@ pub(super) fn mean(mut values: impl Iterator<Item = f64>) -> Option<f64> {
     Some(first + sum / count)
 }
 
-/// The status of a design whose runs can no longer reach the pass rate on this many seeds.
+/// Returns a rejection status if `runs` can no longer reach `pass_rate` over `seeds` seeds.
 fn rejection(runs: &[Sample], seeds: u32, pass_rate: f64) -> Option<Status> {
-    let allowed = (f64::from(seeds) * (1.0 - pass_rate) + 1e-9) as usize;
+    let allowed_failures = (f64::from(seeds) * (1.0 - pass_rate) + 1e-9) as usize;
     let count = |holds| runs.iter().filter(|run| run.holds == holds).count();
-    if count(Holds::No) > allowed {
+    if count(Holds::No) > allowed_failures {
         Some(Status::Failed)
-    } else if count(Holds::No) + count(Holds::Undecided) > allowed {
+    } else if count(Holds::No) + count(Holds::Undecided) > allowed_failures {
         Some(Status::Inconclusive)
     } else {
         None

@@ -6,9 +6,9 @@
 //! confirm    the cheapest survivor, on fresh seeds  if it fails, screening continues
 //! ```
 //!
-//! No design is judged by its neighbours, because more replicas or retries can be worse. With fixed prices the result is
-//! therefore that of an exhaustive search on the same seeds. A cost that varies by seed, as under an autoscaler, is raced: a
-//! design is dropped once the confidence interval of its paired difference to the leader is above zero.
+//! The optimizer never infers a design's result from similar designs, because more replicas or retries can be worse. With fixed prices, the result
+//! therefore equals that of an exhaustive search on the same seeds. If the cost varies by seed, as under an autoscaler, the optimizer uses statistical
+//! racing: it drops a design once the confidence interval of its paired cost difference from the leader lies above zero.
 //!
 //! The optimizer does no I/O. It hands out one round of runs at a time and plans the next when all have returned, so
 //! neither the order of results nor the number of workers affects the outcome.
@@ -92,9 +92,9 @@ pub enum Phase {
     Confirmation,
 }
 
-/// A run of the current round.
+/// A run scheduled for the current round, and its result once known.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Slot {
+struct ScheduledRun {
     design: u32,
     seed: u32,
     result: Option<Measurement>,
@@ -113,10 +113,10 @@ pub struct Optimizer {
     hard_seeds: Vec<u32>,
     phase: Phase,
     round: u32,
-    slots: Vec<Slot>,
-    /// Number of slots that were handed out.
+    slots: Vec<ScheduledRun>,
+    /// The number of this round's runs that have been issued.
     started: u32,
-    /// Number of slots that have a result.
+    /// The number of this round's runs that have a result.
     finished: u32,
     runs: u32,
 }
@@ -202,73 +202,82 @@ impl Optimizer {
             confirmation_seeds,
             ..
         } = self.options;
-        let round = self.slots.len() as u32;
-        let current = self.slots.first();
-        let rest = current.map_or(0, |slot| match self.phase {
-            Phase::Survey => round + seeds - 1 + confirmation_seeds,
+        let round_size = self.slots.len() as u32;
+        let first_run = self.slots.first();
+        let remaining_runs = first_run.map_or(0, |slot| match self.phase {
+            Phase::Survey => round_size + seeds - 1 + confirmation_seeds,
             Phase::Screening | Phase::Confirmation => {
-                let done = self.candidates[slot.design as usize].runs().count() as u32;
-                (seeds + confirmation_seeds - done).max(round)
+                let completed_runs = self.candidates[slot.design as usize].runs().count() as u32;
+                (seeds + confirmation_seeds - completed_runs).max(round_size)
             }
         });
-        self.runs + rest - self.finished
+        self.runs + remaining_runs - self.finished
     }
 
     fn finish_round(&mut self) {
-        for slot in std::mem::take(&mut self.slots) {
-            let Some(result) = slot.result else { continue };
+        for scheduled_run in std::mem::take(&mut self.slots) {
+            let Some(result) = scheduled_run.result else {
+                continue;
+            };
             if result.0.as_ref().is_ok_and(|run| run.holds != Holds::Yes) {
-                self.hard_seeds.retain(|seed| *seed != slot.seed);
-                self.hard_seeds.insert(0, slot.seed);
+                self.hard_seeds.retain(|seed| *seed != scheduled_run.seed);
+                self.hard_seeds.insert(0, scheduled_run.seed);
             }
-            self.candidates[slot.design as usize].add(result, &self.options);
+            self.candidates[scheduled_run.design as usize].add(result, &self.options);
         }
         (self.phase, self.slots) = self.plan_round();
         self.round += 1;
         (self.started, self.finished) = (0, 0);
     }
 
-    fn plan_round(&self) -> (Phase, Vec<Slot>) {
-        let (seeds, fresh) = (self.options.seeds, self.options.confirmation_seeds);
-        // A design's runs double with each round, so that an early failure wastes few of them.
-        let screen = |candidate: &Candidate| {
-            let done = candidate.screening.len() as u32;
-            self.batch(candidate, 0..seeds, done.max(SCREENING_BATCH))
+    fn plan_round(&self) -> (Phase, Vec<ScheduledRun>) {
+        let (seeds, confirmation_seeds) = (self.options.seeds, self.options.confirmation_seeds);
+        // The number of runs per design doubles each round, so a design that fails early wastes few runs.
+        let screening_batch = |candidate: &Candidate| {
+            let completed_runs = candidate.screening.len() as u32;
+            self.batch(candidate, 0..seeds, completed_runs.max(SCREENING_BATCH))
         };
         let unscreened = self
             .survivors()
             .filter(|candidate| !self.is_screened(candidate));
         let Some(leader) = self.leader() else {
             let cheapest = unscreened.min_by(|left, right| compare_cost(left, right));
-            return (Phase::Screening, cheapest.map(screen).unwrap_or_default());
+            return (
+                Phase::Screening,
+                cheapest.map(screening_batch).unwrap_or_default(),
+            );
         };
         let rivals = unscreened.filter(|candidate| candidate.may_beat(leader));
-        let slots: Vec<_> = rivals.flat_map(screen).collect();
-        if !slots.is_empty() {
-            return (Phase::Screening, slots);
+        let rival_runs: Vec<_> = rivals.flat_map(screening_batch).collect();
+        if !rival_runs.is_empty() {
+            return (Phase::Screening, rival_runs);
         }
         let count = CONFIRMATION_BATCH.max(leader.confirmation.len() as u32);
         (
             Phase::Confirmation,
-            self.batch(leader, seeds..seeds + fresh, count),
+            self.batch(leader, seeds..seeds + confirmation_seeds, count),
         )
     }
 
-    /// Up to `count` new runs of a design, on seeds at these offsets from the first seed. Seeds that other designs failed on
-    /// come first: a burst of load that breaks one design tends to break its neighbours.
-    fn batch(&self, candidate: &Candidate, offsets: Range<u32>, count: u32) -> Vec<Slot> {
-        let first = self.options.first_seed;
-        let mut taken: SortedSet<_> = candidate.runs().map(|run| run.seed).collect();
-        let hard = self.hard_seeds.iter().copied();
-        let hard = hard.filter(|seed| offsets.contains(&seed.wrapping_sub(first)));
-        let all = offsets.clone().map(|offset| first.wrapping_add(offset));
-        let seeds = hard.chain(all).filter(|seed| taken.insert(*seed));
-        let slot = |seed| Slot {
+    /// Schedules up to `count` new runs of a design, using seeds at `offsets` from the first seed. Seeds on which other designs failed come first,
+    /// because a load burst that breaks one design tends to break similar designs.
+    fn batch(&self, candidate: &Candidate, offsets: Range<u32>, count: u32) -> Vec<ScheduledRun> {
+        let first_seed = self.options.first_seed;
+        let mut used_seeds: SortedSet<_> = candidate.runs().map(|run| run.seed).collect();
+        let hard_seeds = self.hard_seeds.iter().copied();
+        let hard_seeds = hard_seeds.filter(|seed| offsets.contains(&seed.wrapping_sub(first_seed)));
+        let all_seeds = offsets
+            .clone()
+            .map(|offset| first_seed.wrapping_add(offset));
+        let seeds = hard_seeds
+            .chain(all_seeds)
+            .filter(|seed| used_seeds.insert(*seed));
+        let schedule_run = |seed| ScheduledRun {
             design: candidate.design,
             seed,
             result: None,
         };
-        seeds.take(count as usize).map(slot).collect()
+        seeds.take(count as usize).map(schedule_run).collect()
     }
 
     fn survivors(&self) -> impl Iterator<Item = &Candidate> {

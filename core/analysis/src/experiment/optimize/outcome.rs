@@ -12,8 +12,8 @@ use super::candidate::{Candidate, compare_cost, mean};
 use crate::experiment::seeds::Design;
 use crate::experiment::{Chance, catalogue, space};
 
-/// A design with a lower availability gets a warning, unless an SLO allows it.
-const LOW_AVAILABILITY: f64 = 0.99;
+/// Availability below this threshold causes a warning, unless an SLO already bounds availability or goodput.
+const AVAILABILITY_WARNING_THRESHOLD: f64 = 0.99;
 
 /// Confidence level of [`Confirmation::min_pass_rate`].
 const CONFIDENCE: f64 = 0.95;
@@ -207,9 +207,9 @@ impl Optimizer {
             .collect();
         sort::by(&mut inconclusive, |left, right| compare_cost(left, right));
         let candidates = self.candidates.iter();
-        let known = candidates
+        let evaluated_candidates = candidates
             .filter(|candidate| candidate.error.is_some() || !candidate.screening.is_empty());
-        let designs: Vec<_> = known.map(result).collect();
+        let designs: Vec<_> = evaluated_candidates.map(result).collect();
         let catalogue = catalogue();
         let metric = |id: &str| (id.to_owned(), catalogue.unit_of(id).unwrap_or(Unit::Count));
         Outcome {
@@ -231,12 +231,12 @@ impl Optimizer {
         }
     }
 
-    /// The assumptions of the cheapest design that has not failed, or else of the closest.
+    /// Lists the assumptions behind `cheapest`, the cheapest design that has not failed. Falls back to the design that came closest to its SLOs.
     fn assumptions(&self, cheapest: Option<&Candidate>) -> Vec<String> {
-        let plan = |candidate: &Candidate| {
+        let build_design = |candidate: &Candidate| {
             Design::with(&self.document, &self.space.settings(candidate.design)).ok()
         };
-        let Some(design) = cheapest.or_else(|| self.closest()).and_then(plan) else {
+        let Some(design) = cheapest.or_else(|| self.closest()).and_then(build_design) else {
             return Vec::new();
         };
         let assumptions = Assumptions::of(design.plan());
@@ -247,13 +247,13 @@ impl Optimizer {
         {
             caveats.extend(assumptions.prices.clone());
         }
-        let limits_failures = ["availability", "goodput"].map(|id| design.plan().wants(id));
+        let has_failure_slo = ["availability", "goodput"].map(|id| design.plan().wants(id));
         let runs = cheapest.into_iter().flat_map(Candidate::runs);
-        let lowest = runs.filter_map(|run| run.availability).fold(1.0, f64::min);
-        if lowest < LOW_AVAILABILITY && !limits_failures.contains(&true) {
+        let min_availability = runs.filter_map(|run| run.availability).fold(1.0, f64::min);
+        if min_availability < AVAILABILITY_WARNING_THRESHOLD && !has_failure_slo.contains(&true) {
             caveats.push(format!(
                 "No SLO limits failures, and this design's availability is as low as {}. It may meet a latency SLO by failing fast; add an SLO such as `availability >= 99%`.",
-                Unit::Share.print(lowest)
+                Unit::Share.print(min_availability)
             ));
         }
         caveats
@@ -261,8 +261,9 @@ impl Optimizer {
 
     fn result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {
         let is_winner = winner.is_some_and(|winner| winner.design == candidate.design);
-        let miss = candidate.runs().find(|run| run.holds != Holds::Yes);
-        let miss = miss.map(|run| format!("on seed {}, {}", run.seed, run.reasons.join("; ")));
+        let failed_run = candidate.runs().find(|run| run.holds != Holds::Yes);
+        let failure_reason =
+            failed_run.map(|run| format!("on seed {}, {}", run.seed, run.reasons.join("; ")));
         DesignResult {
             settings: self.space.settings(candidate.design),
             status: match candidate.rejection {
@@ -277,7 +278,7 @@ impl Optimizer {
                 .runs()
                 .filter(|run| run.holds == Holds::Yes)
                 .count() as u32,
-            reason: candidate.error.clone().or(miss),
+            reason: candidate.error.clone().or(failure_reason),
         }
     }
 
@@ -286,10 +287,12 @@ impl Optimizer {
         let attempts = candidates
             .filter(|candidate| !candidate.confirmation.is_empty())
             .count() as u32;
-        let fresh = winner.confirmation.iter();
+        let confirmation_runs = winner.confirmation.iter();
         let chance = Chance {
-            runs: fresh.len() as u32,
-            times: fresh.filter(|run| run.holds == Holds::Yes).count() as u32,
+            runs: confirmation_runs.len() as u32,
+            times: confirmation_runs
+                .filter(|run| run.holds == Holds::Yes)
+                .count() as u32,
         };
         // Alpha spending: attempt k gets 1 / (k (k + 1)) of the error probability, which sums to 1 over all attempts.
         let alpha = (1.0 - CONFIDENCE) / f64::from(attempts * (attempts + 1));
@@ -306,7 +309,7 @@ impl Optimizer {
         }
     }
 
-    /// The design with the smallest mean shortfall, if all were rejected.
+    /// If every design was rejected, returns the design with the smallest mean distance from its SLOs.
     fn closest(&self) -> Option<&Candidate> {
         if self.survivors().next().is_some() {
             return None;
@@ -341,18 +344,18 @@ fn frontier(designs: &[DesignResult]) -> Vec<DesignResult> {
     let designs = designs.iter();
     let (rejected, survivors): (Vec<_>, Vec<_>) =
         designs.partition(|design| design.status.is_rejected());
-    let survivors = pareto(&survivors);
-    let mut frontier = pareto(&rejected);
+    let survivors = pareto_frontier(&survivors);
+    let mut frontier = pareto_frontier(&rejected);
     frontier.retain(|design| {
         survivors
             .first()
-            .is_none_or(|first| design.cost < first.cost)
+            .is_none_or(|cheapest| design.cost < cheapest.cost)
     });
     frontier.into_iter().chain(survivors).cloned().collect()
 }
 
 /// The designs that are faster than every cheaper one, cheapest first.
-fn pareto<'a>(designs: &[&'a DesignResult]) -> Vec<&'a DesignResult> {
+fn pareto_frontier<'a>(designs: &[&'a DesignResult]) -> Vec<&'a DesignResult> {
     let points = designs
         .iter()
         .filter_map(|design| Some((design.point()?, *design)));
@@ -360,10 +363,10 @@ fn pareto<'a>(designs: &[&'a DesignResult]) -> Vec<&'a DesignResult> {
     sort::by(&mut points, |(a, _), (b, _)| {
         a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1))
     });
-    let mut lowest = f64::INFINITY;
+    let mut min_latency = f64::INFINITY;
     points.retain(|((_, latency), _)| {
-        let is_faster = *latency < lowest;
-        lowest = lowest.min(*latency);
+        let is_faster = *latency < min_latency;
+        min_latency = min_latency.min(*latency);
         is_faster
     });
     points.into_iter().map(|(_, design)| design).collect()

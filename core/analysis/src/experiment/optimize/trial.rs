@@ -27,11 +27,11 @@ pub struct DesignTrial {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Measurement(pub(super) Result<Sample, String>);
 
-/// The values kept of a run.
+/// The measurements that the optimizer keeps from one run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(super) struct Sample {
     pub(super) seed: u32,
-    /// The outcome of all SLOs together, as `netsplit run` reports it; failed also if a backlog keeps growing.
+    /// The combined outcome of all SLOs, as `netsplit run` reports it. A backlog that keeps growing also counts as a failure.
     pub(super) holds: Holds,
     pub(super) cost: Option<f64>,
     /// True if the cost is the same on every seed.
@@ -69,27 +69,29 @@ impl DesignTrial {
         let objectives = plan.goals.iter().zip(outcomes);
         let mut misses: Vec<_> = objectives
             .filter(|(_, holds)| *holds != Holds::Yes)
-            .map(|((want, goal), holds)| Miss::of(want, goal, holds, &answers))
+            .map(|((want, goal), holds)| UnmetRequirement::of(want, goal, holds, &answers))
             .collect();
         if misses.iter().all(|miss| miss.holds != Holds::No) {
             if !misses.is_empty() && Assumptions::of(plan).capacity.is_some() {
-                misses = vec![Miss::assumed_capacity()];
+                misses = vec![UnmetRequirement::assumed_capacity()];
             }
-            misses.extend(backlog.as_ref().map(Miss::growing));
+            misses.extend(backlog.as_ref().map(UnmetRequirement::growing));
         }
         if answers.is_truncated() {
             misses.retain(|miss| miss.holds == Holds::No);
-            misses.push(Miss::inconclusive("the run hit a limit".to_owned()));
+            misses.push(UnmetRequirement::inconclusive(
+                "the run hit a limit".to_owned(),
+            ));
         } else if cost.is_none() {
             let reason = format!("{} was not measured", self.cost);
-            misses.push(Miss::inconclusive(reason));
+            misses.push(UnmetRequirement::inconclusive(reason));
         }
         if misses.is_empty() && answers.missed_a_fault() {
             let reason = "no target of a fault existed while it was active";
-            misses.push(Miss::inconclusive(reason.to_owned()));
+            misses.push(UnmetRequirement::inconclusive(reason.to_owned()));
         }
         let verdicts = answers.holds.iter().skip(plan.goals.len());
-        let failed = verdicts.filter(|(_, holds)| *holds == Holds::No);
+        let verdict_failures = verdicts.filter(|(_, holds)| *holds == Holds::No);
         Sample {
             seed: self.seed,
             holds: Holds::all(misses.iter().map(|miss| miss.holds)),
@@ -99,20 +101,20 @@ impl DesignTrial {
             availability: answers.value("availability"),
             shortfall: misses.iter().map(|miss| miss.distance).sum(),
             reasons: misses.into_iter().map(|miss| miss.reason).collect(),
-            failed_verdicts: failed.map(|(name, _)| name.clone()).collect(),
+            failed_verdicts: verdict_failures.map(|(name, _)| name.clone()).collect(),
         }
     }
 }
 
 /// A requirement that a run did not meet.
-struct Miss {
+struct UnmetRequirement {
     holds: Holds,
     reason: String,
     /// Relative distance from the threshold, from 0 to 1.
     distance: f64,
 }
 
-impl Miss {
+impl UnmetRequirement {
     fn inconclusive(reason: String) -> Self {
         Self {
             holds: Holds::Undecided,
@@ -121,7 +123,7 @@ impl Miss {
         }
     }
 
-    /// No SLO failed, so such a design is closer than any that failed.
+    /// An inconclusive result caused by assumed capacity. Its distance is 0 because no SLO failed, so the design ranks ahead of any failed design.
     fn assumed_capacity() -> Self {
         Self {
             distance: 0.0,
@@ -141,7 +143,7 @@ impl Miss {
         if holds == Holds::Undecided {
             return Self::inconclusive(format!("{want} is inconclusive"));
         }
-        let (reason, distance) = match measured(goal, answers) {
+        let (reason, distance) = match value_and_distance(goal, answers) {
             Some((value, distance)) => (format!("{want} failed with {value}"), distance),
             None => (format!("{want} failed"), 1.0),
         };
@@ -154,7 +156,7 @@ impl Miss {
 }
 
 /// The printed value of an SLO's metric, and its relative distance from the threshold.
-fn measured(goal: &Goal, answers: &Answers) -> Option<(String, f64)> {
+fn value_and_distance(goal: &Goal, answers: &Answers) -> Option<(String, f64)> {
     let Goal::Metric {
         id,
         comparison,
@@ -171,7 +173,7 @@ fn measured(goal: &Goal, answers: &Answers) -> Option<(String, f64)> {
     } else {
         value.abs().max(bound.abs())
     };
-    // Against a bound of 0 or 100 %, the gap equals the scale. The small addend keeps larger gaps farther.
+    // With a bound of 0 or 100 %, the gap equals `scale`, so every distance would be 1. The epsilon makes a larger gap give a larger distance.
     let distance = ((value - bound).abs() / (scale + 1e-6)).min(1.0);
     Some((metric.unit.print(value), distance))
 }

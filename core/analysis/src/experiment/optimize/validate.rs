@@ -1,4 +1,4 @@
-//! Checks that refuse a search before its first run.
+//! Validates the optimizer's input before the first run.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issue, Issues};
@@ -13,7 +13,7 @@ use crate::experiment::catalogue;
 use crate::experiment::seeds::Design;
 use crate::experiment::space::MAX_OPTIMIZED_DESIGNS;
 
-/// Maximum number of shared seeds, and of fresh seeds.
+/// The limit on the number of screening seeds and, separately, of confirmation seeds.
 const MAX_SEEDS: u32 = 10_000;
 
 pub(super) fn options(options: &Options) -> Result<(), Issue> {
@@ -37,12 +37,12 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
         }
     }
     let id = &options.minimize;
-    if is_better_higher(id) {
+    if higher_is_better(id) {
         return Err(Issue::whole(format!(
             "cannot minimize \"{id}\", because lower values of this metric are not better; set a bound on it in `slos` instead"
         )));
     }
-    if let Some(id) = options.latency.as_ref().filter(|id| is_better_higher(id)) {
+    if let Some(id) = options.latency.as_ref().filter(|id| higher_is_better(id)) {
         return Err(Issue::whole(format!(
             "expected a latency metric for which lower values are better, such as p99, found \"{id}\""
         )));
@@ -50,9 +50,10 @@ pub(super) fn options(options: &Options) -> Result<(), Issue> {
     Ok(())
 }
 
-fn is_better_higher(id: &str) -> bool {
-    let base = id.split('.').next();
-    evaluation::metrics().any(|metric| Some(metric.id) == base && metric.better == Better::Higher)
+fn higher_is_better(id: &str) -> bool {
+    let base_id = id.split('.').next();
+    evaluation::metrics()
+        .any(|metric| Some(metric.id) == base_id && metric.better == Better::Higher)
 }
 
 /// Checks the space, and returns its first valid design.
@@ -63,29 +64,29 @@ pub(super) fn space(
 ) -> Result<Design, Issues> {
     space.limit(MAX_OPTIMIZED_DESIGNS)?;
     space.check_distinct(document)?;
-    let first = first_valid(document, space, |_| true)?;
-    if first.1.plan().goals.is_empty() {
+    let first_design = first_valid_design(document, space, |_| true)?;
+    if first_design.1.plan().goals.is_empty() {
         let problem = r#"expected at least one SLO to meet, found none; add one, such as "objectives": [{ "want": "p99 <= 250ms" }]"#;
         let (path, problem) = ("objectives".to_owned(), problem.to_owned());
         return Err(Issue { path, problem }.into());
     }
-    // An invalid combination is skipped, but a value that fits no combination is a mistake.
-    let mut valid: SortedSet<_> = first.0.into_iter().collect();
+    // The optimizer skips invalid combinations, but a value that is invalid in every combination is an input error.
+    let mut valid_settings: SortedSet<_> = first_design.0.into_iter().collect();
     for axis in space.axes() {
         for value in &axis.values {
             let setting = (axis.name.clone(), value.clone());
-            if !valid.contains(&setting) {
-                valid.extend(
-                    first_valid(document, space, |settings| settings.contains(&setting))?.0,
+            if !valid_settings.contains(&setting) {
+                valid_settings.extend(
+                    first_valid_design(document, space, |settings| settings.contains(&setting))?.0,
                 );
             }
         }
     }
-    has_fault_targets(document, space)?;
+    check_fault_targets(document, space)?;
     if options.minimize == COST {
-        has_prices(document, space)?;
+        check_prices(document, space)?;
     }
-    Ok(first.1)
+    Ok(first_design.1)
 }
 
 /// Refuses a design that lacks the target of a fault, because it would pass without facing that fault.
@@ -99,35 +100,35 @@ pub(crate) fn require_fault_targets(design: Design) -> Result<Design, Issues> {
     }
 }
 
-/// Refuses a space in which no design faces the faults.
-fn has_fault_targets(document: &Document, space: &Space) -> Result<(), Issues> {
+/// Rejects a space in which every design lacks the target of some fault.
+fn check_fault_targets(document: &Document, space: &Space) -> Result<(), Issues> {
     let designs = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
-    let mut checked = designs.flatten().map(require_fault_targets);
-    match checked.next() {
-        Some(Err(issues)) if checked.all(|other| other.is_err()) => Err(issues),
+    let mut results = designs.flatten().map(require_fault_targets);
+    match results.next() {
+        Some(Err(issues)) if results.all(|other| other.is_err()) => Err(issues),
         Some(_) | None => Ok(()),
     }
 }
 
-/// The first valid design among those whose settings are selected, or the issues of the first selected one.
-fn first_valid(
+/// Returns the first valid design whose settings satisfy `is_selected`. If there is none, returns the first selected design's errors.
+fn first_valid_design(
     document: &Document,
     space: &Space,
     is_selected: impl Fn(&[(String, String)]) -> bool,
 ) -> Result<(Vec<(String, String)>, Design), Issues> {
-    let mut refusal = None;
+    let mut first_error = None;
     let combinations = (0..space.size()).map(|design| space.settings(design));
     for settings in combinations.filter(|settings| is_selected(settings)) {
         match Design::with(document, &settings) {
             Ok(design) => return Ok((settings, design)),
-            Err(issues) => refusal = refusal.or(Some(issues)),
+            Err(issues) => first_error = first_error.or(Some(issues)),
         }
     }
-    Err(refusal.unwrap_or_default())
+    Err(first_error.unwrap_or_default())
 }
 
 /// Refuses a space in which every design is free.
-fn has_prices(document: &Document, space: &Space) -> Result<(), Issue> {
+fn check_prices(document: &Document, space: &Space) -> Result<(), Issue> {
     let designs = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
     let is_priced = |plan: &Plan| {
         plan.price > 0.0
@@ -147,10 +148,11 @@ fn has_prices(document: &Document, space: &Space) -> Result<(), Issue> {
 /// The first time metric with an upper limit among the SLOs, or else `p99`.
 pub(super) fn default_latency(plan: &Plan) -> String {
     let catalogue = catalogue();
-    let limited = plan.goals.iter().filter_map(|(_, goal)| match goal {
+    let bounded_metrics = plan.goals.iter().filter_map(|(_, goal)| match goal {
         Goal::Metric { id, comparison, .. } if *comparison == Comparison::AtMost => Some(id),
         Goal::Metric { .. } | Goal::Verdict(_) => None,
     });
-    let mut times = limited.filter(|id| catalogue.unit_of(id) == Some(Unit::Seconds));
-    times.next().map_or("p99", String::as_str).to_owned()
+    let mut time_metrics =
+        bounded_metrics.filter(|id| catalogue.unit_of(id) == Some(Unit::Seconds));
+    time_metrics.next().map_or("p99", String::as_str).to_owned()
 }

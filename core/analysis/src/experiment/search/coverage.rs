@@ -1,12 +1,12 @@
-//! The fault space of a search, for reports: a confidence bound holds for this space only.
+//! Describes the faults that a search can inject. Reports include this description because a confidence bound applies only to those faults.
 
 use netsplit_base::unit::Unit;
 use serde::Serialize;
 
 use super::timeouts::Timeout;
 
-/// The most names that a sentence lists.
-const MAX_LISTED: usize = 6;
+/// The maximum number of names listed in one sentence.
+const MAX_LISTED_NAMES: usize = 6;
 
 /// A description of the faults that a search can inject: their number, kinds, targets and durations.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
@@ -58,9 +58,9 @@ impl TimeParameter {
 impl Coverage {
     /// Describes the sampled fault space as sentences for display.
     pub fn lines(&self) -> Vec<String> {
-        let time = |seconds| Unit::Seconds.print(seconds);
-        let duration = time(self.duration);
-        let count = match self.faults {
+        let format_time = |seconds| Unit::Seconds.print(seconds);
+        let duration = format_time(self.duration);
+        let fault_count = match self.faults {
             (_, 0) => {
                 return vec![format!(
                     "Each run simulates {duration} with a different seed and no injected faults."
@@ -71,7 +71,7 @@ impl Coverage {
         };
         let mut lines = vec![
             format!(
-                "Each run simulates {duration} with a different seed. Random faults injected per run: {count}."
+                "Each run simulates {duration} with a different seed. Random faults injected per run: {fault_count}."
             ),
             format!("Fault kinds: {}.", self.kinds.join(", ")),
             format!(
@@ -80,46 +80,46 @@ impl Coverage {
             ),
             format!(
                 "Each temporary fault lasts between {} and {}.",
-                time(self.lengths.0),
-                time(self.lengths.1)
+                format_time(self.lengths.0),
+                format_time(self.lengths.1)
             ),
         ];
-        let mut add = |label: &str, names: &[String], otherwise: Option<&str>| {
+        let mut add_line = |label: &str, names: &[String], fallback: Option<&str>| {
             let text = (!names.is_empty()).then(|| format_list(names));
             lines.extend(
                 text.as_deref()
-                    .or(otherwise)
+                    .or(fallback)
                     .map(|text| format!("{label}: {text}.")),
             );
         };
-        let times = |parameters: &[TimeParameter]| -> Vec<String> {
-            let named = |parameter: &TimeParameter| {
-                format!("{} ({})", parameter.path, time(parameter.seconds))
+        let labels = |parameters: &[TimeParameter]| -> Vec<String> {
+            let label = |parameter: &TimeParameter| {
+                format!("{} ({})", parameter.path, format_time(parameter.seconds))
             };
-            parameters.iter().map(named).collect()
+            parameters.iter().map(label).collect()
         };
-        add(
+        add_line(
             "Timeouts that an injected fault can trigger (shorter than the longest fault)",
-            &times(&self.timeouts),
+            &labels(&self.timeouts),
             None,
         );
-        add(
+        add_line(
             "Timeouts not tested (longer than every injected fault)",
-            &times(&self.timeouts_not_reached),
+            &labels(&self.timeouts_not_reached),
             None,
         );
-        add("Calls targeted by network faults", &self.calls, None);
-        add(
+        add_line("Calls targeted by network faults", &self.calls, None);
+        add_line(
             "Zone loss",
             &self.zones,
             Some("not tried, because all servers are in one zone"),
         );
-        add(
+        add_line(
             "Permanent loss of a replica, at most one per run",
             &self.permanent,
             Some("not tried, because no node has a second replica"),
         );
-        add(
+        add_line(
             "Checks evaluated only if the last fault ends early enough for the system to recover",
             &self.after_recovery,
             None,
@@ -129,9 +129,9 @@ impl Coverage {
 }
 
 fn format_list(names: &[String]) -> String {
-    let shown = names[..names.len().min(MAX_LISTED)].join(", ");
-    match names.len().saturating_sub(MAX_LISTED) {
-        0 => shown,
-        more => format!("{shown} and {more} more"),
+    let listed_names = names[..names.len().min(MAX_LISTED_NAMES)].join(", ");
+    match names.len().saturating_sub(MAX_LISTED_NAMES) {
+        0 => listed_names,
+        omitted_count => format!("{listed_names} and {omitted_count} more"),
     }
 }

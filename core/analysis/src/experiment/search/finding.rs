@@ -92,7 +92,7 @@ impl Finding {
         Ok(objective(&self.want, &goal, &summary.metrics, &summary.verdicts).says)
     }
 
-    /// The check's result without the reproducing faults, which shows whether it was already close to failing.
+    /// Reruns the check without the faults that reproduce the failure. The result shows whether the check was already close to failing.
     fn control_result(&self) -> Result<Option<String>, Issues> {
         let mut faults = faults(&self.link.document);
         if faults.len() <= self.spared {
@@ -106,12 +106,12 @@ impl Finding {
         self.says(&summary).map(Some)
     }
 
-    /// The middle of the first reproducing fault. It serves as the time of a failed SLO, which has no evidence.
+    /// The midpoint of the first fault needed to reproduce the failure. A failed SLO has no timestamp of its own, so the report uses this time.
     fn first_fault_midpoint(&self, summary: &Summary, scenario: &Scenario) -> f64 {
         let spans = summary.faults.iter();
-        let taken = spans.filter(|span| span.origin as usize >= self.spared);
-        let first = taken.min_by(|left, right| left.from.total_cmp(&right.from));
-        first.map_or_else(
+        let added_faults = spans.filter(|span| span.origin as usize >= self.spared);
+        let earliest_fault = added_faults.min_by(|left, right| left.from.total_cmp(&right.from));
+        earliest_fault.map_or_else(
             || scenario.first_moment(),
             |span| f64::midpoint(span.from, span.to),
         )
@@ -122,9 +122,9 @@ impl Finding {
     pub fn moment(&self) -> Option<f64> {
         let scenario = self.link.document.scenario().ok()?;
         let faults = scenario.faults.iter().skip(self.spared);
-        let first = faults.min_by_key(|fault| fault.at())?;
-        let lasts = first.lasts().unwrap_or_default();
-        Some(first.at().as_secs() + lasts.as_secs() / 2.0)
+        let earliest_fault = faults.min_by_key(|fault| fault.at())?;
+        let duration = earliest_fault.lasts().unwrap_or_default();
+        Some(earliest_fault.at().as_secs() + duration.as_secs() / 2.0)
     }
 
     /// The faults needed to reproduce the failure, one sentence each, in order of start time.
@@ -132,9 +132,9 @@ impl Finding {
         // The scenario has already run, so it parses.
         let scenario = self.link.document.scenario();
         let scenario = scenario.as_deref().ok().into_iter();
-        let taken = scenario.flat_map(|scenario| scenario.faults.iter().skip(self.spared));
-        let mut taken: Vec<_> = taken.collect();
-        sort::by_key(&mut taken, |fault| fault.at());
-        taken.into_iter().map(Fault::sentence).collect()
+        let added_faults = scenario.flat_map(|scenario| scenario.faults.iter().skip(self.spared));
+        let mut added_faults: Vec<_> = added_faults.collect();
+        sort::by_key(&mut added_faults, |fault| fault.at());
+        added_faults.into_iter().map(Fault::sentence).collect()
     }
 }

@@ -1,7 +1,7 @@
 //! Objectives and verdicts that describe the state after recovery.
 //!
-//! A replica that is still down at the end of a run has not converged, and that says nothing about the design. A search checks these
-//! only in runs whose added faults leave time to recover. All others, safety verdicts among them, are checked in every run.
+//! A replica that is still down at the end of a run cannot have converged, however good the design is. A search therefore evaluates liveness checks
+//! only in runs whose added faults leave time to recover. All other checks, including safety verdicts, apply to every run.
 
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Goal;
@@ -10,11 +10,11 @@ use serde_json::Value;
 use super::space::span;
 use crate::experiment::catalogue;
 
-/// Verdicts and metrics that measure the recovery from a fault, so that a run without faults has nothing to check.
-const AFTER_A_FAULT: [&str; 4] = ["recovers", "convergence", "drained", "recovery"];
+/// Verdicts and metrics that measure recovery from a fault. They do not apply to a run without faults.
+const RECOVERY_CHECKS: [&str; 4] = ["recovers", "convergence", "drained", "recovery"];
 
 /// Verdicts and metrics of the state at the end of a run.
-const AT_THE_END: [&str; 13] = [
+const FINAL_STATE_CHECKS: [&str; 13] = [
     "adds-up",
     "complete",
     "converges",
@@ -30,14 +30,14 @@ const AT_THE_END: [&str; 13] = [
     "rows_untold",
 ];
 
-/// The runs in which an objective or a verdict can be checked.
+/// The precondition that a run must meet before an SLO or verdict can be checked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Needs {
-    /// All runs.
+    /// The check applies to every run.
     Nothing,
-    /// Runs with time to recover from the added faults.
+    /// The run must have time to recover from the added faults.
     Recovery,
-    /// Runs with at least one fault, and time to recover.
+    /// The run must have at least one fault, and time to recover.
     FaultAndRecovery,
 }
 
@@ -46,12 +46,12 @@ impl Needs {
     pub(super) fn of(want: &str) -> Self {
         match Goal::parse(want, &catalogue()) {
             Ok(Goal::Metric { id, .. } | Goal::Verdict(id))
-                if AFTER_A_FAULT.contains(&id.as_str()) =>
+                if RECOVERY_CHECKS.contains(&id.as_str()) =>
             {
                 Self::FaultAndRecovery
             }
             Ok(Goal::Metric { id, .. } | Goal::Verdict(id))
-                if AT_THE_END.contains(&id.as_str()) =>
+                if FINAL_STATE_CHECKS.contains(&id.as_str()) =>
             {
                 Self::Recovery
             }
@@ -59,23 +59,24 @@ impl Needs {
         }
     }
 
-    /// True if a run with these faults meets the precondition. The scenario's `original` faults are its author's choice, and always do.
+    /// True if a run with `faults` meets the precondition. The `original` faults were chosen by the scenario's author, so they are assumed to leave
+    /// time to recover.
     pub(super) fn is_met(self, faults: &[Value], original: &[Value], duration: Span) -> bool {
-        let mut added = faults.iter().filter(|fault| !original.contains(fault));
-        let recovers = added.all(|fault| leaves_time(fault, duration));
+        let mut added_faults = faults.iter().filter(|fault| !original.contains(fault));
+        let can_recover = added_faults.all(|fault| leaves_recovery_time(fault, duration));
         match self {
             Self::Nothing => true,
-            Self::Recovery => recovers,
-            Self::FaultAndRecovery => recovers && !faults.is_empty(),
+            Self::Recovery => can_recover,
+            Self::FaultAndRecovery => can_recover && !faults.is_empty(),
         }
     }
 }
 
 /// True if the run continues after the end of a fault for at least as long as the fault lasted.
-fn leaves_time(fault: &Value, duration: Span) -> bool {
+fn leaves_recovery_time(fault: &Value, duration: Span) -> bool {
     let at = span(fault, "at").unwrap_or_default();
     match span(fault, "lasts") {
-        Some(lasts) => at + lasts * 2 <= duration,
+        Some(fault_duration) => at + fault_duration * 2 <= duration,
         None => matches!(
             fault["fault"].as_str(),
             Some("flush" | "restart" | "rollout" | "set")
@@ -90,7 +91,7 @@ mod tests {
     #[test]
     fn every_listed_name_is_a_verdict_or_a_metric() {
         let catalogue = catalogue();
-        for name in AFTER_A_FAULT.iter().chain(&AT_THE_END) {
+        for name in RECOVERY_CHECKS.iter().chain(&FINAL_STATE_CHECKS) {
             let is_metric = catalogue.metrics.iter().any(|(id, _)| id == name);
             assert!(is_metric || catalogue.verdicts.contains(name), "{name}");
         }

@@ -228,15 +228,19 @@ impl Search {
     }
 
     /// The case for a run index. Run 0 is the unchanged scenario; later runs use successive seeds and cycle through the fault counts.
-    fn case(&self, place: u32) -> Case {
+    fn case(&self, run_index: u32) -> Case {
         let (min, max) = self.bounds.faults;
-        let added = match place.checked_sub(1) {
-            Some(place) => min + place % (max.saturating_sub(min) + 1),
+        let fault_count = match run_index.checked_sub(1) {
+            Some(index) => min + index % (max.saturating_sub(min) + 1),
             None => 0,
         };
         Case {
-            seed: self.link.seed.wrapping_add(place),
-            faults: [self.original_faults.clone(), self.space.draw(place, added)].concat(),
+            seed: self.link.seed.wrapping_add(run_index),
+            faults: [
+                self.original_faults.clone(),
+                self.space.draw(run_index, fault_count),
+            ]
+            .concat(),
         }
     }
 
@@ -256,11 +260,16 @@ impl Search {
         document
     }
 
-    fn record_search_run(&mut self, place: u32, first: Option<String>, result: TrialResult) {
-        self.tried = place + 1;
-        let case = self.case(place);
-        match first {
-            Some(_) if place == 0 && self.bounds.want.is_none() => {
+    fn record_search_run(
+        &mut self,
+        run_index: u32,
+        first_violation: Option<String>,
+        result: TrialResult,
+    ) {
+        self.tried = run_index + 1;
+        let case = self.case(run_index);
+        match first_violation {
+            Some(_) if run_index == 0 && self.bounds.want.is_none() => {
                 let violated = &result.violated;
                 self.fails_unchanged = self.required.iter().any(|want| violated.contains(want));
                 self.wants.retain(|want| !violated.contains(want));
@@ -293,19 +302,19 @@ impl Search {
     }
 
     /// Records whether a smaller case reproduced the failure.
-    fn record_shrink_run(&mut self, place: u32, reproduces: bool) {
+    fn record_shrink_run(&mut self, case_index: u32, reproduces: bool) {
         let Stage::Shrinking(shrinking) = &mut self.stage else {
             return;
         };
         shrinking.runs += 1;
-        let case = shrinking.next[place as usize].clone();
+        let case = shrinking.next[case_index as usize].clone();
         if reproduces {
             shrinking.smallest = case;
             shrinking.has_progressed = true;
         } else {
             shrinking.refuted.push(case);
         }
-        let is_last = place as usize + 1 == shrinking.next.len();
+        let is_last = case_index as usize + 1 == shrinking.next.len();
         if shrinking.runs == MAX_SHRINK_RUNS {
             self.end();
         } else if reproduces || is_last {
@@ -331,9 +340,9 @@ impl Search {
                 }
                 shrinking.strategy = 0;
             }
-            let mut next = STRATEGIES[shrinking.strategy](&shrinking.smallest, &limits);
-            next.retain(|case| !shrinking.refuted.contains(case));
-            shrinking.next = next;
+            let mut candidates = STRATEGIES[shrinking.strategy](&shrinking.smallest, &limits);
+            candidates.retain(|case| !shrinking.refuted.contains(case));
+            shrinking.next = candidates;
             if !shrinking.next.is_empty() {
                 return;
             }
@@ -387,15 +396,15 @@ impl Experiment for Search {
 
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
         self.reorder.insert(number, result);
-        while let Some((place, result)) = self.reorder.take() {
-            let first = self
+        while let Some((index, result)) = self.reorder.take() {
+            let first_violation = self
                 .wants
                 .iter()
                 .find(|want| result.violated.contains(want));
-            let first = first.cloned();
+            let first_violation = first_violation.cloned();
             match &mut self.stage {
-                Stage::Searching => self.record_search_run(place, first, result),
-                Stage::Shrinking(_) => self.record_shrink_run(place, first.is_some()),
+                Stage::Searching => self.record_search_run(index, first_violation, result),
+                Stage::Shrinking(_) => self.record_shrink_run(index, first_violation.is_some()),
                 Stage::Ended(_) => return,
             }
         }

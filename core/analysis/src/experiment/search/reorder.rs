@@ -43,9 +43,9 @@ impl ReorderBuffer {
 
     /// The next result in order, if it has arrived.
     pub(super) fn take(&mut self) -> Option<(u32, TrialResult)> {
-        let place = self.released;
-        let result = self.buffered.remove(&place)?;
+        let index = self.released;
+        let result = self.buffered.remove(&index)?;
         self.released += 1;
-        Some((place, result))
+        Some((index, result))
     }
 }

@@ -31,35 +31,35 @@ type Strategy = fn(&Case, &Limits<'_>) -> Vec<Case>;
 /// The shrinking strategies, in the order of their use.
 pub(super) const STRATEGIES: [Strategy; 6] = [
     fewer_faults,
-    first_seed,
+    original_seed,
     milder_faults,
     shorter_faults,
     later_starts,
     rounder_starts,
 ];
 
-fn first_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
+fn original_seed(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     let seed = limits.seed;
-    let other = (case.seed != seed).then(|| Case {
+    let reseeded_case = (case.seed != seed).then(|| Case {
         seed,
         ..case.clone()
     });
-    other.into_iter().collect()
+    reseeded_case.into_iter().collect()
 }
 
 /// Removes all faults, then each half, each quarter and so on.
 fn fewer_faults(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
     let count = case.faults.len().saturating_sub(limits.spared);
     let mut cases = Vec::new();
-    let mut length = count;
-    while length > 0 {
-        for from in (limits.spared..case.faults.len()).step_by(length) {
-            let mut fewer = case.clone();
-            let to = (from + length).min(case.faults.len());
-            fewer.faults.drain(from..to);
-            cases.push(fewer);
+    let mut chunk_size = count;
+    while chunk_size > 0 {
+        for from in (limits.spared..case.faults.len()).step_by(chunk_size) {
+            let mut smaller_case = case.clone();
+            let to = (from + chunk_size).min(case.faults.len());
+            smaller_case.faults.drain(from..to);
+            cases.push(smaller_case);
         }
-        length /= 2;
+        chunk_size /= 2;
     }
     cases
 }
@@ -78,18 +78,19 @@ fn later_starts(case: &Case, limits: &Limits<'_>) -> Vec<Case> {
         let (Some(at), latest) = (span(fault, "at"), limits.space.latest_start(fault)) else {
             return Vec::new();
         };
-        let left = latest.0.saturating_sub(at.0);
-        // A delay of at most an eighth of the latest start time is not worth a run.
-        let is_worth_it = left > latest.0 / 8;
-        let by = [1, 2, 4].into_iter().filter(|_| is_worth_it);
-        by.map(|part| {
-            with_field(
-                fault,
-                "at",
-                json!(format_rounded_up(at + Span(left / part), 1)),
-            )
-        })
-        .collect()
+        let max_delay = latest.0.saturating_sub(at.0);
+        // Skip the fault if it can move by no more than an eighth of its latest start time, since such a small delay is not worth a run.
+        let is_worth_delaying = max_delay > latest.0 / 8;
+        let divisors = [1, 2, 4].into_iter().filter(|_| is_worth_delaying);
+        divisors
+            .map(|divisor| {
+                with_field(
+                    fault,
+                    "at",
+                    json!(format_rounded_up(at + Span(max_delay / divisor), 1)),
+                )
+            })
+            .collect()
     })
 }
 
@@ -113,18 +114,18 @@ fn format_rounded_up(time: Span, millis: u64) -> String {
     (step * time.0.div_ceil(step.0)).to_string()
 }
 
-/// The cases in which one fault is replaced.
+/// Returns one case for each way of replacing a single fault with a smaller variant.
 fn replace_each_fault(
     case: &Case,
     limits: &Limits<'_>,
-    smaller: impl Fn(&Value) -> Vec<Value>,
+    smaller_variants: impl Fn(&Value) -> Vec<Value>,
 ) -> Vec<Case> {
     let mut cases = Vec::new();
-    for place in limits.spared..case.faults.len() {
-        for fault in smaller(&case.faults[place]) {
-            let mut changed = case.clone();
-            changed.faults[place] = fault;
-            cases.push(changed);
+    for index in limits.spared..case.faults.len() {
+        for fault in smaller_variants(&case.faults[index]) {
+            let mut candidate = case.clone();
+            candidate.faults[index] = fault;
+            cases.push(candidate);
         }
     }
     cases

@@ -12,8 +12,8 @@ use super::super::mishaps;
 use super::coverage::{Coverage, TimeParameter};
 use super::timeouts::Timeout;
 
-/// Lengths of short faults in milliseconds, the shortest first. They take at most a quarter of the run.
-const DURATIONS: [u64; 12] = [
+/// The possible durations of a short fault, in ascending order. Durations above a quarter of the run are not used.
+const SHORT_DURATIONS_MS: [u64; 12] = [
     10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000,
 ];
 
@@ -21,18 +21,18 @@ const DURATIONS: [u64; 12] = [
 #[doc(alias = "MAX_FAULTS")]
 pub const MOST_FAULTS: u32 = 20;
 
-/// Faults end by this fraction of the run, unless they are permanent or take more than half of it.
-const LATEST_END: f64 = 0.75;
+/// A fault must end by this fraction of the run, unless it is permanent or lasts more than half the run.
+const LATEST_END_FRACTION: f64 = 0.75;
 
 /// The longest temporary fault, as a fraction of the run.
-const MAX_LENGTH: f64 = 0.9;
+const MAX_LENGTH_FRACTION: f64 = 0.9;
 
 /// Kinds of faults that take a process out of service, so that timeouts expire.
-const OUTAGES: [&str; 3] = ["crash", "pause", "cut"];
+const OUTAGE_KINDS: [&str; 3] = ["crash", "pause", "cut"];
 
 /// A class of faults.
 #[derive(Clone, Copy, Debug)]
-enum Class {
+enum FaultClass {
     /// Any kind of fault on one process or one call, for a short time.
     Short,
     /// An outage of one process that outlasts a timeout of the design.
@@ -43,17 +43,17 @@ enum Class {
     Permanent,
 }
 
-/// The classes, each as often as its weight. A short fault replaces one that does not apply.
-const CLASSES: [Class; 9] = [
-    Class::Short,
-    Class::Short,
-    Class::Short,
-    Class::Short,
-    Class::Long,
-    Class::Long,
-    Class::Zone,
-    Class::Permanent,
-    Class::Permanent,
+/// The fault classes, each repeated in proportion to its probability. If the drawn class does not apply, a short fault is used instead.
+const WEIGHTED_CLASSES: [FaultClass; 9] = [
+    FaultClass::Short,
+    FaultClass::Short,
+    FaultClass::Short,
+    FaultClass::Short,
+    FaultClass::Long,
+    FaultClass::Long,
+    FaultClass::Zone,
+    FaultClass::Permanent,
+    FaultClass::Permanent,
 ];
 
 /// Each fault type with a severity field and its values, mildest first. A type may have several such fields.
@@ -76,7 +76,7 @@ fn severities() -> [(&'static str, &'static str, Value); 10] {
 #[derive(Debug)]
 struct Target {
     name: String,
-    /// Names of its processes; none for a call.
+    /// The names of the node's processes. Empty if the target is a call.
     processes: Vec<String>,
     faults: Vec<Value>,
 }
@@ -89,7 +89,8 @@ pub(super) struct Space {
     timeouts: Vec<Timeout>,
     /// Zones and regions whose loss leaves some server running.
     zones: Vec<String>,
-    /// Targets whose loss leaves every node a replica: one group for each node, and one of zones and regions.
+    /// Groups of targets that can be lost while every node keeps a replica. Each replicated node has a group, and one more group holds the zones and
+    /// regions.
     redundant: Vec<Vec<String>>,
     /// All lengths of temporary faults, the shortest first.
     lengths: Vec<Span>,
@@ -109,9 +110,9 @@ impl Space {
             .filter(|(_, index)| is_server(*index));
         let servers: Vec<_> = servers.map(|(node, _)| node).collect();
         // Replicas that may never start cannot be targeted individually.
-        let absent: Vec<_> = plan.absent_processes().collect();
-        let exists = |process: &u32| absent.binary_search(process).is_err();
-        let names = |processes: std::ops::Range<u32>| -> Vec<String> {
+        let absent_processes: Vec<_> = plan.absent_processes().collect();
+        let exists = |process: &u32| absent_processes.binary_search(process).is_err();
+        let process_names = |processes: std::ops::Range<u32>| -> Vec<String> {
             processes
                 .filter(exists)
                 .map(|process| topology.processes[process as usize].name.clone())
@@ -119,10 +120,10 @@ impl Space {
         };
         let nodes = servers
             .iter()
-            .map(|node| (&node.name, names(node.processes())));
+            .map(|node| (&node.name, process_names(node.processes())));
         let calls = topology.routes.iter().filter(|route| is_server(route.from));
         let calls = calls.map(|route| (&route.name, Vec::new()));
-        let parts = nodes.chain(calls).map(|(name, processes)| Target {
+        let targets = nodes.chain(calls).map(|(name, processes)| Target {
             name: name.clone(),
             processes,
             faults: mishaps(document, name)
@@ -130,26 +131,28 @@ impl Space {
                 .filter(is_searched_kind)
                 .collect(),
         });
-        let (zones, survivable) = failure_domains(topology, &servers, &exists);
-        let replicated = servers.iter().map(|node| names(node.member_processes()));
-        let redundant = replicated
+        let (zones, survivable_zones) = failure_domains(topology, &servers, &exists);
+        let replica_groups = servers
+            .iter()
+            .map(|node| process_names(node.member_processes()));
+        let redundant_groups = replica_groups
             .filter(|members| members.len() > 1)
-            .chain([survivable]);
+            .chain([survivable_zones]);
         let mut timeouts = Timeout::all(scenario);
         sort::by_key(&mut timeouts, |timeout| std::cmp::Reverse(timeout.value));
         let mut space = Self {
-            parts: parts.filter(|part| !part.faults.is_empty()).collect(),
+            parts: targets.filter(|part| !part.faults.is_empty()).collect(),
             timeouts,
             zones,
-            redundant: redundant.filter(|group| !group.is_empty()).collect(),
+            redundant: redundant_groups.filter(|group| !group.is_empty()).collect(),
             lengths: Vec::new(),
             duration: plan.duration,
         };
-        let derived = space
+        let timeout_lengths = space
             .reachable_timeouts()
             .iter()
-            .flat_map(|timeout| timeout.lengths(space.longest()));
-        let mut lengths: Vec<_> = derived
+            .flat_map(|timeout| timeout.lengths(space.max_length()));
+        let mut lengths: Vec<_> = timeout_lengths
             .chain(space.short_lengths(Span::ZERO))
             .chain([space.fraction(0.5)])
             .collect();
@@ -166,11 +169,11 @@ impl Space {
 
     /// The description of this space.
     pub(super) fn coverage(&self) -> Coverage {
-        let names = |of_nodes: bool| {
+        let target_names = |select_nodes: bool| {
             let parts = self
                 .parts
                 .iter()
-                .filter(|part| part.processes.is_empty() != of_nodes);
+                .filter(|part| part.processes.is_empty() != select_nodes);
             parts.map(|part| part.name.clone()).collect()
         };
         let faults = self.parts.iter().flat_map(|part| &part.faults);
@@ -179,20 +182,25 @@ impl Space {
             .collect();
         sort::ascending(&mut kinds);
         kinds.dedup();
-        let too_long = &self.timeouts[..self.timeouts.len() - self.reachable_timeouts().len()];
+        let unreachable_timeouts =
+            &self.timeouts[..self.timeouts.len() - self.reachable_timeouts().len()];
         let seconds = |length: Option<&Span>| length.map_or(0.0, |length| length.as_secs());
         Coverage {
             duration: self.duration.as_secs(),
             kinds,
-            nodes: names(true),
-            calls: names(false),
+            nodes: target_names(true),
+            calls: target_names(false),
             lengths: (seconds(self.lengths.first()), seconds(self.lengths.last())),
             timeouts: self
                 .reachable_timeouts()
                 .iter()
                 .map(TimeParameter::of)
                 .collect(),
-            timeouts_not_reached: too_long.iter().rev().map(TimeParameter::of).collect(),
+            timeouts_not_reached: unreachable_timeouts
+                .iter()
+                .rev()
+                .map(TimeParameter::of)
+                .collect(),
             zones: self.zones.clone(),
             permanent: self.redundant.concat(),
             ..Coverage::default()
@@ -200,7 +208,7 @@ impl Space {
     }
 
     /// Draws the random faults of a run. The same run number always gives the same faults.
-    pub(super) fn draw(&self, run: u32, faults: u32) -> Vec<Value> {
+    pub(super) fn draw(&self, run: u32, fault_count: u32) -> Vec<Value> {
         let random = Luck::new(Seed(0));
         let draw = |fault: u32, choice: u32| {
             let key = u64::from(run) << 32 | u64::from(fault) << 8 | u64::from(choice);
@@ -210,44 +218,44 @@ impl Space {
                 DrawKey::ordinal(key),
             )
         };
-        let faults = 0..faults;
-        let drawn =
-            faults.filter_map(|fault| self.fault(fault == 0, &|choice| draw(fault, choice)));
-        drawn.collect()
+        let fault_indices = 0..fault_count;
+        let faults =
+            fault_indices.filter_map(|fault| self.fault(fault == 0, &|choice| draw(fault, choice)));
+        faults.collect()
     }
 
-    /// One fault. Only the first of a run may be permanent: two could take all replicas of a node for good.
+    /// Draws one fault. Only a run's first fault may be permanent, because two permanent faults could remove all replicas of a node.
     fn fault(&self, is_first: bool, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let fault = match pick(&CLASSES, draw(7))? {
-            Class::Short => None,
-            Class::Long => self.long_outage(draw),
-            Class::Zone => self.zone_loss(draw),
-            Class::Permanent => self.permanent_loss(draw).filter(|_| is_first),
+        let fault = match pick(&WEIGHTED_CLASSES, draw(7))? {
+            FaultClass::Short => None,
+            FaultClass::Long => self.long_outage(draw),
+            FaultClass::Zone => self.zone_loss(draw),
+            FaultClass::Permanent => self.permanent_loss(draw).filter(|_| is_first),
         };
         let mut fault = fault.or_else(|| self.short_fault(draw))?;
-        let latest = self.latest_start(&fault).as_millis();
-        let at = Span::from_millis((draw(6).uniform() * latest) as u64);
+        let latest_start_ms = self.latest_start(&fault).as_millis();
+        let at = Span::from_millis((draw(6).uniform() * latest_start_ms) as u64);
         fault["at"] = json!(at.to_string());
         Some(fault)
     }
 
     fn short_fault(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let part = pick(&self.parts, draw(0))?;
-        let mut fault = part.vary(pick(&part.faults, draw(1))?, draw)?;
+        let target = pick(&self.parts, draw(0))?;
+        let mut fault = target.randomize(pick(&target.faults, draw(1))?, draw)?;
         if fault.get("lasts").is_some() {
-            let lasts = *pick(&self.short_lengths(min_duration(&fault)), draw(5))?;
-            fault["lasts"] = json!(lasts.to_string());
+            let length = *pick(&self.short_lengths(min_duration(&fault)), draw(5))?;
+            fault["lasts"] = json!(length.to_string());
         }
         Some(fault)
     }
 
-    /// An outage that outlasts a timeout, or lasts half of the run. Every second one hits the node of its timeout, the others any node:
-    /// a lease is declared by the lock service, but expires when its holder pauses.
+    /// Draws an outage that outlasts a timeout or lasts half the run. Half of these outages hit the node that declares the timeout. The rest hit a
+    /// random node, because a timeout can involve other nodes: the lock service declares a lease, but the lease expires when its holder pauses.
     fn long_outage(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let timeouts = self.reachable_timeouts();
         let timeout = timeouts.get(draw(8).below(timeouts.len() as u32 + 1) as usize);
-        let lasts = match timeout {
-            Some(timeout) => *pick(&timeout.lengths(self.longest()), draw(5))?,
+        let length = match timeout {
+            Some(timeout) => *pick(&timeout.lengths(self.max_length()), draw(5))?,
             None => self.fraction(0.5),
         };
         let nodes: Vec<_> = self
@@ -256,21 +264,21 @@ impl Space {
             .filter(|part| !part.processes.is_empty())
             .collect();
         let owner = timeout.and_then(|timeout| nodes.iter().find(|part| part.name == timeout.node));
-        let part = owner
+        let target = owner
             .filter(|_| draw(9).chance(0.5))
             .or_else(|| pick(&nodes, draw(0)))?;
-        let is_outage = |fault: &&Value| OUTAGES.iter().any(|kind| fault["fault"] == *kind);
-        let outages: Vec<_> = part.faults.iter().filter(is_outage).collect();
-        let fault = part.vary(pick(&outages, draw(1))?, draw)?;
-        Some(with_field(&fault, "lasts", json!(lasts.to_string())))
+        let is_outage = |fault: &&Value| OUTAGE_KINDS.iter().any(|kind| fault["fault"] == *kind);
+        let outages: Vec<_> = target.faults.iter().filter(is_outage).collect();
+        let fault = target.randomize(pick(&outages, draw(1))?, draw)?;
+        Some(with_field(&fault, "lasts", json!(length.to_string())))
     }
 
     fn zone_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
-        let lasts = pick(&self.lengths, draw(5))?.to_string();
+        let length = pick(&self.lengths, draw(5))?.to_string();
         Some(with_field(
             &host_loss(pick(&self.zones, draw(0))?),
             "lasts",
-            json!(lasts),
+            json!(length),
         ))
     }
 
@@ -281,24 +289,24 @@ impl Space {
 
     /// The timeouts that a temporary fault can outlast.
     fn reachable_timeouts(&self) -> &[Timeout] {
-        let too_long = |timeout: &Timeout| !timeout.is_outlasted_by(self.longest());
-        &self.timeouts[self.timeouts.partition_point(too_long)..]
+        let is_too_long = |timeout: &Timeout| !timeout.is_outlasted_by(self.max_length());
+        &self.timeouts[self.timeouts.partition_point(is_too_long)..]
     }
 
-    /// Lengths of short faults from `min` on; at least one.
+    /// The short-fault lengths that are at least `min`. The shortest is kept even if it exceeds a quarter of the run.
     fn short_lengths(&self, min: Span) -> Vec<Span> {
-        let lengths = DURATIONS.into_iter().map(Span::from_millis);
-        let mut lengths: Vec<_> = lengths.filter(|lasts| *lasts >= min).collect();
+        let lengths = SHORT_DURATIONS_MS.into_iter().map(Span::from_millis);
+        let mut lengths: Vec<_> = lengths.filter(|length| *length >= min).collect();
         lengths.truncate(
             lengths
-                .partition_point(|lasts| lasts.0 <= self.duration.0 / 4)
+                .partition_point(|length| length.0 <= self.duration.0 / 4)
                 .max(1),
         );
         lengths
     }
 
-    fn longest(&self) -> Span {
-        self.fraction(MAX_LENGTH)
+    fn max_length(&self) -> Span {
+        self.fraction(MAX_LENGTH_FRACTION)
     }
 
     /// A fraction of the run, in whole milliseconds.
@@ -308,41 +316,42 @@ impl Space {
 
     /// The last moment at which a fault may begin.
     pub(super) fn latest_start(&self, fault: &Value) -> Span {
-        let lasts = span(fault, "lasts").unwrap_or(Span::ZERO);
-        (self.duration.scaled(LATEST_END) - lasts).max((self.duration - lasts).scaled(0.5))
+        let length = span(fault, "lasts").unwrap_or(Span::ZERO);
+        (self.duration.scaled(LATEST_END_FRACTION) - length)
+            .max((self.duration - length).scaled(0.5))
     }
 
-    /// Shorter versions of a fault: with the median of the shorter durations, and with the next shorter duration.
+    /// Returns up to two shorter variants of a fault: one with the median of the shorter lengths, and one with the next shorter length.
     pub(super) fn shorter(&self, fault: &Value) -> Vec<Value> {
         let remaining = self.duration - span(fault, "at").unwrap_or_default();
-        let allowed = min_duration(fault)..span(fault, "lasts").unwrap_or(remaining);
-        let all: Vec<_> = self
+        let length_range = min_duration(fault)..span(fault, "lasts").unwrap_or(remaining);
+        let shorter_lengths: Vec<_> = self
             .lengths
             .iter()
-            .filter(|length| allowed.contains(length))
+            .filter(|length| length_range.contains(length))
             .collect();
-        let last = all.len().checked_sub(1);
-        let mut places = last.map_or(Vec::new(), |last| vec![last / 2, last]);
-        places.dedup();
-        let lengths = places
+        let last_index = shorter_lengths.len().checked_sub(1);
+        let mut indices = last_index.map_or(Vec::new(), |last| vec![last / 2, last]);
+        indices.dedup();
+        let lengths = indices
             .into_iter()
-            .map(|place| json!(all[place].to_string()));
+            .map(|index| json!(shorter_lengths[index].to_string()));
         lengths
-            .map(|lasts| with_field(fault, "lasts", lasts))
+            .map(|length| with_field(fault, "lasts", length))
             .collect()
     }
 }
 
 impl Target {
     /// Gives a fault a random severity, and aims it at a random process of this target.
-    fn vary(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
+    fn randomize(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let mut fault = fault.clone();
-        let known = severities();
-        let applicable: Vec<_> = known
+        let severity_table = severities();
+        let severity_fields: Vec<_> = severity_table
             .iter()
             .filter(|(kind, ..)| fault["fault"] == *kind)
             .collect();
-        let (_, field, values) = pick(&applicable, draw(2))?;
+        let (_, field, values) = pick(&severity_fields, draw(2))?;
         if let Some(value) = values.as_array().and_then(|values| pick(values, draw(3))) {
             fault[*field] = value.clone();
         }
@@ -357,7 +366,8 @@ impl Target {
     }
 }
 
-/// Zones and regions as fault targets: those whose loss spares some server, and those whose loss spares a replica of every node.
+/// Returns two lists of zones and regions. Losing a member of the first list leaves some server running. Losing a member of the second leaves a
+/// replica of every node running.
 fn failure_domains(
     topology: &Topology,
     servers: &[&NodeShape],
@@ -380,13 +390,13 @@ fn failure_domains(
     let regions = zones.chunk_by(|zone, next| region(zone) == region(next));
     let regions = regions.filter(|zones| zones.len() > 1);
     domains.extend(regions.map(|zones| (format!("region:{}", region(zones[0])), zones.to_vec())));
-    domains.retain(|(_, lost)| lost.len() < zones.len());
+    domains.retain(|(_, lost_zones)| lost_zones.len() < zones.len());
     let targets = domains.iter().map(|(target, _)| target.clone()).collect();
-    domains.retain(|(_, lost)| {
+    domains.retain(|(_, lost_zones)| {
         let survives = |node: &&NodeShape| {
             node.member_processes()
                 .filter(exists)
-                .any(|process| !lost.contains(&zone(process)))
+                .any(|process| !lost_zones.contains(&zone(process)))
         };
         servers.iter().all(survives)
     });
@@ -417,8 +427,8 @@ fn pick<T>(choices: &[T], draw: Draw) -> Option<&T> {
 /// The network decides a message's losses and delay when it is sent. A loss or latency fault that ends before the retransmission would
 /// therefore look worse than it is, so these faults last at least a second.
 fn min_duration(fault: &Value) -> Span {
-    let is_of_messages = fault["fault"] == "loss" || fault["fault"] == "latency";
-    Span::from_millis(if is_of_messages { 1000 } else { 0 })
+    let affects_messages = fault["fault"] == "loss" || fault["fault"] == "latency";
+    Span::from_millis(if affects_messages { 1000 } else { 0 })
 }
 
 /// Reads a fault's time field, such as `at` or `lasts`.
@@ -434,18 +444,18 @@ pub(super) fn milder(fault: &Value) -> Vec<Value> {
         .filter(|(kind, ..)| fault["fault"] == *kind)
     {
         let values = values.as_array().map_or(&[][..], Vec::as_slice);
-        let current = values
+        let current_index = values
             .iter()
             .position(|value| fault.get(field) == Some(value));
-        let milder_values = values[..current.unwrap_or(0)].iter();
+        let milder_values = values[..current_index.unwrap_or(0)].iter();
         variants.extend(milder_values.map(|value| with_field(fault, field, value.clone())));
     }
     variants
 }
 
-/// A fault with another value of a field.
+/// Returns a copy of `fault` with `field` set to `value`.
 pub(super) fn with_field(fault: &Value, field: &str, value: Value) -> Value {
-    let mut changed = fault.clone();
-    changed[field] = value;
-    changed
+    let mut copy = fault.clone();
+    copy[field] = value;
+    copy
 }

@@ -11,28 +11,34 @@ pub(super) struct Tally {
     /// Runs in which every required objective passed.
     pub(super) passed: u32,
     pub(super) inconclusive: InconclusiveRuns,
-    /// For each objective or verdict, the runs in which it passed.
+    /// The number of runs in which each SLO or verdict passed.
     pub(super) checked: SortedMap<String, u32>,
 }
 
 impl Tally {
     /// Counts a run that was evaluated for `wants`. A verdict that is not `required` may be undecided without making the run inconclusive.
     pub(super) fn add(&mut self, result: TrialResult, wants: &[String], required: &[String]) {
-        let passed = wants.iter().filter(|want| result.holds(want) == Holds::Yes);
-        let passed: Vec<_> = passed.collect();
-        for want in &passed {
+        let passed_checks = wants.iter().filter(|want| result.holds(want) == Holds::Yes);
+        let passed_checks: Vec<_> = passed_checks.collect();
+        for want in &passed_checks {
             *self.checked.entry((*want).clone()).or_default() += 1;
         }
-        let matters = |reason: &Inconclusive| {
+        let affects_required_check = |reason: &Inconclusive| {
             reason
                 .want
                 .as_ref()
                 .is_none_or(|want| required.contains(want))
         };
-        let reasons: Vec<_> = result.inconclusive.into_iter().filter(matters).collect();
+        let reasons: Vec<_> = result
+            .inconclusive
+            .into_iter()
+            .filter(affects_required_check)
+            .collect();
         if !reasons.is_empty() {
             self.inconclusive.add(reasons);
-        } else if !passed.is_empty() && required.iter().all(|want| passed.contains(&want)) {
+        } else if !passed_checks.is_empty()
+            && required.iter().all(|want| passed_checks.contains(&want))
+        {
             self.passed += 1;
         }
     }

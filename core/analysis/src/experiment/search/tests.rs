@@ -1,4 +1,4 @@
-//! A search finds planted failures, and finds none in a sound design.
+//! Tests that a search finds deliberately planted failures, and finds none in a sound design.
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::PlannedFault;
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::*;
 
-/// Three servers and a database, all required to serve users.
+/// A scenario with three app servers, one database and the given faults.
 fn scenario(faults: &Value) -> Document {
     let value = json!({
         "v": 1,
@@ -33,17 +33,17 @@ fn bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
     }
 }
 
-/// Runs a search with `at_once` trials in flight, and records their results in reverse order.
-fn run_search(document: &Document, bounds: Bounds, at_once: usize) -> Search {
+/// Runs a search with `max_in_flight` trials in flight, and records their results in reverse order.
+fn run_search(document: &Document, bounds: Bounds, max_in_flight: usize) -> Search {
     let mut search = Search::new(Link::to(document.clone()), bounds).unwrap();
-    let mut under_way = Vec::new();
+    let mut in_flight = Vec::new();
     while !search.is_over() {
-        while under_way.len() < at_once
+        while in_flight.len() < max_in_flight
             && let Some(trial) = search.next_trial()
         {
-            under_way.push(trial);
+            in_flight.push(trial);
         }
-        let (number, trial) = under_way
+        let (number, trial) = in_flight
             .pop()
             .expect("it is not over, so a run is under way");
         search.record(number, trial.evaluate());
@@ -53,7 +53,7 @@ fn run_search(document: &Document, bounds: Bounds, at_once: usize) -> Search {
 
 #[test]
 fn shrinking_keeps_only_the_necessary_fault() {
-    let planted = json!([
+    let planted_faults = json!([
         { "fault": "latency", "at": "1s", "lasts": "2s", "add": "5ms" },
         { "fault": "crash", "at": "2s", "lasts": "3s", "target": "app/1" },
         { "fault": "crash", "at": "3s", "lasts": "4s", "target": "db" },
@@ -61,18 +61,21 @@ fn shrinking_keeps_only_the_necessary_fault() {
         { "fault": "slow", "at": "6s", "lasts": "1s", "target": "app/3", "factor": 2 }
     ]);
     let want = "availability >= 97%";
-    let search = run_search(&scenario(&planted), bounds(1, (0, 0), Some(want)), 1);
+    let search = run_search(&scenario(&planted_faults), bounds(1, (0, 0), Some(want)), 1);
     let finding = search.finding().expect("it breaks as it is");
-    let left = faults(&finding.link.document);
-    assert_eq!(left.len(), 1, "{left:?}");
+    let remaining_faults = faults(&finding.link.document);
+    assert_eq!(remaining_faults.len(), 1, "{remaining_faults:?}");
     assert_eq!(
-        (&left[0]["fault"], &left[0]["target"]),
+        (
+            &remaining_faults[0]["fault"],
+            &remaining_faults[0]["target"]
+        ),
         (&json!("crash"), &json!("db"))
     );
-    let lasts = space::span(&left[0], "lasts").unwrap();
+    let duration = space::span(&remaining_faults[0], "lasts").unwrap();
     assert!(
-        lasts <= Span::from_millis(1000),
-        "shorter is enough: {lasts}"
+        duration <= Span::from_millis(1000),
+        "shorter is enough: {duration}"
     );
     let report = finding.tell().unwrap();
     assert!(
@@ -92,9 +95,9 @@ fn search_finds_a_fault_that_the_failure_requires() {
     let search = run_search(&document, bounds(200, (1, 3), None), 1);
     let finding = search.finding().expect("one database is not enough");
     assert_eq!(finding.want, "availability >= 97%");
-    let left = faults(&finding.link.document);
-    assert_eq!(left.len(), 1, "{left:?}");
-    let trial = |document: &Document| {
+    let remaining_faults = faults(&finding.link.document);
+    assert_eq!(remaining_faults.len(), 1, "{remaining_faults:?}");
+    let violations = |document: &Document| {
         let (document, seed) = (document.clone(), finding.link.seed);
         let wants = vec![finding.want.clone()];
         Trial {
@@ -105,21 +108,24 @@ fn search_finds_a_fault_that_the_failure_requires() {
         }
         .run()
     };
-    assert_eq!(trial(&finding.link.document), [finding.want.as_str()]);
-    assert!(trial(&document).is_empty(), "without the fault it holds");
+    assert_eq!(violations(&finding.link.document), [finding.want.as_str()]);
+    assert!(
+        violations(&document).is_empty(),
+        "without the fault it holds"
+    );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn result_order_does_not_affect_the_finding() {
     let document = scenario(&json!([]));
-    let find = |at_once| {
-        let search = run_search(&document, bounds(200, (1, 3), None), at_once);
+    let find = |max_in_flight| {
+        let search = run_search(&document, bounds(200, (1, 3), None), max_in_flight);
         (search.tried(), search.finding().cloned())
     };
-    let one_by_one = find(1);
-    assert!(one_by_one.1.is_some());
-    assert_eq!(one_by_one, find(7));
+    let serial_result = find(1);
+    assert!(serial_result.1.is_some());
+    assert_eq!(serial_result, find(7));
 }
 
 #[test]
@@ -147,13 +153,13 @@ fn checks_that_already_fail_are_ignored() {
 
 #[test]
 fn an_inapplicable_check_is_refused() {
-    for (want, part) in [
+    for (want, expected_text) in [
         ("linearisable", "did you mean `linearizable`?"),
         ("one-majority", "applies to this scenario"),
     ] {
         let link = Link::to(scenario(&json!([])));
         let issues = Search::new(link, bounds(1, (0, 0), Some(want))).unwrap_err();
-        assert!(issues.to_string().contains(part), "{issues}");
+        assert!(issues.to_string().contains(expected_text), "{issues}");
     }
 }
 
@@ -166,32 +172,32 @@ fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
             &document.scenario().unwrap(),
             &plan(&document).unwrap(),
         );
-        let drawn: Vec<_> = (0..40).flat_map(|run| space.draw(run, 5)).collect();
-        assert_eq!(drawn.len(), 200, "{lab}");
-        let mut faulty = document.clone();
-        for fault in &drawn {
-            faulty.intervene(fault.clone());
-            let lasts = space::span(fault, "lasts").unwrap_or(Span::ZERO);
+        let drawn_faults: Vec<_> = (0..40).flat_map(|run| space.draw(run, 5)).collect();
+        assert_eq!(drawn_faults.len(), 200, "{lab}");
+        let mut with_faults = document.clone();
+        for fault in &drawn_faults {
+            with_faults.intervene(fault.clone());
+            let duration = space::span(fault, "lasts").unwrap_or(Span::ZERO);
             assert!(
-                fault["fault"] != "loss" || lasts >= Span::from_millis(1000),
+                fault["fault"] != "loss" || duration >= Span::from_millis(1000),
                 "{fault}"
             );
         }
-        let plan = plan(&faulty).unwrap();
+        let plan = plan(&with_faults).unwrap();
         assert_eq!(plan.notices, [], "{lab}");
         let original_count = document.scenario().unwrap().faults.len();
         let end = Instant::ZERO + plan.duration;
-        let mut added = plan
+        let mut added_faults = plan
             .faults
             .iter()
             .filter(|fault| fault.origin as usize >= original_count);
         let is_permanent = |fault: &PlannedFault| {
-            let target = &drawn[fault.origin as usize - original_count]["target"];
-            let mut allowed = space.coverage().permanent.into_iter();
-            fault.to == Instant::NEVER && allowed.any(|allowed| *target == allowed)
+            let target = &drawn_faults[fault.origin as usize - original_count]["target"];
+            let mut permanent_targets = space.coverage().permanent.into_iter();
+            fault.to == Instant::NEVER && permanent_targets.any(|allowed| *target == allowed)
         };
         assert!(
-            added.all(|fault| fault.to < end || is_permanent(fault)),
+            added_faults.all(|fault| fault.to < end || is_permanent(fault)),
             "{lab}"
         );
     }

@@ -1,19 +1,19 @@
 //! The timeouts of a design, and fault lengths that outlast them.
 //!
-//! Every declared time parameter of a node or a call counts, defaults included, so a new kind of node needs no entry here.
+//! Every time parameter of a node or call is treated as a timeout, including defaults, so a new node kind needs no change here.
 
 use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Scenario;
 
-/// Shorter parameters are outlasted by every fault.
+/// Time parameters below this value are ignored, because every fault outlasts them.
 const MIN_TIMEOUT: Span = Span::from_millis(10);
 
-/// A fault lasts this many times its timeout. Larger factors cover retries and timeouts in series.
-const FACTORS: [f64; 3] = [1.25, 2.0, 4.0];
+/// Fault lengths as multiples of a timeout. The larger factors cover retries and consecutive timeouts.
+const LENGTH_FACTORS: [f64; 3] = [1.25, 2.0, 4.0];
 
-/// A fault outlasts a timeout only with this margin, which leaves time for a heartbeat or a message.
-const MARGIN: f64 = 1.05;
+/// A fault must last at least this multiple of a timeout to trigger it. The margin leaves time for a heartbeat or a message.
+const MARGIN_FACTOR: f64 = 1.05;
 
 /// A time parameter: a call timeout, a failover or election timeout, a lease, a TTL, a session.
 #[derive(Clone, Debug)]
@@ -31,10 +31,10 @@ impl Timeout {
         let mut parameters = Vec::new();
         scenario.list("", &mut parameters);
         let values = scenario.write();
-        let times = parameters
+        let time_parameters = parameters
             .into_iter()
             .filter(|(_, param)| param.kind == Kind::Time);
-        let timeouts = times.filter_map(|(path, _)| {
+        let timeouts = time_parameters.filter_map(|(path, _)| {
             let node = match path.split('.').collect::<Vec<_>>()[..] {
                 ["nodes", node, ..] => node,
                 ["calls", call, ..] => call.split_once("->")?.1,
@@ -52,12 +52,12 @@ impl Timeout {
 
     /// True if a fault of this length outlasts the timeout.
     pub(super) fn is_outlasted_by(&self, length: Span) -> bool {
-        self.value.scaled(MARGIN) <= length
+        self.value.scaled(MARGIN_FACTOR) <= length
     }
 
     /// Fault lengths that outlast the timeout, in whole milliseconds and at most `longest`.
     pub(super) fn lengths(&self, longest: Span) -> [Span; 3] {
-        FACTORS.map(|factor| {
+        LENGTH_FACTORS.map(|factor| {
             Span::from_millis(self.value.scaled(factor).as_millis() as u64).min(longest)
         })
     }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::experiment::*;
 
 /// The time in seconds at which three Raft replicas elect their first leader, with `fault` on all clocks.
-fn first_leader(fault: &Value) -> f64 {
+fn first_election_time(fault: &Value) -> f64 {
     let value = json!({
         "v": 1, "duration": "10s",
         "nodes": {
@@ -19,7 +19,7 @@ fn first_leader(fault: &Value) -> f64 {
     });
     let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
     let mut observations = run.recording.observations.iter();
-    let leads = |observed: &Observed| {
+    let is_election_win = |observed: &Observed| {
         matches!(
             observed,
             Observed::Became {
@@ -28,29 +28,32 @@ fn first_leader(fault: &Value) -> f64 {
             }
         )
     };
-    let first = observations.find(|observation| leads(&observation.what));
-    first.map_or(f64::INFINITY, |observation| observation.at.as_secs())
+    let first_win = observations.find(|observation| is_election_win(&observation.what));
+    first_win.map_or(f64::INFINITY, |observation| observation.at.as_secs())
 }
 
-fn clocks(at: &str, rate: f64) -> Value {
+fn clock_fault(at: &str, rate: f64) -> Value {
     json!({ "fault": "clock", "at": at, "target": "db", "rate": rate })
 }
 
 #[test]
 fn running_timers_follow_a_clock_rate_change() {
-    let usual = first_leader(&clocks("5s", 0.1));
+    let normal_time = first_election_time(&clock_fault("5s", 0.1));
     // Elections begin after 150 to 300 ms of local time. The clock rate affects neither messages nor disks.
-    assert!((0.15..0.4).contains(&usual), "{usual}");
-    let slow = first_leader(&clocks("0s", 0.1));
-    assert!((1.5..3.1).contains(&slow), "{slow}");
-    let fast = first_leader(&clocks("0s", 10.0));
-    assert!((0.015..0.1).contains(&fast), "{fast}");
+    assert!((0.15..0.4).contains(&normal_time), "{normal_time}");
+    let slow_clock_time = first_election_time(&clock_fault("0s", 0.1));
+    assert!((1.5..3.1).contains(&slow_clock_time), "{slow_clock_time}");
+    let fast_clock_time = first_election_time(&clock_fault("0s", 10.0));
+    assert!((0.015..0.1).contains(&fast_clock_time), "{fast_clock_time}");
     // The clock slows about halfway through the election timeout, so the remainder takes ten times as long.
-    let later = first_leader(&clocks("100ms", 0.1));
-    assert!((0.6..slow).contains(&later), "{later}");
+    let late_slowdown_time = first_election_time(&clock_fault("100ms", 0.1));
+    assert!(
+        (0.6..slow_clock_time).contains(&late_slowdown_time),
+        "{late_slowdown_time}"
+    );
 }
 
-/// Mean time in a service, in seconds, of requests for half a second of work whose callers wait for 100 ms.
+/// The mean time in seconds that a request spends in the service. Each request needs 500 ms of work, and its caller times out after 100 ms.
 fn mean_service_time(propagate: bool) -> f64 {
     let value = json!({
         "v": 1, "duration": "20s", "cool_down": "0s", "network": { "latency": "0s" },

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use crate::experiment::*;
 
-/// Reads need A, writes B; both go through a gateway of 20 slots. A takes a second, B 5 ms.
-fn gateway(bulkhead: &Value) -> Run {
+/// Runs a gateway with 20 threads. Reads call service A, which takes 1 s, and writes call service B, which takes 5 ms.
+fn run_gateway(bulkhead: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "30s", "warm_up": "5s", "cool_down": "5s",
         "nodes": {
@@ -33,19 +33,33 @@ fn gateway(bulkhead: &Value) -> Run {
 
 #[test]
 fn a_bulkhead_protects_calls_to_the_healthy_callee() {
-    let (open, guarded) = (gateway(&Value::Null), gateway(&json!({ "permits": 10 })));
-    let served = |run: &Run| run.attempts("gateway->b", Outcome::Success);
-    assert!(served(&open) < 700, "{}", served(&open));
-    assert!(served(&guarded) > 1400, "{}", served(&guarded));
-    assert!(guarded.attempts("gateway->a", Outcome::BulkheadFull) > 1000);
-    assert_eq!(open.attempts("gateway->a", Outcome::BulkheadFull), 0);
+    let (without_bulkhead, with_bulkhead) = (
+        run_gateway(&Value::Null),
+        run_gateway(&json!({ "permits": 10 })),
+    );
+    let successes = |run: &Run| run.attempts("gateway->b", Outcome::Success);
+    assert!(
+        successes(&without_bulkhead) < 700,
+        "{}",
+        successes(&without_bulkhead)
+    );
+    assert!(
+        successes(&with_bulkhead) > 1400,
+        "{}",
+        successes(&with_bulkhead)
+    );
+    assert!(with_bulkhead.attempts("gateway->a", Outcome::BulkheadFull) > 1000);
+    assert_eq!(
+        without_bulkhead.attempts("gateway->a", Outcome::BulkheadFull),
+        0
+    );
 }
 
 #[test]
 fn the_wait_for_a_bulkhead_permit_is_bounded() {
-    let waiting = gateway(&json!({ "permits": 10, "queue": 5, "wait": "100ms" }));
-    let called = waiting.attempts("gateway->a", Outcome::Success);
-    // Ten permits, a second each: a queue keeps them in use.
-    assert!((280..=300).contains(&called), "{called}");
-    assert!(waiting.attempts("gateway->a", Outcome::BulkheadFull) > 1000);
+    let with_queue = run_gateway(&json!({ "permits": 10, "queue": 5, "wait": "100ms" }));
+    let successes = with_queue.attempts("gateway->a", Outcome::Success);
+    // The queue keeps all ten permits in use, and each call takes 1 s, so about 300 calls succeed in 30 s.
+    assert!((280..=300).contains(&successes), "{successes}");
+    assert!(with_queue.attempts("gateway->a", Outcome::BulkheadFull) > 1000);
 }

@@ -15,9 +15,9 @@ fn totals_give_the_same_results_as_a_full_trace() {
         let plan = Arc::new(plan(&preset.document()).unwrap());
         let [full, totals] = record_at_both_levels(&plan);
         // Compare as text, because NaN is not equal to itself.
-        let [whole, part] =
+        let [full_summary, totals_summary] =
             [&full, &totals].map(|recording| format!("{:?}", judge(&plan, recording)));
-        assert_eq!(whole, part, "{}", preset.id);
+        assert_eq!(full_summary, totals_summary, "{}", preset.id);
     }
 }
 
@@ -26,8 +26,8 @@ fn totals_take_no_memory_for_the_trace() {
     let plan = Arc::new(plan(&presets::first().document()).unwrap());
     let [full, totals] = record_at_both_levels(&plan);
     assert_eq!(totals.entries.capacity(), 0);
-    let trace = (full.entries.len() * size_of::<netsplit_engine::recording::Entry>()) as u64;
-    assert!(totals.memory() + trace <= full.memory());
+    let trace_bytes = (full.entries.len() * size_of::<netsplit_engine::recording::Entry>()) as u64;
+    assert!(totals.memory() + trace_bytes <= full.memory());
     assert!(
         totals.memory() * 4 < full.memory(),
         "{} of {}",
@@ -42,7 +42,7 @@ fn sampling_does_not_change_the_run() {
     for preset in presets::all() {
         let plan = Arc::new(plan(&preset.document()).unwrap());
         let [full, sample] = [Level::Full, Level::Sample(7)].map(|level| record(&plan, 3, level));
-        let sums = |recording: &Recording| {
+        let counters = |recording: &Recording| {
             (
                 recording.events,
                 recording.in_flight,
@@ -51,15 +51,15 @@ fn sampling_does_not_change_the_run() {
                 recording.routes.clone(),
             )
         };
-        assert_eq!(sums(&full), sums(&sample), "{}", preset.id);
-        let kept = sample.operations.len() as u64;
-        assert_eq!(kept, (full.operations.len() as u64).div_ceil(7));
+        assert_eq!(counters(&full), counters(&sample), "{}", preset.id);
+        let sampled_count = sample.operations.len() as u64;
+        assert_eq!(sampled_count, (full.operations.len() as u64).div_ceil(7));
     }
 }
 
 #[test]
 fn sampling_approximates_request_metrics_in_less_memory() {
-    let load = |seconds: u32| {
+    let plan_with_duration = |seconds: u32| {
         let value = serde_json::json!({
             "v": 1,
             "duration": format!("{seconds}s"),
@@ -71,7 +71,7 @@ fn sampling_approximates_request_metrics_in_less_memory() {
         });
         Arc::new(plan(&Document::from_value(value).unwrap()).unwrap())
     };
-    let plan = load(10);
+    let plan = plan_with_duration(10);
     let [full, sample] = [Level::Full, Level::Sample(10)].map(|level| {
         let recording = record(&plan, 1, level);
         let summary = judge(&plan, &recording);
@@ -89,8 +89,8 @@ fn sampling_approximates_request_metrics_in_less_memory() {
         assert!((sample / full - 1.0).abs() < 0.02, "{sample}, not {full}");
     }
     let memory = |plan: &Arc<Plan>| record(plan, 1, Level::Sample(1000)).memory();
-    let long = memory(&load(20));
-    assert!(long < 10_000, "{long}");
+    let long_run_bytes = memory(&plan_with_duration(20));
+    assert!(long_run_bytes < 10_000, "{long_run_bytes}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Closed loops, and links on which kinds of messages differ in latency.
+//! Tests closed-loop workloads, and links whose latency depends on the message kind.
 
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::{Outcome, Verb};
@@ -6,14 +6,14 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use super::*;
 use serde_json::{Value, json};
 
-fn system(workload: &Value, kinds: &Value) -> Run {
+fn run_workload(workload: &Value, kind_delays: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "10s", "cool_down": "0s",
         "nodes": {
             "users": { "kind": "client" },
             "db": { "kind": "store", "read": "0s", "write": "0s", "fsync": "0s" }
         },
-        "network": { "latency": "1ms", "links": { "users->db": { "kinds": kinds } } },
+        "network": { "latency": "1ms", "links": { "users->db": { "kinds": kind_delays } } },
         "workload": { "users": workload }
     });
     run(&Document::from_value(value).unwrap(), 1).unwrap()
@@ -30,49 +30,50 @@ fn closed_loop(overrides: &Value) -> Value {
 #[test]
 fn closed_loop_users_repeat_their_journey() {
     let journey = json!({ "journey": ["write", "read", "read"], "mix": { "reads": "0%" } });
-    let run = system(&closed_loop(&journey), &json!({}));
+    let run = run_workload(&closed_loop(&journey), &json!({}));
     let kinds = |user| {
         let requests = run.recording.operations.iter();
         let requests = requests.filter(move |operation| operation.user == user);
         requests.map(|operation| operation.kind).collect::<Vec<_>>()
     };
-    let (r, w) = (Verb::Read, Verb::Write);
-    let repeated = [w, r, r, w, r, r, w];
+    let (read, write) = (Verb::Read, Verb::Write);
+    let expected_kinds = [write, read, read, write, read, read, write];
     for user in 0..2 {
-        assert_eq!(kinds(user)[..7], repeated);
+        assert_eq!(kinds(user)[..7], expected_kinds);
     }
 }
 
 #[test]
 fn users_stop_at_their_request_limit() {
-    let run_of = |requests| system(&closed_loop(&json!({ "requests": requests })), &json!({}));
-    let run = run_of(25);
+    let run_with_limit =
+        |requests| run_workload(&closed_loop(&json!({ "requests": requests })), &json!({}));
+    let run = run_with_limit(25);
     assert_eq!(run.recording.operations.len(), 50);
-    let last = run
+    let last_completion = run
         .recording
         .operations
         .iter()
         .map(|operation| operation.completed)
         .max();
-    let finished = |run: &Run| run.summary.metric("finished").unwrap().value;
+    let finish_time = |run: &Run| run.summary.metric("finished").unwrap().value;
     assert_eq!(
-        finished(&run),
-        last.map(netsplit_base::time::Instant::as_secs)
+        finish_time(&run),
+        last_completion.map(netsplit_base::time::Instant::as_secs)
     );
     // A request takes 12 ms, so a user cannot send 1,000 in 10 s.
-    assert_eq!(finished(&run_of(1000)), None);
-    let endless = system(&closed_loop(&json!({})), &json!({}));
-    assert_eq!(endless.summary.metric("finished"), None);
+    assert_eq!(finish_time(&run_with_limit(1000)), None);
+    let unlimited_run = run_workload(&closed_loop(&json!({})), &json!({}));
+    assert_eq!(unlimited_run.summary.metric("finished"), None);
 }
 
 #[test]
 fn a_message_kind_delay_adds_to_link_latency() {
     let latencies = |kinds: &Value| {
-        let run = system(
+        let run = run_workload(
             &closed_loop(&json!({ "journey": ["write", "read"] })),
             kinds,
         );
-        let taken = |kind| {
+        let first_latency = |kind| {
             let mut requests = run
                 .recording
                 .operations
@@ -82,7 +83,7 @@ fn a_message_kind_delay_adds_to_link_latency() {
                 .next()
                 .and_then(netsplit_engine::recording::ClientRequest::latency)
         };
-        [taken(Verb::Read), taken(Verb::Write)].map(Option::unwrap)
+        [first_latency(Verb::Read), first_latency(Verb::Write)].map(Option::unwrap)
     };
     let millis = |kinds: &Value| latencies(kinds).map(Span::as_millis);
     assert_eq!(millis(&json!({})), [2.0, 2.0]);
@@ -98,14 +99,14 @@ fn delaying_one_message_kind_keeps_other_random_draws() {
     let run_with = |kinds: &Value| {
         let workload =
             json!({ "loop": "open", "to": "db", "rate": "50/s", "mix": { "reads": "50%" } });
-        system(&workload, kinds).recording.operations.clone()
+        run_workload(&workload, kinds).recording.operations.clone()
     };
-    let (plain, slower) = (
+    let (baseline, with_delay) = (
         run_with(&json!({})),
         run_with(&json!({ "write": "exp(30ms)" })),
     );
-    let mut longer = 0;
-    for (original, delayed) in plain.iter().zip(&slower) {
+    let mut delayed_count = 0;
+    for (original, delayed) in baseline.iter().zip(&with_delay) {
         assert_eq!(
             (original.arrived, original.kind, original.key),
             (delayed.arrived, delayed.kind, delayed.key)
@@ -114,15 +115,15 @@ fn delaying_one_message_kind_keeps_other_random_draws() {
             delayed.outcome.unwrap_or(Outcome::Success),
             Outcome::Success
         );
-        longer += u32::from(original.completed < delayed.completed);
+        delayed_count += u32::from(original.completed < delayed.completed);
     }
-    let writes = plain
+    let write_count = baseline
         .iter()
         .filter(|request| request.kind == Verb::Write)
         .count() as u32;
-    // A stream keeps its order, so that reads behind a slow write wait for it.
+    // A stream delivers messages in order, so reads behind a slow write are delayed too.
     assert!(
-        longer >= writes && longer < plain.len() as u32,
-        "{longer} of {writes}"
+        delayed_count >= write_count && delayed_count < baseline.len() as u32,
+        "{delayed_count} of {write_count}"
     );
 }

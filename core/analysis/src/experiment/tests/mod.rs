@@ -1,4 +1,4 @@
-//! Runs of whole systems: the effect of changing one policy, or only the replication.
+//! Whole-system tests of the effect of changing one call policy or the replication mode.
 
 mod clocks;
 mod gates;
@@ -55,20 +55,20 @@ fn every_preset_runs_and_passes_its_verdicts() {
         let run = run(&preset.document(), 1).unwrap();
         let claims = preset.document().scenario().unwrap().claims.clone();
         for verdict in &run.summary.verdicts {
-            // A lab may show a violation on purpose; then a claim says so.
-            let is_shown = claims.iter().any(|claim| {
+            // A lab may demonstrate a violation on purpose, in which case it has a `violates` claim.
+            let is_intended_violation = claims.iter().any(|claim| {
                 claim.set.is_empty() && claim.violates.as_deref() == Some(verdict.id.as_str())
             });
             // With their default settings, these labs read no store or publish no event.
-            let is_empty = [
+            let vacuous_verdicts = [
                 ("paxos", "linearizable"),
                 ("idempotency-keys", "linearizable"),
                 ("cqrs", "linearizable"),
                 ("sync-or-events", "no-event-lost"),
             ];
-            let expected = if is_shown {
+            let expected = if is_intended_violation {
                 Holds::No
-            } else if is_empty.contains(&(preset.id, verdict.id.as_str())) {
+            } else if vacuous_verdicts.contains(&(preset.id, verdict.id.as_str())) {
                 Holds::Undecided
             } else {
                 Holds::Yes
@@ -88,7 +88,7 @@ fn every_preset_runs_and_passes_its_verdicts() {
 #[test]
 fn the_replication_mode_determines_the_messages() {
     let mut document = presets::named("start").unwrap().document();
-    let single = run(&document, 1).unwrap();
+    let single_node_run = run(&document, 1).unwrap();
     let raft = serde_json::json!({ "mode": "raft", "replicas": 3 });
     document.set("nodes.db.replication", raft).unwrap();
     let raft = run(&document, 1).unwrap();
@@ -97,24 +97,30 @@ fn the_replication_mode_determines_the_messages() {
     }
     assert!(raft.summary.metric("availability").unwrap().value > Some(0.9));
     let entries = &raft.recording.entries;
-    let sent = |wanted| {
+    let sent_count = |message_kind| {
         entries
             .iter()
-            .filter(|entry| matches!(entry.what, What::Sent { kind, .. } if kind == wanted))
+            .filter(|entry| matches!(entry.what, What::Sent { kind, .. } if kind == message_kind))
             .count()
     };
     assert!(
-        sent(MessageKind::Vote) >= 2
-            && sent(MessageKind::Heartbeat) > 100
-            && sent(MessageKind::Entries) > 100
+        sent_count(MessageKind::Vote) >= 2
+            && sent_count(MessageKind::Heartbeat) > 100
+            && sent_count(MessageKind::Entries) > 100
     );
-    assert!(single.recording.entries.iter().all(|entry| !matches!(
-        entry.what,
-        What::Sent {
-            kind: MessageKind::Vote,
-            ..
-        }
-    )));
+    assert!(
+        single_node_run
+            .recording
+            .entries
+            .iter()
+            .all(|entry| !matches!(
+                entry.what,
+                What::Sent {
+                    kind: MessageKind::Vote,
+                    ..
+                }
+            ))
+    );
 }
 
 fn raft_store(faults: &serde_json::Value) -> Document {
@@ -145,13 +151,14 @@ fn a_raft_store_survives_the_crash_of_two_of_five() {
         }
         let availability = run.summary.metric("availability").unwrap().value;
         assert!(availability > Some(0.8), "seed {seed}: {availability:?}");
-        let late = run
+        let late_requests = run
             .recording
             .operations
             .iter()
             .filter(|operation| operation.arrived.as_secs() > 8.0);
         assert!(
-            late.clone().count() > 50 && late.take(50).all(ClientRequest::is_success),
+            late_requests.clone().count() > 50
+                && late_requests.take(50).all(ClientRequest::is_success),
             "seed {seed}"
         );
     }
@@ -187,15 +194,20 @@ fn a_crashed_in_memory_store_is_not_linearizable() {
 fn nothing_is_acknowledged_without_a_majority() {
     let faults = serde_json::json!([{ "fault": "cut", "at": "3s", "from": ["db/1"] }, { "fault": "cut", "at": "3s", "from": ["db/2"] }, { "fault": "crash", "at": "3s", "target": "db/3" }]);
     let run = run(&raft_store(&faults), 1).unwrap();
-    let late = run
+    let late_requests = run
         .recording
         .operations
         .iter()
         .filter(|operation| operation.arrived.as_secs() > 4.0);
-    assert!(late.clone().count() > 100 && late.clone().all(|operation| !operation.is_success()));
+    assert!(
+        late_requests.clone().count() > 100
+            && late_requests
+                .clone()
+                .all(|operation| !operation.is_success())
+    );
 }
 
-fn called_while_down(call: &serde_json::Value) -> Run {
+fn run_with_callee_outage(call: &serde_json::Value) -> Run {
     let value = serde_json::json!({
         "v": 1, "duration": "20s",
         "nodes": {
@@ -212,27 +224,30 @@ fn called_while_down(call: &serde_json::Value) -> Run {
 
 #[test]
 fn a_breaker_fails_fast_and_lets_probes_through() {
-    let plain = called_while_down(&serde_json::json!({ "timeout": "1s" }));
+    let without_breaker = run_with_callee_outage(&serde_json::json!({ "timeout": "1s" }));
     let breaker =
         serde_json::json!({ "timeout": "1s", "breaker": { "failures": 5, "open": "2s" } });
-    let guarded = called_while_down(&breaker);
-    assert_eq!(plain.attempts("app->part", Outcome::BreakerOpen), 0);
-    assert!(plain.attempts("app->part", Outcome::Timeout) > 450);
+    let with_breaker = run_with_callee_outage(&breaker);
+    assert_eq!(
+        without_breaker.attempts("app->part", Outcome::BreakerOpen),
+        0
+    );
+    assert!(without_breaker.attempts("app->part", Outcome::Timeout) > 450);
     assert!(
-        guarded.attempts("app->part", Outcome::Timeout) < 100,
+        with_breaker.attempts("app->part", Outcome::Timeout) < 100,
         "only those under way, and the probes"
     );
-    assert!(guarded.attempts("app->part", Outcome::BreakerOpen) > 350);
-    let late = guarded
+    assert!(with_breaker.attempts("app->part", Outcome::BreakerOpen) > 350);
+    let late_requests = with_breaker
         .recording
         .operations
         .iter()
         .filter(|operation| operation.arrived.as_secs() > 16.0);
     assert!(
-        late.take(100).all(ClientRequest::is_success),
+        late_requests.take(100).all(ClientRequest::is_success),
         "it closes again"
     );
-    for verdict in &guarded.summary.verdicts {
+    for verdict in &with_breaker.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }
 }
@@ -243,14 +258,14 @@ fn back_off_spreads_retries_over_the_outage() {
         serde_json::json!({ "timeout": "200ms", "retry": {
             "attempts": 8, "backoff": backoff, "base": "200ms", "jitter": "full" } })
     };
-    let at_once = called_while_down(&retry("none"));
-    let spread = called_while_down(&retry("exponential"));
+    let without_backoff = run_with_callee_outage(&retry("none"));
+    let with_backoff = run_with_callee_outage(&retry("exponential"));
     let availability = |run: &Run| run.summary.metric("availability").unwrap().value;
     assert!(
-        availability(&spread) > availability(&at_once),
+        availability(&with_backoff) > availability(&without_backoff),
         "some wait until it is back"
     );
-    for verdict in &spread.summary.verdicts {
+    for verdict in &with_backoff.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }
 }
@@ -267,14 +282,14 @@ fn requests_held_by_a_pause_are_refused_after_a_crash() {
         ]
     });
     let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
-    let between = |from: f64, to: f64| {
-        let sent = run.recording.operations.iter();
-        sent.filter(move |operation| (from..to).contains(&operation.arrived.as_secs()))
+    let requests_between = |from: f64, to: f64| {
+        let requests = run.recording.operations.iter();
+        requests.filter(move |operation| (from..to).contains(&operation.arrived.as_secs()))
     };
-    let refused = |operation: &ClientRequest| operation.outcome == Some(Outcome::Refused);
-    assert!(between(2.1, 3.9).count() > 100 && between(2.1, 3.9).all(refused));
+    let is_refused = |operation: &ClientRequest| operation.outcome == Some(Outcome::Refused);
+    assert!(requests_between(2.1, 3.9).count() > 100 && requests_between(2.1, 3.9).all(is_refused));
     assert!(
-        between(4.1, 5.9)
+        requests_between(4.1, 5.9)
             .all(|operation| operation.is_success() && operation.completed.as_secs() >= 6.0)
     );
     for verdict in &run.summary.verdicts {

@@ -1,4 +1,4 @@
-//! Metrics match their definitions: the measurement window, failed requests, and unfinished requests.
+//! Tests that metrics treat the measurement window, failed requests and unfinished requests as documented.
 
 use netsplit_base::summary::{Chart, NodeSummary};
 use netsplit_base::time::Instant;
@@ -22,8 +22,8 @@ fn scenario(rate: &str, service: &Value, changes: &[(&str, Value)]) -> Document 
     document
 }
 
-fn service(work: &str, slots: u32, replicas: u32) -> Value {
-    json!({ "kind": "service", "replicas": replicas, "concurrency": slots, "handlers": { "any": [{ "work": work }] } })
+fn service(work: &str, concurrency: u32, replicas: u32) -> Value {
+    json!({ "kind": "service", "replicas": replicas, "concurrency": concurrency, "handlers": { "any": [{ "work": work }] } })
 }
 
 fn metric(summary: &Summary, id: &str) -> f64 {
@@ -38,9 +38,9 @@ fn chart<'a>(summary: &'a Summary, id: &str) -> &'a Chart {
     summary.charts.iter().find(|chart| chart.id == id).unwrap()
 }
 
-fn assert_near(actual: f64, expected: f64, share: f64) {
+fn assert_near(actual: f64, expected: f64, tolerance: f64) {
     assert!(
-        (actual / expected - 1.0).abs() < share,
+        (actual / expected - 1.0).abs() < tolerance,
         "{actual}, not {expected}"
     );
 }
@@ -61,7 +61,7 @@ fn amplification_covers_only_the_measurement_window() {
             ("faults", errors),
         ],
     );
-    // (1 - 0.3^4) / 0.7: four attempts at most, of which three in ten fail.
+    // With up to four attempts that each fail 30 % of the time, the mean is (1 - 0.3^4) / 0.7 attempts.
     assert_near(
         metric(&run(&document, 1).unwrap().summary, "amplification"),
         1.417,
@@ -83,12 +83,12 @@ fn mean_queue_length_never_exceeds_the_maximum() {
 
 #[test]
 fn node_statistics_cover_only_the_measurement_window() {
-    let slow =
+    let slowdown =
         json!([{ "fault": "slow", "at": "1s", "lasts": "1s", "target": "app", "factor": 10 }]);
     let document = scenario(
         "100/s",
         &service("100ms", 30, 1),
-        &[("warm_up", json!("10s")), ("faults", slow)],
+        &[("warm_up", json!("10s")), ("faults", slowdown)],
     );
     let summary = run(&document, 1).unwrap().summary;
     let app = node(&summary, "app");
@@ -108,18 +108,18 @@ fn unfinished_requests_do_not_lower_mean_residence_time() {
     let summary = run(&document, 1).unwrap().summary;
     assert_near(node(&summary, "app").time_in_node.unwrap(), 0.7, 1e-9);
     // An unfinished request that is already slower than the rest raises the mean.
-    let stands = json!([{ "fault": "slow", "at": "10s", "target": "app", "factor": 1000 }]);
-    let document = scenario("5/s", &service("700ms", 1000, 1), &[("faults", stands)]);
+    let stall = json!([{ "fault": "slow", "at": "10s", "target": "app", "factor": 1000 }]);
+    let document = scenario("5/s", &service("700ms", 1000, 1), &[("faults", stall)]);
     let summary = run(&document, 1).unwrap().summary;
     assert!(node(&summary, "app").time_in_node > Some(3.0));
 }
 
 #[test]
 fn overall_latency_includes_failed_requests() {
-    let host = json!([{ "fault": "crash", "at": "10s", "target": "app/1", "scope": "host" }]);
+    let host_crash = json!([{ "fault": "crash", "at": "10s", "target": "app/1", "scope": "host" }]);
     let changes = [
         ("calls", json!({ "users->app": { "timeout": "1s" } })),
-        ("faults", host),
+        ("faults", host_crash),
     ];
     let document = scenario("100/s", &service("10ms", 50, 3), &changes);
     let mut document = document;
@@ -156,15 +156,23 @@ fn a_truncated_run_is_checked_only_on_observed_data() {
         &[("cool_down", json!("0s"))],
     );
     let plan = Arc::new(plan(&document).unwrap());
-    let short = |events| {
+    let run_with_budget = |events| {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(1)).with_budget(events);
         judge(&plan, &simulation.run())
     };
-    let (whole, cut) = (short(u64::MAX), short(30_000));
-    assert!(cut.truncated.is_some() && cut.duration > cut.window.1);
-    assert_eq!(metric(&cut, "availability"), 1.0);
-    assert_near(metric(&cut, "mean"), metric(&whole, "mean"), 0.1);
-    assert_near(metric(&cut, "p99"), metric(&whole, "p99"), 0.25);
+    let (full_run, truncated_run) = (run_with_budget(u64::MAX), run_with_budget(30_000));
+    assert!(truncated_run.truncated.is_some() && truncated_run.duration > truncated_run.window.1);
+    assert_eq!(metric(&truncated_run, "availability"), 1.0);
+    assert_near(
+        metric(&truncated_run, "mean"),
+        metric(&full_run, "mean"),
+        0.1,
+    );
+    assert_near(
+        metric(&truncated_run, "p99"),
+        metric(&full_run, "p99"),
+        0.25,
+    );
 }
 
 #[test]
@@ -176,31 +184,31 @@ fn views_agree_and_show_no_future_events() {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     for seconds in [0.0, 0.3, 4.0, 9.9, 10.0, 10.05, 10.5, 12.0, 13.3, 20.0] {
         let frame = replay.frame(Instant::from_secs(seconds));
-        let at = |id: &str, line: usize| {
+        let chart_value = |id: &str, line: usize| {
             let chart = chart(&summary, id);
             chart.lines[line].values[chart.place(seconds).unwrap()]
         };
-        let or_none = |value: f64| if value.is_nan() { 0.0 } else { value };
+        let nan_to_zero = |value: f64| if value.is_nan() { 0.0 } else { value };
         assert_eq!(
             frame.routes[0].rate,
-            or_none(at("attempts", 1)),
+            nan_to_zero(chart_value("attempts", 1)),
             "at {seconds}"
         );
-        let busy = f64::midpoint(
+        let utilisation = f64::midpoint(
             frame.processes[0].utilisation,
             frame.processes[1].utilisation,
         );
         assert!(
-            (busy - or_none(at("utilisation", 0))).abs() < 1e-9,
+            (utilisation - nan_to_zero(chart_value("utilisation", 0))).abs() < 1e-9,
             "at {seconds}"
         );
         if seconds <= 10.0 {
             assert_eq!(frame.routes[0].failed, 0.0, "at {seconds}");
         }
     }
-    let failed = |seconds| replay.frame(Instant::from_secs(seconds)).routes[0].failed;
-    assert_near(failed(11.0), 0.5, 0.1);
-    assert_eq!(failed(14.5), 0.0);
+    let failure_ratio = |seconds| replay.frame(Instant::from_secs(seconds)).routes[0].failed;
+    assert_near(failure_ratio(11.0), 0.5, 0.1);
+    assert_eq!(failure_ratio(14.5), 0.0);
 }
 
 #[test]
@@ -210,36 +218,36 @@ fn unknown_outcomes_do_not_lower_availability() {
     let [line] = &chart(&summary, "availability").lines[..] else {
         panic!("there is one line");
     };
-    let known: Vec<_> = line.values.iter().filter(|value| !value.is_nan()).collect();
-    assert!(known.len() > 50 && known.iter().all(|value| **value == 1.0));
+    let known_values: Vec<_> = line.values.iter().filter(|value| !value.is_nan()).collect();
+    assert!(known_values.len() > 50 && known_values.iter().all(|value| **value == 1.0));
     assert!(line.values[0].is_nan() && !line.values.last().unwrap().is_nan());
 }
 
 #[test]
 fn a_slow_process_is_shown_as_impaired_beside_its_mark() {
-    let slow = json!([{ "fault": "slow", "at": "5s", "target": "leader:app", "factor": 8 }]);
+    let slowdown = json!([{ "fault": "slow", "at": "5s", "target": "leader:app", "factor": 8 }]);
     let store = json!({ "kind": "store", "replication": { "mode": "raft", "replicas": 3 } });
-    let run = run(&scenario("10/s", &store, &[("faults", slow)]), 1).unwrap();
+    let run = run(&scenario("10/s", &store, &[("faults", slowdown)]), 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
-    let impaired = |seconds| {
+    let impaired_processes = |seconds| {
         let processes = replay.frame(Instant::from_secs(seconds)).processes;
         let impaired = processes
             .into_iter()
             .filter(|process| !process.impairments.is_empty());
         impaired.collect::<Vec<_>>()
     };
-    assert_eq!(impaired(4.9), []);
-    let [slow] = &impaired(5.1)[..] else {
+    assert_eq!(impaired_processes(4.9), []);
+    let [slow_process] = &impaired_processes(5.1)[..] else {
         panic!("one process is slow");
     };
     assert_eq!(
-        slow.mark.as_ref().map(|mark| mark.letter.as_str()),
+        slow_process.mark.as_ref().map(|mark| mark.letter.as_str()),
         Some("L")
     );
     assert!(
-        slow.impairments[0].says.contains("8x as long"),
+        slow_process.impairments[0].says.contains("8x as long"),
         "{:?}",
-        slow.impairments
+        slow_process.impairments
     );
 }
 
@@ -247,20 +255,20 @@ fn a_slow_process_is_shown_as_impaired_beside_its_mark() {
 fn protocol_messages_do_not_count_as_attempts() {
     let store = json!({ "kind": "store", "replication": { "mode": "raft", "replicas": 3 } });
     let summary = run(&scenario("10/s", &store, &[]), 1).unwrap().summary;
-    let (between, calls): (Vec<_>, Vec<_>) = summary
+    let (peer_routes, call_routes): (Vec<_>, Vec<_>) = summary
         .routes
         .iter()
         .partition(|route| route.messages.is_some());
-    let [between] = between[..] else {
+    let [peer_route] = peer_routes[..] else {
         panic!("one route between replicas");
     };
-    assert!(between.messages > Some(1000));
-    assert_eq!((between.attempts, between.originals), (0, 0));
-    assert!(calls[0].attempts > 100);
-    let names = |id: &str| {
+    assert!(peer_route.messages > Some(1000));
+    assert_eq!((peer_route.attempts, peer_route.originals), (0, 0));
+    assert!(call_routes[0].attempts > 100);
+    let line_names = |id: &str| {
         let lines = chart(&summary, id).lines.iter();
         lines.map(|line| line.name.clone()).collect::<Vec<_>>()
     };
-    assert_eq!(names("attempts"), ["all", "users->app"]);
-    assert_eq!(names("messages"), ["app->app"]);
+    assert_eq!(line_names("attempts"), ["all", "users->app"]);
+    assert_eq!(line_names("messages"), ["app->app"]);
 }

@@ -1,4 +1,4 @@
-//! Effects of each policy of a call: it changes the right figures, by the right amount.
+//! Tests that each call policy changes the expected metrics by the expected amount.
 
 use netsplit_base::summary::{Holds, RouteSummary};
 use netsplit_engine::recording::ClientRequest;
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::{Counts, value};
 use crate::experiment::*;
 
-/// Users call A, A calls B, and B has a fault. Ten requests a second for a hundred seconds.
+/// A scenario in which users call A, A calls B, and B has a fault. Users send 10 requests/s for 100 s.
 fn two_tiers(call: &Value, fault: &Value) -> Document {
     let value = json!({
         "v": 1, "duration": "100s", "cool_down": "0s",
@@ -61,7 +61,7 @@ fn amplification(run: &Run) -> f64 {
 }
 
 /// The validation error for a call to a store with these policies; empty if they are valid.
-fn refusal(call: &Value) -> String {
+fn validation_error(call: &Value) -> String {
     let mut document = two_tiers(
         call,
         &json!({ "fault": "pause", "at": "0s", "target": "b" }),
@@ -73,7 +73,7 @@ fn refusal(call: &Value) -> String {
 }
 
 #[test]
-fn only_the_failures_that_are_named_are_retried() {
+fn only_listed_failure_kinds_are_retried() {
     let retry = |on: Value| run_with_errors(&json!({ "retry": { "attempts": 3, "on": on } }));
     assert_eq!(amplification(&retry(json!(["timeout", "refused"]))), 1.0);
     let retried_load = amplification(&retry(json!(["error"])));
@@ -86,13 +86,20 @@ fn only_the_failures_that_are_named_are_retried() {
 
 #[test]
 fn idempotent_only_does_not_retry_writes() {
-    let retry = |only: bool| {
-        run_with_errors(&json!({ "retry": { "attempts": 2, "idempotent_only": only } }))
+    let retry = |idempotent_only: bool| {
+        run_with_errors(&json!({ "retry": { "attempts": 2, "idempotent_only": idempotent_only } }))
     };
-    let (unrestricted, reads) = (route(&retry(false)).attempts, route(&retry(true)).attempts);
+    let (attempts_retrying_all, attempts_retrying_reads) =
+        (route(&retry(false)).attempts, route(&retry(true)).attempts);
     // Half of the requests fail, and half of those are reads.
-    assert!((1450..=1550).contains(&unrestricted), "{unrestricted}");
-    assert!((1200..=1300).contains(&reads), "{reads}");
+    assert!(
+        (1450..=1550).contains(&attempts_retrying_all),
+        "{attempts_retrying_all}"
+    );
+    assert!(
+        (1200..=1300).contains(&attempts_retrying_reads),
+        "{attempts_retrying_reads}"
+    );
 }
 
 #[test]
@@ -110,59 +117,69 @@ fn a_budget_caps_retries_at_its_share_when_everything_fails() {
             "{ratio}: {load}, expected {expected}"
         );
     }
-    let reserve = load_with(json!({ "ratio": "0%", "minimum": 1 }));
-    assert!((1.09..1.12).contains(&reserve), "one a second: {reserve}");
+    let load_with_minimum = load_with(json!({ "ratio": "0%", "minimum": 1 }));
+    assert!(
+        (1.09..1.12).contains(&load_with_minimum),
+        "one a second: {load_with_minimum}"
+    );
 }
 
 #[test]
 fn a_deadline_ends_a_call_with_all_its_attempts() {
-    let call = |deadline: Value| {
+    let run_with = |deadline: Value| {
         run_with_slowdown(
             &json!({ "timeout": "1s", "deadline": deadline, "retry": { "attempts": 5 } }),
         )
     };
-    let longest = |run: &Run| {
+    let max_latency = |run: &Run| {
         let operations = run.recording.operations.iter();
         let latencies = operations.filter_map(ClientRequest::latency);
         latencies
             .map(netsplit_base::time::Span::as_secs)
             .fold(0.0, f64::max)
     };
-    let (free, bound) = (call(Value::Null), call(json!("1500ms")));
-    assert!(longest(&free) > 4.9, "{}", longest(&free));
+    let (without_deadline, with_deadline) = (run_with(Value::Null), run_with(json!("1500ms")));
     assert!(
-        (1.49..1.53).contains(&longest(&bound)),
+        max_latency(&without_deadline) > 4.9,
         "{}",
-        longest(&bound)
+        max_latency(&without_deadline)
     );
-    assert!(route(&bound).attempts < route(&free).attempts);
+    assert!(
+        (1.49..1.53).contains(&max_latency(&with_deadline)),
+        "{}",
+        max_latency(&with_deadline)
+    );
+    assert!(route(&with_deadline).attempts < route(&without_deadline).attempts);
 }
 
 #[test]
 fn deadline_propagation_prevents_wasted_work() {
     // B serves 11 requests/s and receives 10. A pause leaves it with a backlog of 10 s.
-    let call = |propagate: bool| {
+    let run_with = |propagate: bool| {
         let policies = json!({ "timeout": "500ms", "propagate": propagate });
         let fault = json!({ "fault": "pause", "at": "20s", "lasts": "10s", "target": "b" });
         let mut document = two_tiers(&policies, &fault);
         let handlers = json!({ "any": [{ "work": "90ms" }] });
-        let one_slot = json!({ "kind": "service", "concurrency": 1, "handlers": handlers });
-        document.set("nodes.b", one_slot).unwrap();
+        let single_threaded = json!({ "kind": "service", "concurrency": 1, "handlers": handlers });
+        document.set("nodes.b", single_threaded).unwrap();
         simulate(&document)
     };
-    let (alone, propagated) = (call(false), call(true));
+    let (baseline, with_propagation) = (run_with(false), run_with(true));
     assert!(
-        value(&propagated, "wasted") < value(&alone, "wasted") / 2.0,
+        value(&with_propagation, "wasted") < value(&baseline, "wasted") / 2.0,
         "{} and {}",
-        value(&propagated, "wasted"),
-        value(&alone, "wasted")
+        value(&with_propagation, "wasted"),
+        value(&baseline, "wasted")
     );
     // Without propagation, B keeps serving requests that have already timed out.
-    let (alone, propagated) = (
-        value(&alone, "availability"),
-        value(&propagated, "availability"),
+    let (baseline, with_propagation) = (
+        value(&baseline, "availability"),
+        value(&with_propagation, "availability"),
     );
-    assert!(alone < 0.4 && propagated > 0.85, "{alone} and {propagated}");
+    assert!(
+        baseline < 0.4 && with_propagation > 0.85,
+        "{baseline} and {with_propagation}"
+    );
 }
 
 #[test]
@@ -171,12 +188,12 @@ fn a_deadline_bounds_downstream_calls() {
         &json!({ "timeout": "5s" }),
         &json!({ "fault": "pause", "at": "20s", "lasts": "20s", "target": "b" }),
     );
-    let first = json!({ "deadline": "300ms", "propagate": true });
-    document.set("calls.users->a", first).unwrap();
+    let client_policy = json!({ "deadline": "300ms", "propagate": true });
+    document.set("calls.users->a", client_policy).unwrap();
     let run = simulate(&document);
-    // A gives up on B when the users have given up on A, not after its own five seconds.
-    let inside = run.summary.nodes.iter().find(|node| node.node == "a");
-    let mean = inside
+    // A's call to B ends at the users' 300 ms deadline, not at A's own 5 s timeout.
+    let node_a = run.summary.nodes.iter().find(|node| node.node == "a");
+    let mean = node_a
         .and_then(|node| node.time_in_node)
         .expect("a was asked");
     assert!(mean < 0.1, "{mean} s");
@@ -185,55 +202,61 @@ fn a_deadline_bounds_downstream_calls() {
 
 #[test]
 fn fallback_responses_are_counted_separately() {
-    let call = |fallback: &str| {
+    let run_with = |fallback: &str| {
         let breaker = json!({ "failures": 3, "open": "5s" });
         run_with_slowdown(&json!({ "timeout": "500ms", "breaker": breaker, "fallback": fallback }))
     };
-    let (without, with_fallback) = (call("none"), call("static"));
-    assert!(value(&without, "availability") < 0.85);
+    let (baseline, with_fallback) = (run_with("none"), run_with("static"));
+    assert!(value(&baseline, "availability") < 0.85);
     assert_eq!(value(&with_fallback, "availability"), 1.0);
-    assert_eq!(value(&without, "goodput"), value(&with_fallback, "goodput"));
-    assert_eq!(value(&without, "fallbacks"), 0.0);
-    let missing = 1.0 - value(&without, "availability");
-    assert!((value(&with_fallback, "fallbacks") - missing).abs() < 1e-9);
+    assert_eq!(
+        value(&baseline, "goodput"),
+        value(&with_fallback, "goodput")
+    );
+    assert_eq!(value(&baseline, "fallbacks"), 0.0);
+    let failure_ratio = 1.0 - value(&baseline, "availability");
+    assert!((value(&with_fallback, "fallbacks") - failure_ratio).abs() < 1e-9);
 }
 
 #[test]
 fn a_fallback_never_confirms_a_write_to_a_store() {
-    let refused = refusal(&json!({ "fallback": "static" }));
+    let error = validation_error(&json!({ "fallback": "static" }));
     assert!(
-        refused.contains("calls.a->b.fallback")
-            && refused.contains("writes that were never stored"),
-        "{refused}"
+        error.contains("calls.a->b.fallback") && error.contains("writes that were never stored"),
+        "{error}"
     );
-    assert_eq!(refusal(&json!({ "fallback": "none" })), "");
+    assert_eq!(validation_error(&json!({ "fallback": "none" })), "");
 }
 
 #[test]
 fn a_slow_call_rate_requires_a_duration_threshold() {
     let breaker = json!({ "rate": { "slow": "50%" } });
-    let refused = refusal(&json!({ "breaker": breaker }));
+    let error = validation_error(&json!({ "breaker": breaker }));
     assert!(
-        refused.contains("set `breaker.slow` to a duration"),
-        "{refused}"
+        error.contains("set `breaker.slow` to a duration"),
+        "{error}"
     );
 }
 
 #[test]
 fn a_breaker_opens_on_failure_rate_or_slow_call_rate() {
-    let refused = |breaker: Value| {
+    let rejections = |breaker: Value| {
         let run = run_with_slowdown(&json!({ "timeout": "20s", "breaker": breaker }));
         run.attempts("a->b", Outcome::BreakerOpen)
     };
-    let long_open = json!({ "failures": 5, "open": "2s" });
-    assert_eq!(refused(long_open), 0, "slow successes are no failures");
-    let impatient = json!({ "failures": 5, "open": "2s", "slow": "1s" });
-    assert!(refused(impatient) > 10);
+    let failures_only = json!({ "failures": 5, "open": "2s" });
+    assert_eq!(
+        rejections(failures_only),
+        0,
+        "slow successes are no failures"
+    );
+    let with_slow_threshold = json!({ "failures": 5, "open": "2s", "slow": "1s" });
+    assert!(rejections(with_slow_threshold) > 10);
     let rate = json!({ "slow": "50%", "minimum": 5, "window": "10s" });
-    let by_share = json!({ "open": "2s", "slow": "1s", "rate": rate });
-    assert!(refused(by_share) > 10);
-    let off = json!({ "enabled": false, "failures": 5, "open": "2s", "slow": "1s" });
-    assert_eq!(refused(off), 0);
+    let by_slow_call_rate = json!({ "open": "2s", "slow": "1s", "rate": rate });
+    assert!(rejections(by_slow_call_rate) > 10);
+    let disabled_breaker = json!({ "enabled": false, "failures": 5, "open": "2s", "slow": "1s" });
+    assert_eq!(rejections(disabled_breaker), 0);
 }
 
 #[test]
@@ -242,12 +265,15 @@ fn a_breaker_can_be_reconfigured_mid_run() {
     let fault =
         json!({ "fault": "slow", "at": "20s", "lasts": "10s", "target": "b", "factor": 1000 });
     let mut document = two_tiers(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
-    let long = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
-    let set =
+    let original_rejections = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    let set_fault =
         json!({ "fault": "set", "at": "25s", "path": "calls.a->b.breaker.open", "value": "1s" });
-    document.set("faults", json!([fault, set])).unwrap();
-    let short = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
-    assert!(long > 500 && short < 150, "{long} and {short}");
+    document.set("faults", json!([fault, set_fault])).unwrap();
+    let reconfigured_rejections = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    assert!(
+        original_rejections > 500 && reconfigured_rejections < 150,
+        "{original_rejections} and {reconfigured_rejections}"
+    );
 }
 
 #[test]
@@ -255,11 +281,14 @@ fn a_crash_resets_breaker_state() {
     let fault = json!({ "fault": "pause", "at": "10s", "lasts": "20s", "target": "b" });
     let breaker = json!({ "failures": 3, "open": "600s" });
     let mut document = two_tiers(&json!({ "timeout": "500ms", "breaker": breaker }), &fault);
-    let kept = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    let rejections = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
     let restart = json!({ "fault": "restart", "at": "50s", "target": "a", "boot": "1s" });
     document.set("faults", json!([fault, restart])).unwrap();
-    let forgotten = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
-    assert!(kept > 850 && forgotten < 450, "{kept} and {forgotten}");
+    let rejections_with_restart = simulate(&document).attempts("a->b", Outcome::BreakerOpen);
+    assert!(
+        rejections > 850 && rejections_with_restart < 450,
+        "{rejections} and {rejections_with_restart}"
+    );
 }
 
 #[test]
@@ -287,14 +316,17 @@ fn breaker_states_appear_in_the_views() {
             netsplit_base::time::Instant::ZERO + netsplit_base::time::Span::from_secs(seconds),
         )
     };
-    let place = run
+    let route_index = run
         .summary
         .routes
         .iter()
         .position(|route| route.route == "a->b")
         .unwrap();
-    assert_eq!(frame(5.0).routes[place].mark, None);
-    let mark = frame(20.0).routes[place].mark.clone().expect("it is open");
+    assert_eq!(frame(5.0).routes[route_index].mark, None);
+    let mark = frame(20.0).routes[route_index]
+        .mark
+        .clone()
+        .expect("it is open");
     assert_eq!(
         (mark.letter.as_str(), mark.says.as_str()),
         ("O", "breaker open")

@@ -1,4 +1,4 @@
-//! Stores with quorums: the faults that they survive, and the conditions of linearizability.
+//! Tests which faults a quorum store survives, and when it is linearizable.
 
 use netsplit_base::summary::Holds;
 use netsplit_engine::recording::ClientRequest;
@@ -35,10 +35,15 @@ fn linearizable(run: &Run) -> Holds {
     verdict.unwrap().holds
 }
 
-/// Requests that arrived in an interval, in seconds.
+/// The requests that arrived between `from` and `to`, both in seconds.
 fn requests_between(run: &Run, from: f64, to: f64) -> Vec<&ClientRequest> {
-    let arrived = |operation: &&ClientRequest| (from..to).contains(&operation.arrived.as_secs());
-    run.recording.operations.iter().filter(arrived).collect()
+    let is_in_range =
+        |operation: &&ClientRequest| (from..to).contains(&operation.arrived.as_secs());
+    run.recording
+        .operations
+        .iter()
+        .filter(is_in_range)
+        .collect()
 }
 
 #[test]
@@ -52,7 +57,7 @@ fn a_quorum_store_survives_minority_but_not_majority_loss() {
         1,
     )
     .unwrap();
-    let ended = |from, to, outcome| {
+    let count_outcome = |from, to, outcome| {
         let operations = requests_between(&run, from, to);
         let count = operations
             .iter()
@@ -60,15 +65,15 @@ fn a_quorum_store_survives_minority_but_not_majority_loss() {
             .count();
         (count, operations.len())
     };
-    // A third of the requests goes to the silent coordinator; the other two coordinators always reach a quorum.
-    let (successes, total) = ended(2.5, 4.5, Outcome::Success);
+    // A third of the requests go to the crashed coordinator. The other two coordinators always reach a quorum.
+    let (successes, total) = count_outcome(2.5, 4.5, Outcome::Success);
     assert!(
-        successes * 2 > total && ended(2.5, 4.5, Outcome::Unavailable).0 == 0,
+        successes * 2 > total && count_outcome(2.5, 4.5, Outcome::Unavailable).0 == 0,
         "{successes} of {total}"
     );
-    assert_eq!(ended(5.5, 7.5, Outcome::Success).0, 0);
-    assert!(ended(5.5, 7.5, Outcome::Unavailable).0 > 20);
-    let (successes, total) = ended(8.5, 9.5, Outcome::Success);
+    assert_eq!(count_outcome(5.5, 7.5, Outcome::Success).0, 0);
+    assert!(count_outcome(5.5, 7.5, Outcome::Unavailable).0 > 20);
+    let (successes, total) = count_outcome(8.5, 9.5, Outcome::Success);
     assert_eq!(successes, total, "it is whole again");
     assert_eq!(linearizable(&run), Holds::Yes);
 }
@@ -85,40 +90,40 @@ fn linearizability_needs_write_back_and_read_before_write() {
         { "fault": "crash", "at": "3s", "lasts": "1s", "target": "db/2" },
         { "fault": "pause", "at": "5s", "lasts": "500ms", "target": "db/3" }
     ]);
-    let holding = |strict, seeds: u32| {
+    let linearizable_runs = |strict, seeds: u32| {
         let document = store(&quorum(strict), &network, &faults);
         let verdicts = (1..=seeds).map(|seed| linearizable(&run(&document, seed).unwrap()));
         verdicts.filter(|holds| *holds == Holds::Yes).count()
     };
-    assert_eq!(holding(true, 20), 20);
-    assert_eq!(holding(false, 5), 0);
+    assert_eq!(linearizable_runs(true, 20), 20);
+    assert_eq!(linearizable_runs(false, 5), 0);
 }
 
 #[test]
-fn a_quorum_larger_than_the_store_is_refused_at_the_start_and_in_the_middle() {
+fn an_oversized_quorum_is_rejected_in_settings_and_in_set_faults() {
     let mut replication = quorum(false);
     replication["write"] = json!(4);
-    let refused = run(&store(&replication, &json!({}), &json!([])), 1)
+    let error = run(&store(&replication, &json!({}), &json!([])), 1)
         .unwrap_err()
         .to_string();
     assert!(
-        refused.contains("nodes.db.replication.write")
-            && refused.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
-        "{refused}"
+        error.contains("nodes.db.replication.write")
+            && error.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
+        "{error}"
     );
-    let set = |value: u32| json!([{ "fault": "set", "at": "5s", "path": "nodes.db.replication.read", "value": value }]);
-    let refused = run(&store(&quorum(false), &json!({}), &set(4)), 1)
+    let set_read_quorum = |value: u32| json!([{ "fault": "set", "at": "5s", "path": "nodes.db.replication.read", "value": value }]);
+    let error = run(&store(&quorum(false), &json!({}), &set_read_quorum(4)), 1)
         .unwrap_err()
         .to_string();
     assert!(
-        refused.contains("faults.0")
-            && refused.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
-        "{refused}"
+        error.contains("faults.0")
+            && error.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
+        "{error}"
     );
     let network = json!({ "links": { "db->db": { "latency": "20ms" } } });
-    let changed = run(&store(&quorum(false), &network, &set(1)), 1).unwrap();
-    let slowest = |from, to| {
-        let reads = requests_between(&changed, from, to).into_iter();
+    let reconfigured_run = run(&store(&quorum(false), &network, &set_read_quorum(1)), 1).unwrap();
+    let max_read_latency = |from, to| {
+        let reads = requests_between(&reconfigured_run, from, to).into_iter();
         let reads = reads.filter(|request| request.kind == netsplit_engine::vocabulary::Verb::Read);
         reads
             .filter_map(ClientRequest::latency)
@@ -126,7 +131,7 @@ fn a_quorum_larger_than_the_store_is_refused_at_the_start_and_in_the_middle() {
             .unwrap()
             .as_secs()
     };
-    assert!(slowest(1.0, 4.0) > 0.04 && slowest(5.5, 9.0) < 0.04);
+    assert!(max_read_latency(1.0, 4.0) > 0.04 && max_read_latency(5.5, 9.0) < 0.04);
 }
 
 #[test]
@@ -135,15 +140,17 @@ fn the_replication_mode_determines_messages_history_and_verdict() {
     let run_with = |replication: Value| run(&store(&replication, &network, &json!([])), 1).unwrap();
     let single = run_with(json!({ "mode": "single" }));
     let raft = run_with(json!({ "mode": "raft", "replicas": 3 }));
-    let loose = run_with(json!({ "mode": "quorum", "replicas": 3, "write": 1, "read": 1 }));
-    let stale = |run: &Run| run.summary.metric("stale_reads").unwrap().value.unwrap();
+    let weak_quorum = run_with(json!({ "mode": "quorum", "replicas": 3, "write": 1, "read": 1 }));
+    let stale_reads = |run: &Run| run.summary.metric("stale_reads").unwrap().value.unwrap();
     assert_eq!(
         (linearizable(&single), linearizable(&raft)),
         (Holds::Yes, Holds::Yes)
     );
-    assert_eq!(linearizable(&loose), Holds::No);
-    assert!(stale(&single) == 0.0 && stale(&raft) == 0.0 && stale(&loose) > 0.0);
-    let digests = [&single, &raft, &loose].map(|run| run.recording.digest());
+    assert_eq!(linearizable(&weak_quorum), Holds::No);
+    assert!(
+        stale_reads(&single) == 0.0 && stale_reads(&raft) == 0.0 && stale_reads(&weak_quorum) > 0.0
+    );
+    let digests = [&single, &raft, &weak_quorum].map(|run| run.recording.digest());
     assert!(digests[0] != digests[1] && digests[1] != digests[2]);
 }
 
@@ -164,7 +171,7 @@ fn state_tables_show_lagging_replicas() {
         .unwrap() as u32;
     let replay = netsplit_model::replay::Replay::new(run.plan, run.recording);
     let state_tables = replay.state_tables(netsplit_base::time::Instant::from_secs(4.0), node);
-    let bad = |row: usize| {
+    let stale_cells = |row: usize| {
         let cells = state_tables[0].rows[row].cells.iter();
         cells
             .filter(|cell| cell.tone == netsplit_base::panel::Tone::Bad)
@@ -178,8 +185,12 @@ fn state_tables_show_lagging_replicas() {
         ),
         (1, 4, 3)
     );
-    assert_eq!(bad(1), 3, "it was away while all three keys were written");
-    assert!(bad(2) + bad(3) < 3);
+    assert_eq!(
+        stale_cells(1),
+        3,
+        "it was away while all three keys were written"
+    );
+    assert!(stale_cells(2) + stale_cells(3) < 3);
 }
 
 fn with_coordinators(faults: &Value) -> Run {
@@ -199,22 +210,22 @@ fn coordinators_serve_calls_and_store_no_data() {
         .collect();
     assert_eq!(names, ["db/1", "db/2", "db/3", "db/c1", "db/c2"]);
     assert_eq!((node.members(), node.endpoints()), (3, 3..5));
-    // Client, coordinator, replica and back: four messages of a millisecond, and the work.
+    // A request travels from client to coordinator to replica and back, which takes four 1 ms messages plus service time.
     assert!(run.summary.metric("p50").unwrap().value.unwrap() >= 0.004);
-    let stored = run.recording.observations.iter();
-    assert!(stored.clone().count() > 100);
+    let observations = run.recording.observations.iter();
+    assert!(observations.clone().count() > 100);
     assert!(
-        stored
-            .map(|stored| stored.process)
+        observations
+            .map(|observation| observation.process)
             .all(|process| process < 3)
     );
-    let used = run
+    let busy_times = run
         .recording
         .processes
         .iter()
         .map(|process| process.bins.iter().map(|bin| bin.busy_area).sum::<u64>());
-    let used: Vec<_> = used.map(|busy| busy > 0).collect();
-    assert_eq!(used, [true; 6], "replicas work, and coordinators wait");
+    let was_busy: Vec<_> = busy_times.map(|busy| busy > 0).collect();
+    assert_eq!(was_busy, [true; 6], "replicas work, and coordinators wait");
     let replay = netsplit_model::replay::Replay::new(run.plan, run.recording);
     let at = netsplit_base::time::Instant::from_secs(4.0);
     assert_eq!(replay.state_tables(at, 0)[0].rows.len(), 4);
@@ -233,12 +244,12 @@ fn a_quorum_store_is_unavailable_without_coordinators() {
         |target: &str| json!({ "fault": "crash", "at": "2s", "target": target, "scope": "host" });
     let availability = |faults: &Value| {
         let run = with_coordinators(faults);
-        let successes = requests_between(&run, 2.0, 8.0);
-        let full = successes
+        let requests = requests_between(&run, 2.0, 8.0);
+        let success_count = requests
             .iter()
             .filter(|operation| operation.is_full())
             .count();
-        full as f64 / successes.len() as f64
+        success_count as f64 / requests.len() as f64
     };
     assert_eq!(availability(&json!([crash("db/3")])), 1.0);
     let one_down = availability(&json!([crash("db/c1")]));

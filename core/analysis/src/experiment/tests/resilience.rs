@@ -1,4 +1,4 @@
-//! Effects of policies on whole systems: limits, queues, hedging, cancelling, partial answers.
+//! Whole-system tests of rate limits, queue disciplines, hedging, cancellation and partial responses.
 
 use netsplit_base::summary::Holds;
 use netsplit_engine::vocabulary::{Observed, Outcome};
@@ -28,7 +28,7 @@ fn system(app: &Value, call: &Value, rate: u32) -> Value {
     value
 }
 
-fn run_of(value: Value) -> Run {
+fn run_checked(value: Value) -> Run {
     let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
@@ -45,7 +45,7 @@ fn a_rate_limit_rejects_excess_requests() {
         json!({ "by": "sliding-window", "limit": 50 }),
         json!({ "by": "leaky-bucket", "rate": "50/s", "queue": 20 }),
     ] {
-        let run = run_of(system(&json!({}), &json!({ "limit": limit }), 100));
+        let run = run_checked(system(&json!({}), &json!({ "limit": limit }), 100));
         let goodput = value(&run, "goodput");
         assert!((46.0..=50.5).contains(&goodput), "{limit}: {goodput}");
         assert!(run.ended(Outcome::TooManyRequests) > 800, "{limit}");
@@ -57,11 +57,11 @@ fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
     // Four threads at 20 ms serve 200 of the 400 requests/s.
     let app = json!({ "concurrency": 4, "handlers": { "any": [{ "work": "exp(20ms)" }] } });
     let calls = json!({ "timeout": "1s" });
-    let open = run_of(system(&app, &calls, 400));
-    assert!(value(&open, "goodput") < 20.0);
-    for by in ["aimd", "gradient"] {
-        let limit = json!({ "by": by, "slow": "100ms" });
-        let run = run_of(system(
+    let unlimited_run = run_checked(system(&app, &calls, 400));
+    assert!(value(&unlimited_run, "goodput") < 20.0);
+    for algorithm in ["aimd", "gradient"] {
+        let limit = json!({ "by": algorithm, "slow": "100ms" });
+        let run = run_checked(system(
             &app,
             &json!({ "timeout": "1s", "limit": limit }),
             400,
@@ -69,7 +69,7 @@ fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
         let (goodput, p99) = (value(&run, "goodput"), value(&run, "p99_success"));
         assert!(
             goodput > 170.0 && p99 < 0.4,
-            "{by}: {goodput} a second, {p99} s"
+            "{algorithm}: {goodput} a second, {p99} s"
         );
     }
 }
@@ -77,21 +77,24 @@ fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
 #[test]
 fn client_throttling_relieves_a_rejecting_callee() {
     let app = json!({ "concurrency": 1, "queue": 0, "handlers": { "any": [{ "work": "20ms" }] } });
-    let attempts = |call: &Value| {
-        let run = run_of(system(&app, call, 1000));
-        let sent = &run.summary.routes[0];
-        sent.outcomes[Outcome::Rejected as usize]
+    let rejections = |call: &Value| {
+        let run = run_checked(system(&app, call, 1000));
+        let route = &run.summary.routes[0];
+        route.outcomes[Outcome::Rejected as usize]
     };
     let throttle = json!({ "limit": { "by": "throttle", "window": "5s" } });
-    let (open, throttled) = (attempts(&json!({})), attempts(&throttle));
-    assert!(throttled * 5 < open, "{throttled} of {open}");
+    let (without_throttle, with_throttle) = (rejections(&json!({})), rejections(&throttle));
+    assert!(
+        with_throttle * 5 < without_throttle,
+        "{with_throttle} of {without_throttle}"
+    );
 }
 
 #[test]
 fn queue_discipline_determines_availability_under_overload() {
     let run_with = |queueing: &Value| {
         let app = json!({ "concurrency": 1, "queueing": queueing, "handlers": { "any": [{ "work": "10ms" }] } });
-        run_of(system(&app, &json!({ "timeout": "500ms" }), 150))
+        run_checked(system(&app, &json!({ "timeout": "500ms" }), 150))
     };
     let fifo = run_with(&json!({}));
     let lifo = run_with(&json!({ "order": "lifo" }));
@@ -103,8 +106,11 @@ fn queue_discipline_determines_availability_under_overload() {
         let availability = value(&run, "availability");
         assert!(availability > 0.6, "{name}: {availability}");
     }
-    let shed = codel.ended(Outcome::Rejected);
-    assert!(value(&codel, "availability") > 0.4 && shed > 200, "{shed}");
+    let shed_count = codel.ended(Outcome::Rejected);
+    assert!(
+        value(&codel, "availability") > 0.4 && shed_count > 200,
+        "{shed_count}"
+    );
 }
 
 #[test]
@@ -113,24 +119,24 @@ fn high_priority_requests_are_served_first() {
     let mut scenario = system(&app, &json!({}), 200);
     scenario["requests"] = json!({ "pay": { "priority": 2 }, "look": { "share": 3 } });
     scenario["workload"]["users"]["mix"] = json!({ "requests": ["pay", "look"] });
-    let run = run_of(scenario);
+    let run = run_checked(scenario);
     let availability = |request_type: &str| value(&run, &format!("availability of {request_type}"));
     assert!(availability("pay") > 0.98, "{}", availability("pay"));
     assert!(availability("look") < 0.5, "{}", availability("look"));
 }
 
-/// P(T > t) = P(X > t) P(X > t - d), with 1 - F = e^(-t / 10 ms) and d = 20 ms.
+/// With hedge delay d = 20 ms, the hedged latency T satisfies P(T > t) = P(X > t) P(X > t - d), where one attempt has P(X > t) = e^(-t / 10 ms).
 #[test]
 fn hedging_cuts_tail_latency_as_predicted() {
     let app = json!({ "replicas": 2, "concurrency": 1000, "handlers": { "any": [{ "work": "exp(10ms)" }] } });
-    let run_with = |call: &Value| run_of(system(&app, call, 2000));
-    let plain = run_with(&json!({}));
+    let run_with = |call: &Value| run_checked(system(&app, call, 2000));
+    let baseline = run_with(&json!({}));
     let hedged = run_with(&json!({ "hedge": { "after": "20ms", "budget": "100%" } }));
     let p999 = |run: &Run| value(run, "p999");
     assert!(
-        (p999(&plain) / 0.069_08 - 1.0).abs() < 0.15,
+        (p999(&baseline) / 0.069_08 - 1.0).abs() < 0.15,
         "{}",
-        p999(&plain)
+        p999(&baseline)
     );
     // e^(-t / 10) e^(-(t - 20) / 10) = 0.001 at t = 44.5 ms.
     assert!(
@@ -139,40 +145,49 @@ fn hedging_cuts_tail_latency_as_predicted() {
         p999(&hedged)
     );
     // 1 / e^2 of the attempts take longer than 20 ms.
-    let extra = value(&hedged, "amplification") - 1.0;
-    assert!((extra / 0.1353 - 1.0).abs() < 0.05, "{extra}");
+    let extra_load = value(&hedged, "amplification") - 1.0;
+    assert!((extra_load / 0.1353 - 1.0).abs() < 0.05, "{extra_load}");
 }
 
 #[test]
 fn hedging_honours_its_budget_and_quantile_delay() {
     let app = json!({ "replicas": 2, "concurrency": 1000, "handlers": { "any": [{ "work": "exp(10ms)" }] } });
-    let extra = |hedge: &Value| {
-        let run = run_of(system(&app, &json!({ "hedge": hedge }), 1000));
+    let extra_load = |hedge: &Value| {
+        let run = run_checked(system(&app, &json!({ "hedge": hedge }), 1000));
         value(&run, "amplification") - 1.0
     };
-    let limited = extra(&json!({ "after": "1ms", "budget": "5%" }));
-    assert!((limited / 0.05 - 1.0).abs() < 0.1, "{limited}");
-    let at_quantile = extra(&json!({ "quantile": "90%", "budget": "100%" }));
-    assert!((at_quantile / 0.1 - 1.0).abs() < 0.2, "{at_quantile}");
+    let load_with_budget = extra_load(&json!({ "after": "1ms", "budget": "5%" }));
+    assert!(
+        (load_with_budget / 0.05 - 1.0).abs() < 0.1,
+        "{load_with_budget}"
+    );
+    let load_with_quantile = extra_load(&json!({ "quantile": "90%", "budget": "100%" }));
+    assert!(
+        (load_with_quantile / 0.1 - 1.0).abs() < 0.2,
+        "{load_with_quantile}"
+    );
 }
 
 #[test]
 fn cancellation_stops_wasted_work() {
     let run_with = |cancel: bool| {
         let call = json!({ "timeout": "100ms", "cancel": cancel });
-        let mut back = system(
+        let mut scenario = system(
             &json!({ "concurrency": 1000, "handlers": { "any": [{ "call": "back" }] } }),
             &call,
             50,
         );
-        back["nodes"]["back"] = json!({ "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "work": "exp(100ms)" }] } });
-        back["calls"]["app->back"] = json!({ "cancel": cancel });
-        value(&run_of(back), "wasted")
+        scenario["nodes"]["back"] = json!({ "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "work": "exp(100ms)" }] } });
+        scenario["calls"]["app->back"] = json!({ "cancel": cancel });
+        value(&run_checked(scenario), "wasted")
     };
     // Work is exponential (memoryless), so without cancellation an abandoned request takes another 100 ms on average.
-    let (cancelled, uncancelled) = (run_with(true), run_with(false));
-    assert!(uncancelled > 0.6, "{uncancelled}");
-    assert!(cancelled < 0.001 || cancelled < uncancelled, "{cancelled}");
+    let (waste_with_cancel, baseline_waste) = (run_with(true), run_with(false));
+    assert!(baseline_waste > 0.6, "{baseline_waste}");
+    assert!(
+        waste_with_cancel < 0.001 || waste_with_cancel < baseline_waste,
+        "{waste_with_cancel}"
+    );
 }
 
 #[test]
@@ -183,21 +198,22 @@ fn a_partial_fan_out_avoids_stragglers() {
         value["nodes"]["leaf"] = json!({ "kind": "service", "replicas": 100, "handlers": { "any": [
             { "work": "mix(99%: 10ms, 1%: 1s)" }
         ] } });
-        run_of(value)
+        run_checked(value)
     };
     let (wait_for_all, wait_for_95) = (run_with(None), run_with(Some(95)));
-    let slow = |run: &Run| {
+    let slow_ratio = |run: &Run| {
         let requests = run.recording.operations.iter();
-        let slow = requests.filter(|request| (request.completed - request.arrived).as_secs() > 0.5);
-        slow.count() as f64 / run.recording.operations.len() as f64
+        let slow_requests =
+            requests.filter(|request| (request.completed - request.arrived).as_secs() > 0.5);
+        slow_requests.count() as f64 / run.recording.operations.len() as f64
     };
-    // 1 - 0.99^100, the example of Dean and Barroso.
+    // The expected ratio is 1 - 0.99^100, as in Dean and Barroso's example.
     assert!(
-        (slow(&wait_for_all) - 0.634).abs() < 0.06,
+        (slow_ratio(&wait_for_all) - 0.634).abs() < 0.06,
         "{}",
-        slow(&wait_for_all)
+        slow_ratio(&wait_for_all)
     );
-    assert_eq!(slow(&wait_for_95), 0.0);
+    assert_eq!(slow_ratio(&wait_for_95), 0.0);
     assert_eq!(value(&wait_for_all, "fallbacks"), 0.0);
     assert_eq!(value(&wait_for_95, "fallbacks"), 1.0);
 }
@@ -207,20 +223,20 @@ fn retries_fix_transient_but_not_persistent_failures() {
     let run_with = |fail: &Value| {
         let app = json!({ "handlers": { "any": [{ "fail": fail }, { "work": "1ms" }] } });
         let retry = json!({ "attempts": 3, "on": ["bad request", "service unavailable"] });
-        let run = run_of(system(&app, &json!({ "retry": retry }), 500));
+        let run = run_checked(system(&app, &json!({ "retry": retry }), 500));
         (value(&run, "availability"), value(&run, "amplification"))
     };
-    let (available, attempts) = run_with(&json!({ "400": "20%" }));
-    assert!((available - 0.8).abs() < 0.02, "{available}");
-    assert!((attempts - 1.4).abs() < 0.03, "{attempts}");
-    let (available, attempts) = run_with(&json!({ "503": "20%" }));
-    assert!((available - 0.992).abs() < 0.004, "{available}");
-    assert!((attempts - 1.24).abs() < 0.02, "{attempts}");
+    let (availability, amplification) = run_with(&json!({ "400": "20%" }));
+    assert!((availability - 0.8).abs() < 0.02, "{availability}");
+    assert!((amplification - 1.4).abs() < 0.03, "{amplification}");
+    let (availability, amplification) = run_with(&json!({ "503": "20%" }));
+    assert!((availability - 0.992).abs() < 0.004, "{availability}");
+    assert!((amplification - 1.24).abs() < 0.02, "{amplification}");
 }
 
 #[test]
 fn retrying_a_timed_out_write_duplicates_it() {
-    let repeated = |path: &str, retry: &Value| {
+    let duplicate_count = |path: &str, retry: &Value| {
         let mut value = system(
             &json!({ "concurrency": 1000, "handlers": { "any": [{ "call": "bank" }] } }),
             &json!({}),
@@ -229,7 +245,7 @@ fn retrying_a_timed_out_write_duplicates_it() {
         value["nodes"]["bank"] = json!({ "kind": "service", "concurrency": 1000, "handlers": { "any": [{ "work": "exp(50ms)" }] } });
         value["calls"][path] = json!({ "timeout": "100ms", "retry": retry });
         value["workload"]["users"]["mix"] = json!({ "reads": "0%" });
-        let run = run_of(value);
+        let run = run_checked(value);
         let observations = run.recording.observations.iter();
         observations
             .filter(|observation| matches!(observation.what, Observed::Repeated { .. }))
@@ -238,12 +254,12 @@ fn retrying_a_timed_out_write_duplicates_it() {
     let retry = json!({ "attempts": 3 });
     // Of 2,000 writes, a fraction e^-2 time out on the first attempt, and nearly all their retries are applied too.
     for path in ["app->bank", "users->app"] {
-        let duplicates = repeated(path, &retry);
+        let duplicates = duplicate_count(path, &retry);
         assert!((250..=340).contains(&duplicates), "{path}: {duplicates}");
     }
-    assert_eq!(repeated("app->bank", &json!({})), 0);
+    assert_eq!(duplicate_count("app->bank", &json!({})), 0);
     let idempotent_only = json!({ "attempts": 3, "idempotent_only": true });
-    assert_eq!(repeated("app->bank", &idempotent_only), 0);
+    assert_eq!(duplicate_count("app->bank", &idempotent_only), 0);
 }
 
 #[test]
@@ -252,20 +268,24 @@ fn outlier_detection_ejects_and_readmits_a_failing_instance() {
         let app = json!({ "replicas": 20, "concurrency": 100 });
         let mut value = system(&app, &json!({ "eject": eject }), 400);
         value["faults"] = json!([{ "fault": "errors", "at": "4s", "lasts": "6s", "target": "app/7", "share": "100%" }]);
-        run_of(value)
+        run_checked(value)
     };
-    let failed = |run: &Run| run.ended(Outcome::Error);
-    let (open, guarded) = (run_with(&Value::Null), run_with(&json!({ "lasts": "2s" })));
+    let error_count = |run: &Run| run.ended(Outcome::Error);
+    let (baseline, with_ejection) = (run_with(&Value::Null), run_with(&json!({ "lasts": "2s" })));
     // Without ejection, one in twenty of 2,400 requests fails. With it, five fail before each ejection.
-    assert!((100..=140).contains(&failed(&open)), "{}", failed(&open));
     assert!(
-        (10..=15).contains(&failed(&guarded)),
+        (100..=140).contains(&error_count(&baseline)),
         "{}",
-        failed(&guarded)
+        error_count(&baseline)
     );
-    let served = guarded.summary.topology.nodes[0].first + 6;
-    let busy = &guarded.recording.processes[served as usize].bins;
-    assert!(busy.last().unwrap().busy_area > 0, "it is called again");
+    assert!(
+        (10..=15).contains(&error_count(&with_ejection)),
+        "{}",
+        error_count(&with_ejection)
+    );
+    let ejected_process = with_ejection.summary.topology.nodes[0].first + 6;
+    let bins = &with_ejection.recording.processes[ejected_process as usize].bins;
+    assert!(bins.last().unwrap().busy_area > 0, "it is called again");
 }
 
 #[test]
@@ -279,11 +299,11 @@ fn a_breaker_backs_off_after_failed_probes() {
         );
         value["faults"] =
             json!([{ "fault": "crash", "at": "2s", "lasts": "15s", "target": "app" }]);
-        let run = run_of(value);
+        let run = run_checked(value);
         run.ended(Outcome::Refused)
     };
-    // Three failures, then a probe each half second; or after 0.5, 1, 2, 4, 4 and 4 s.
-    let (steady, growing) = (probes(1.0), probes(2.0));
-    assert!((28..=34).contains(&steady), "{steady}");
-    assert!((7..=9).contains(&growing), "{growing}");
+    // Three failures open the breaker. It then probes every 0.5 s without growth, or after 0.5, 1, 2, 4, 4 and 4 s with growth.
+    let (without_growth, with_growth) = (probes(1.0), probes(2.0));
+    assert!((28..=34).contains(&without_growth), "{without_growth}");
+    assert!((7..=9).contains(&with_growth), "{with_growth}");
 }

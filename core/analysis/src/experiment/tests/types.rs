@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use crate::experiment::*;
 
-/// Two types through one service: `slow` takes 50 ms, `quick` 1 ms.
-fn shop(objective: &str, sent: &Value) -> Document {
+/// A scenario in which one service handles `slow` requests in 50 ms and `quick` requests in 1 ms.
+fn shop(objective: &str, request_types: &Value) -> Document {
     let value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",
         "requests": {
@@ -22,14 +22,14 @@ fn shop(objective: &str, sent: &Value) -> Document {
             } }
         },
         "network": { "latency": "0s" },
-        "workload": { "users": { "loop": "open", "to": "shop", "rate": "200/s", "mix": { "requests": sent } } },
+        "workload": { "users": { "loop": "open", "to": "shop", "rate": "200/s", "mix": { "requests": request_types } } },
         "objectives": [{ "want": objective }]
     });
     Document::from_value(value).unwrap()
 }
 
-fn refused(objective: &str, sent: &Value) -> String {
-    let issues = run(&shop(objective, sent), 1).unwrap_err();
+fn validation_error(objective: &str, request_types: &Value) -> String {
+    let issues = run(&shop(objective, request_types), 1).unwrap_err();
     issues.to_string()
 }
 
@@ -43,8 +43,12 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
     assert_eq!(value("availability of slow"), Some(1.0));
     assert_eq!(value("availability of never"), None);
     assert!(run.summary.objectives[0].says.contains("slow"));
-    let (total, slow) = (value("goodput").unwrap(), value("goodput of slow").unwrap());
-    assert!((slow / total - 0.25).abs() < 0.03, "{slow} of {total}");
+    let (total_goodput, slow_goodput) =
+        (value("goodput").unwrap(), value("goodput of slow").unwrap());
+    assert!(
+        (slow_goodput / total_goodput - 0.25).abs() < 0.03,
+        "{slow_goodput} of {total_goodput}"
+    );
     for (kind, operation) in run.recording.kinds.iter().zip(&run.recording.operations) {
         // Request types are numbered in name order: never, quick, slow.
         assert_eq!(operation.kind.mutates(), *kind == RequestKind(3));
@@ -61,22 +65,22 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
 
 #[test]
 fn an_unknown_request_type_is_refused() {
-    let fine = "p99 <= 1s";
-    let message = refused(fine, &json!(["quick", "quik"]));
+    let valid_slo = "p99 <= 1s";
+    let message = validation_error(valid_slo, &json!(["quick", "quik"]));
     assert!(
         message.contains("found the unknown request type"),
         "{message}"
     );
-    let message = refused(fine, &json!(["never"]));
+    let message = validation_error(valid_slo, &json!(["never"]));
     assert!(
         message.contains("with a `weight` above 0, found none"),
         "{message}"
     );
-    let message = refused("p99 of quik <= 1s", &json!(["quick"]));
+    let message = validation_error("p99 of quik <= 1s", &json!(["quick"]));
     assert!(
         message.contains("request type \"quik\"; did you mean `quick`?"),
         "{message}"
     );
-    let message = refused("cost of quick <= 1", &json!(["quick"]));
+    let message = validation_error("cost of quick <= 1", &json!(["quick"]));
     assert!(message.contains("found the unknown metric"), "{message}");
 }

@@ -1,4 +1,4 @@
-//! Read-modify-write: updates that are lost without a comparison, and conflicts.
+//! Tests read-modify-write with compare-and-set: lost updates and conflicts.
 
 use netsplit_base::summary::Holds;
 use netsplit_engine::recording::StoreCall;
@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use super::*;
 use serde_json::{Value, json};
 
-/// Editors change the same few keys through a service.
+/// Runs five clients that update the same two keys through a service.
 fn run_editors(replication: &Value, steps: &Value, retry: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "10s",
@@ -24,11 +24,11 @@ fn run_editors(replication: &Value, steps: &Value, retry: &Value) -> Run {
     run(&Document::from_value(value).unwrap(), 1).unwrap()
 }
 
-fn update() -> Value {
+fn update_steps() -> Value {
     json!([{ "read": "db" }, { "work": "5ms" }, { "compare_and_set": "db" }])
 }
 
-fn stores() -> [Value; 3] {
+fn replication_modes() -> [Value; 3] {
     [
         json!({ "mode": "single" }),
         json!({ "mode": "single", "durability": "memory" }),
@@ -44,38 +44,38 @@ fn linearizable(run: &Run) -> Holds {
         .holds
 }
 
-fn sets(run: &Run) -> impl Iterator<Item = &StoreCall> {
+fn cas_calls(run: &Run) -> impl Iterator<Item = &StoreCall> {
     let calls = run.recording.store_calls.iter();
     calls.filter(|call| call.kind == Verb::CompareAndSet)
 }
 
-/// Every value was made from its predecessor: the successful writes of a key are one chain from the first on.
+/// Asserts that no update was lost: each successful write to a key expected the value of the previous successful write.
 fn check_chain(run: &Run) {
     for key in 0..2 {
-        let mut current = 0;
-        let mut won: Vec<_> = sets(run)
+        let mut current_value = 0;
+        let mut successful_writes: Vec<_> = cas_calls(run)
             .filter(|call| call.key == key && call.outcome == Some(Outcome::Success))
             .collect();
-        won.sort_by_key(|call| call.completed);
-        assert!(won.len() > 20);
-        for call in won {
-            assert_eq!(call.expected, current, "{call:?}");
-            current = call.value;
+        successful_writes.sort_by_key(|call| call.completed);
+        assert!(successful_writes.len() > 20);
+        for call in successful_writes {
+            assert_eq!(call.expected, current_value, "{call:?}");
+            current_value = call.value;
         }
     }
 }
 
 #[test]
 fn compare_and_set_prevents_lost_updates() {
-    for replication in stores() {
-        let run = run_editors(&replication, &update(), &json!({}));
+    for replication in replication_modes() {
+        let run = run_editors(&replication, &update_steps(), &json!({}));
         assert_eq!(linearizable(&run), Holds::Yes);
         check_chain(&run);
-        let (done, lost) = (run.ended(Outcome::Success), run.ended(Outcome::Conflict));
-        let conflicts = sets(&run).filter(|call| call.is_conflict()).count();
+        let (successes, failures) = (run.ended(Outcome::Success), run.ended(Outcome::Conflict));
+        let conflicts = cas_calls(&run).filter(|call| call.is_conflict()).count();
         assert!(
-            done > 100 && lost > 20 && conflicts == lost,
-            "{done} {lost} {conflicts}"
+            successes > 100 && failures > 20 && conflicts == failures,
+            "{successes} {failures} {conflicts}"
         );
     }
 }
@@ -84,19 +84,23 @@ fn compare_and_set_prevents_lost_updates() {
 fn a_conflict_is_retried_only_if_configured() {
     let failures = |on: Value| {
         let retry = json!({ "attempts": 20, "on": on });
-        run_editors(&json!({ "mode": "single" }), &update(), &retry).ended(Outcome::Conflict)
+        run_editors(&json!({ "mode": "single" }), &update_steps(), &retry).ended(Outcome::Conflict)
     };
     assert!(failures(json!(["error", "timeout"])) > 20);
     assert_eq!(failures(json!(["conflict"])), 0);
-    let usual = run_editors(
+    let default_retries = run_editors(
         &json!({ "mode": "single" }),
-        &update(),
+        &update_steps(),
         &json!({ "attempts": 20 }),
     );
-    assert!(usual.ended(Outcome::Conflict) > 20);
+    assert!(default_retries.ended(Outcome::Conflict) > 20);
     // A conflicting write has no effect, so it is safe to retry.
     let idempotent_only = json!({ "attempts": 20, "on": ["conflict"], "idempotent_only": true });
-    let idempotent_only = run_editors(&json!({ "mode": "raft" }), &update(), &idempotent_only);
+    let idempotent_only = run_editors(
+        &json!({ "mode": "raft" }),
+        &update_steps(),
+        &idempotent_only,
+    );
     assert_eq!(idempotent_only.ended(Outcome::Conflict), 0);
     check_chain(&idempotent_only);
 }
@@ -107,7 +111,7 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
         "v": 1, "duration": "10s",
         "nodes": {
             "editors": { "kind": "client" },
-            "app": { "kind": "service", "handlers": { "any": update() } },
+            "app": { "kind": "service", "handlers": { "any": update_steps() } },
             "db": { "kind": "store", "replication": { "mode": "raft" } }
         },
         "calls": { "app->db": { "breaker": { "failures": 1 } } },
@@ -125,22 +129,22 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
         .unwrap()
         .outcomes;
     assert!(outcomes[Outcome::Conflict as usize] > 100);
-    let opened = |at: f64| {
-        let guarded = run.recording.guarded.iter();
-        guarded
+    let rejections_after = |at: f64| {
+        let breaker_calls = run.recording.guarded.iter();
+        breaker_calls
             .filter(|call| call.asked.at.as_secs() > at && !call.asked.passed)
             .count()
     };
-    // Before there is a leader anything may fail.
-    assert_eq!(opened(1.0), 0);
-    let requested = run
+    // Ignore the first second, because calls can fail until a leader is elected.
+    assert_eq!(rejections_after(1.0), 0);
+    let store_calls = run
         .recording
         .store_calls
         .iter()
         .filter(|call| call.invoked.as_secs() >= 1.0);
-    assert!(requested.clone().count() > 500);
+    assert!(store_calls.clone().count() > 500);
     assert!(
-        requested
+        store_calls
             .clone()
             .filter(|call| call.outcome.is_some())
             .all(|call| call.attempts == 1)
@@ -151,9 +155,11 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
         .iter()
         .position(|route| route.name == "app->db")
         .unwrap();
-    let before = (netsplit_base::time::SECOND / run.recording.bin.0) as usize;
-    let attempts: u32 = run.recording.routes[route].attempts[before..].iter().sum();
-    assert_eq!(attempts as usize, requested.count());
+    let warm_up_bins = (netsplit_base::time::SECOND / run.recording.bin.0) as usize;
+    let attempts: u32 = run.recording.routes[route].attempts[warm_up_bins..]
+        .iter()
+        .sum();
+    assert_eq!(attempts as usize, store_calls.count());
 }
 
 #[test]

@@ -8,10 +8,10 @@ use crate::history::number::Decimal;
 /// A description of the expected syntax, for error messages.
 type ExpectedSyntax = &'static str;
 
-const NUMBER: ExpectedSyntax = "a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff";
-const KEYWORD: ExpectedSyntax = "a keyword such as :a or :b/c";
-const SYMBOL: ExpectedSyntax = "a value";
-const CHARACTER: ExpectedSyntax = "a character such as \\a, \\newline or \\u03bb";
+const EXPECTED_NUMBER: ExpectedSyntax = "a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff";
+const EXPECTED_KEYWORD: ExpectedSyntax = "a keyword such as :a or :b/c";
+const EXPECTED_VALUE: ExpectedSyntax = "a value";
+const EXPECTED_CHARACTER: ExpectedSyntax = "a character such as \\a, \\newline or \\u03bb";
 
 /// Parses one token.
 pub(super) fn form(word: &str) -> Result<Form, ExpectedSyntax> {
@@ -19,20 +19,22 @@ pub(super) fn form(word: &str) -> Result<Form, ExpectedSyntax> {
     match word {
         "nil" => Ok(Form::Nil),
         "true" | "false" => Ok(Form::Literal(word.to_owned())),
-        _ if unsigned.starts_with(|c: char| c.is_ascii_digit()) => number(word).ok_or(NUMBER),
+        _ if unsigned.starts_with(|c: char| c.is_ascii_digit()) => {
+            number(word).ok_or(EXPECTED_NUMBER)
+        }
         _ => match word.strip_prefix(':') {
             Some(name) if is_name(name) => Ok(Form::Keyword(name.to_owned())),
-            Some(_) => Err(KEYWORD),
+            Some(_) => Err(EXPECTED_KEYWORD),
             None if is_name(word) => Ok(Form::Symbol(word.to_owned())),
-            None => Err(SYMBOL),
+            None => Err(EXPECTED_VALUE),
         },
     }
 }
 
 /// True for the name of a keyword, a symbol or a tag, which does not begin with `:` or `#`.
 pub(super) fn is_name(name: &str) -> bool {
-    let is_fit = |c: char| c.is_alphanumeric() || ".*+!-_?$%&=<>/:#'|".contains(c);
-    !name.is_empty() && !name.starts_with([':', '#', '\'']) && name.chars().all(is_fit)
+    let is_name_char = |c: char| c.is_alphanumeric() || ".*+!-_?$%&=<>/:#'|".contains(c);
+    !name.is_empty() && !name.starts_with([':', '#', '\'']) && name.chars().all(is_name_char)
 }
 
 fn number(word: &str) -> Option<Form> {
@@ -40,31 +42,31 @@ fn number(word: &str) -> Option<Form> {
         .ok()
         .filter(|_| !has_leading_zero(word))
         .map(Form::Int)
-        .or_else(|| long_number(word))
+        .or_else(|| parse_general_number(word))
 }
 
-/// True for a number with leading zeros. They once made a number octal, so `010` is ambiguous.
+/// True if the number has a leading zero. Some readers treat that as an octal prefix, so `010` is ambiguous.
 fn has_leading_zero(word: &str) -> bool {
     let digits = word.strip_prefix(['-', '+']).unwrap_or(word);
     digits.starts_with('0') && digits[1..].starts_with(|c: char| c.is_ascii_digit())
 }
 
-fn long_number(word: &str) -> Option<Form> {
-    if let Some(form) = parse_radix(word).or_else(|| ratio(word)) {
+fn parse_general_number(word: &str) -> Option<Form> {
+    if let Some(form) = parse_radix(word).or_else(|| parse_ratio(word)) {
         return Some(form);
     }
     if has_leading_zero(word) {
         return None;
     }
-    let spelled = |digits| Decimal::parse(digits).map(|number| number.to_string());
-    let is_whole = |digits: &str| !digits.contains(['.', 'e', 'E']);
+    let canonical_text = |digits| Decimal::parse(digits).map(|number| number.to_string());
+    let is_integer = |digits: &str| !digits.contains(['.', 'e', 'E']);
     match (word.strip_suffix('N'), word.strip_suffix('M')) {
-        (Some(digits), _) => spelled(digits)
-            .filter(|_| is_whole(digits))
+        (Some(digits), _) => canonical_text(digits)
+            .filter(|_| is_integer(digits))
             .map(Form::number),
-        (_, Some(digits)) => spelled(digits).map(|text| Form::Number(text + "M")),
-        _ if is_whole(word) => spelled(word).map(Form::number),
-        _ => spelled(word).map(|text| Form::Number(with_decimal_point(text))),
+        (_, Some(digits)) => canonical_text(digits).map(|text| Form::Number(text + "M")),
+        _ if is_integer(word) => canonical_text(word).map(Form::number),
+        _ => canonical_text(word).map(|text| Form::Number(with_decimal_point(text))),
     }
 }
 
@@ -103,17 +105,18 @@ fn parse_radix(word: &str) -> Option<Form> {
 }
 
 /// Parses a ratio and reduces it. A denominator of 1 gives an integer.
-fn ratio(word: &str) -> Option<Form> {
-    let (above, below) = word.split_once('/')?;
-    let (above, below): (i128, i128) = (above.parse().ok()?, below.parse().ok()?);
-    if below <= 0 || above == i128::MIN || word.contains("/+") {
+fn parse_ratio(word: &str) -> Option<Form> {
+    let (numerator, denominator) = word.split_once('/')?;
+    let (numerator, denominator): (i128, i128) =
+        (numerator.parse().ok()?, denominator.parse().ok()?);
+    if denominator <= 0 || numerator == i128::MIN || word.contains("/+") {
         return None;
     }
-    let common = gcd(above.abs(), below);
-    let (above, below) = (above / common, below / common);
-    Some(match below {
-        1 => Form::number(above.to_string()),
-        _ => Form::Number(format!("{above}/{below}")),
+    let divisor = gcd(numerator.abs(), denominator);
+    let (numerator, denominator) = (numerator / divisor, denominator / divisor);
+    Some(match denominator {
+        1 => Form::number(numerator.to_string()),
+        _ => Form::Number(format!("{numerator}/{denominator}")),
     })
 }
 
@@ -137,25 +140,28 @@ const NAMED_CHARACTERS: [(char, &str); 6] = [
 /// Parses a character literal, given the token after its backslash.
 pub(super) fn character(word: &str) -> Result<Form, ExpectedSyntax> {
     let mut letters = word.chars();
-    let named = NAMED_CHARACTERS.iter().find(|(_, name)| *name == word);
-    let parsed = match (named, letters.next(), letters.next()) {
+    let named_entry = NAMED_CHARACTERS.iter().find(|(_, name)| *name == word);
+    let parsed = match (named_entry, letters.next(), letters.next()) {
         (Some((character, _)), ..) => Some(*character),
-        (None, Some(only), None) if !only.is_whitespace() => Some(only),
+        (None, Some(character), None) if !character.is_whitespace() => Some(character),
         (None, Some('u'), Some(_)) if word.len() == 5 => code(&word[1..], 16),
         (None, Some('o'), Some(_)) if word.len() <= 4 => code(&word[1..], 8),
         _ => None,
     };
-    let named = |character| {
+    let find_name = |character| {
         NAMED_CHARACTERS
             .iter()
-            .find(|(named, _)| *named == character)
+            .find(|(candidate, _)| *candidate == character)
     };
-    let spelled = |character: char| match named(character) {
+    let canonical_text = |character: char| match find_name(character) {
         Some((_, name)) => format!("\\{name}"),
         None if character.is_control() => format!("\\u{:04x}", u32::from(character)),
         None => format!("\\{character}"),
     };
-    parsed.map(spelled).map(Form::Literal).ok_or(CHARACTER)
+    parsed
+        .map(canonical_text)
+        .map(Form::Literal)
+        .ok_or(EXPECTED_CHARACTER)
 }
 
 /// The character whose code point is `digits`; `None` if they are invalid.
@@ -165,6 +171,6 @@ pub(super) fn code(digits: &str, radix: u32) -> Option<char> {
 
 /// Parses unsigned digits in the given radix.
 pub(super) fn code_unit(digits: &str, radix: u32) -> Option<u32> {
-    let is_plain = digits.chars().all(|digit| digit.is_digit(radix));
-    is_plain.then(|| u32::from_str_radix(digits, radix).ok())?
+    let has_only_digits = digits.chars().all(|digit| digit.is_digit(radix));
+    has_only_digits.then(|| u32::from_str_radix(digits, radix).ok())?
 }

@@ -39,7 +39,7 @@ impl<'a> Reader<'a> {
 
     /// Consumes the opening or closing bracket of a top-level vector or list. Returns false if neither is next.
     pub(in crate::history) fn enter(&mut self) -> Result<bool, Issue> {
-        self.skip(0)?;
+        self.skip_ignored(0)?;
         match (self.peek(), self.entered) {
             (Some(open @ ('[' | '(')), None) => {
                 let close = if open == '[' { ']' } else { ')' };
@@ -54,7 +54,7 @@ impl<'a> Reader<'a> {
 
     /// True at the end of the input.
     pub(in crate::history) fn is_at_end(&mut self) -> Result<bool, Issue> {
-        self.skip(0)?;
+        self.skip_ignored(0)?;
         match self.entered {
             Some((close, line)) if self.rest.is_empty() => Err(self.syntax_error(
                 "the end of the text",
@@ -66,7 +66,7 @@ impl<'a> Reader<'a> {
 
     /// The next form, if there is one.
     pub(in crate::history) fn form(&mut self) -> Result<Option<Form>, Issue> {
-        self.skip(0)?;
+        self.skip_ignored(0)?;
         if self.rest.is_empty() {
             return Ok(None);
         }
@@ -75,10 +75,10 @@ impl<'a> Reader<'a> {
 
     fn nested_form(&mut self, depth: u32) -> Result<Form, Issue> {
         if depth > MAX_DEPTH {
-            let allowed = format!("at most {MAX_DEPTH} levels of nesting");
-            return Err(self.syntax_error("deeper nesting", &allowed));
+            let expected = format!("at most {MAX_DEPTH} levels of nesting");
+            return Err(self.syntax_error("deeper nesting", &expected));
         }
-        self.skip(depth)?;
+        self.skip_ignored(depth)?;
         match self.peek() {
             None => Err(self.syntax_error("the end of the text", "a value")),
             Some('{') => self.map(depth),
@@ -94,11 +94,11 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// All forms up to the end of a vector, a list or a set.
+    /// Parses the items of a vector, list or set, up to the closing bracket.
     fn items(&mut self, close: char, depth: u32) -> Result<Vec<Form>, Issue> {
         self.bump();
         let mut items = Vec::new();
-        while !self.closes(close, depth)? {
+        while !self.consume_close(close, depth)? {
             items.push(self.nested_form(depth + 1)?);
         }
         Ok(items)
@@ -106,20 +106,20 @@ impl<'a> Reader<'a> {
 
     fn set(&mut self, depth: u32) -> Result<Form, Issue> {
         let items = self.items('}', depth)?;
-        Form::set(items).map_err(|twice| self.duplicate_error(&twice))
+        Form::set(items).map_err(|duplicate| self.duplicate_error(&duplicate))
     }
 
     fn map(&mut self, depth: u32) -> Result<Form, Issue> {
         let pairs = self.pairs(depth)?;
-        Form::map(pairs).map_err(|twice| self.duplicate_error(&twice))
+        Form::map(pairs).map_err(|duplicate| self.duplicate_error(&duplicate))
     }
 
     fn pairs(&mut self, depth: u32) -> Result<Vec<(Form, Form)>, Issue> {
         self.bump();
         let mut pairs = Vec::new();
-        while !self.closes('}', depth)? {
-            let name = self.nested_form(depth + 1)?;
-            pairs.push((name, self.nested_form(depth + 1)?));
+        while !self.consume_close('}', depth)? {
+            let key = self.nested_form(depth + 1)?;
+            pairs.push((key, self.nested_form(depth + 1)?));
         }
         Ok(pairs)
     }
@@ -129,8 +129,8 @@ impl<'a> Reader<'a> {
         self.syntax_error(&found, "unique map keys and set elements")
     }
 
-    fn closes(&mut self, close: char, depth: u32) -> Result<bool, Issue> {
-        self.skip(depth)?;
+    fn consume_close(&mut self, close: char, depth: u32) -> Result<bool, Issue> {
+        self.skip_ignored(depth)?;
         let closes = self.peek() == Some(close);
         if closes {
             self.bump();
@@ -144,7 +144,7 @@ impl<'a> Reader<'a> {
         match self.peek() {
             None => Err(self.syntax_error("the end of the text", "a value")),
             Some('{') => self.set(depth),
-            Some('"') => self.pattern(),
+            Some('"') => self.regex_literal(),
             Some('#') => self.special_number(),
             Some(':') => self.namespaced_map(depth),
             Some(letter) if letter.is_alphabetic() => {
@@ -156,8 +156,8 @@ impl<'a> Reader<'a> {
                 Ok(Form::Tagged(tag, Box::new(form)))
             }
             Some(other) => {
-                let allowed = "a set #{...}, a tag such as #inst, #_ or ##Inf";
-                Err(self.invalid_token_error("#", &other.to_string(), allowed))
+                let expected = "a set #{...}, a tag such as #inst, #_ or ##Inf";
+                Err(self.invalid_token_error("#", &other.to_string(), expected))
             }
         }
     }
@@ -174,18 +174,18 @@ impl<'a> Reader<'a> {
     fn namespaced_map(&mut self, depth: u32) -> Result<Form, Issue> {
         let word = self.token();
         let namespace = &word[1..];
-        self.skip(depth)?;
+        self.skip_ignored(depth)?;
         if !atom::is_name(namespace) || self.peek() != Some('{') {
-            let allowed = "a namespaced map such as #:a{:b 1}";
-            return Err(self.invalid_token_error("#", word, allowed));
+            let expected = "a namespaced map such as #:a{:b 1}";
+            return Err(self.invalid_token_error("#", word, expected));
         }
         let pairs = self.pairs(depth)?.into_iter();
-        let pairs = pairs.map(|(name, value)| (qualified(namespace, name), value));
-        Form::map(pairs.collect()).map_err(|twice| self.duplicate_error(&twice))
+        let pairs = pairs.map(|(name, value)| (qualify_key(namespace, name), value));
+        Form::map(pairs.collect()).map_err(|duplicate| self.duplicate_error(&duplicate))
     }
 
     /// Parses a regular expression literal, keeping its backslashes.
-    fn pattern(&mut self) -> Result<Form, Issue> {
+    fn regex_literal(&mut self) -> Result<Form, Issue> {
         let (start, line) = (self.rest, self.line);
         self.bump();
         loop {
@@ -196,8 +196,8 @@ impl<'a> Reader<'a> {
                 None => return Err(self.unterminated_string_error(line)),
             }
         }
-        let read = &start[..start.len() - self.rest.len()];
-        Ok(Form::Literal(format!("#{read}")))
+        let literal = &start[..start.len() - self.rest.len()];
+        Ok(Form::Literal(format!("#{literal}")))
     }
 
     fn text(&mut self) -> Result<String, Issue> {
@@ -218,8 +218,8 @@ impl<'a> Reader<'a> {
     }
 
     fn unterminated_string_error(&self, line: u32) -> Issue {
-        let allowed = format!("a closing quote for the string that starts on line {line}");
-        self.syntax_error("the end of the file", &allowed)
+        let expected = format!("a closing quote for the string that starts on line {line}");
+        self.syntax_error("the end of the file", &expected)
     }
 
     /// Parses an escape sequence after its backslash.
@@ -236,21 +236,23 @@ impl<'a> Reader<'a> {
             Some('0'..='7') => self.octal(start),
             _ => None,
         };
-        let shown: String = start.chars().take(1).collect();
-        let allowed = "an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb)";
-        character.ok_or_else(|| self.invalid_token_error("\\", &shown, allowed))
+        let escape_char: String = start.chars().take(1).collect();
+        let expected = "an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb)";
+        character.ok_or_else(|| self.invalid_token_error("\\", &escape_char, expected))
     }
 
     /// Parses a four-digit Unicode escape, or a surrogate pair.
     fn code_point(&mut self) -> Option<char> {
-        let first = self.code_unit()?;
-        if !(0xd800..0xdc00).contains(&first) {
-            return char::from_u32(first);
+        let first_unit = self.code_unit()?;
+        if !(0xd800..0xdc00).contains(&first_unit) {
+            return char::from_u32(first_unit);
         }
         self.rest = self.rest.strip_prefix("\\u")?;
-        let second = self.code_unit()?;
-        let is_pair = (0xdc00..0xe000).contains(&second);
-        is_pair.then(|| char::from_u32(0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00)))?
+        let second_unit = self.code_unit()?;
+        let is_low_surrogate = (0xdc00..0xe000).contains(&second_unit);
+        is_low_surrogate.then(|| {
+            char::from_u32(0x10000 + ((first_unit - 0xd800) << 10) + (second_unit - 0xdc00))
+        })?
     }
 
     fn code_unit(&mut self) -> Option<u32> {
@@ -273,17 +275,17 @@ impl<'a> Reader<'a> {
         self.bump();
         self.token();
         let word = &start[..start.len() - self.rest.len()];
-        atom::character(word).map_err(|allowed| self.invalid_token_error("\\", word, allowed))
+        atom::character(word).map_err(|expected| self.invalid_token_error("\\", word, expected))
     }
 
     fn word(&mut self) -> Result<Form, Issue> {
         let word = self.token();
         if word.is_empty() {
-            // A delimiter that cannot start a form.
-            let letter: String = self.peek().into_iter().collect();
-            return Err(self.invalid_token_error("", &letter, "a value"));
+            // The next character is a delimiter that cannot start a form.
+            let delimiter: String = self.peek().into_iter().collect();
+            return Err(self.invalid_token_error("", &delimiter, "a value"));
         }
-        atom::form(word).map_err(|allowed| self.invalid_token_error("", word, allowed))
+        atom::form(word).map_err(|expected| self.invalid_token_error("", word, expected))
     }
 
     /// Consumes the characters up to the next delimiter.
@@ -298,8 +300,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Skips blanks, comments, discarded forms and metadata.
-    fn skip(&mut self, depth: u32) -> Result<(), Issue> {
-        let mut is_described = false;
+    fn skip_ignored(&mut self, depth: u32) -> Result<(), Issue> {
+        let mut has_metadata = false;
         loop {
             match self.peek() {
                 Some(c) if c.is_whitespace() || c == ',' => {
@@ -314,14 +316,14 @@ impl<'a> Reader<'a> {
                     self.nested_form(depth + 1)?;
                 }
                 Some('^') => {
-                    self.metadata(1, depth)?;
-                    is_described = true;
+                    self.skip_metadata(1, depth)?;
+                    has_metadata = true;
                 }
                 Some('#') if self.rest.starts_with("#^") => {
-                    self.metadata(2, depth)?;
-                    is_described = true;
+                    self.skip_metadata(2, depth)?;
+                    has_metadata = true;
                 }
-                None | Some(']' | ')' | '}') if is_described => {
+                None | Some(']' | ')' | '}') if has_metadata => {
                     return Err(self.syntax_error("metadata", "a value after the metadata"));
                 }
                 _ => return Ok(()),
@@ -329,16 +331,16 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Skips a metadata prefix of `mark` characters and the metadata after it, which does not affect the value.
-    fn metadata(&mut self, mark: usize, depth: u32) -> Result<(), Issue> {
-        self.rest = &self.rest[mark..];
+    /// Skips a metadata prefix of `prefix_len` characters and the metadata after it, which does not affect the value.
+    fn skip_metadata(&mut self, prefix_len: usize, depth: u32) -> Result<(), Issue> {
+        self.rest = &self.rest[prefix_len..];
         match self.nested_form(depth + 1)? {
             Form::Map(_) | Form::Keyword(_) | Form::Symbol(_) | Form::Text(_) | Form::List(_) => {
                 Ok(())
             }
             other => {
-                let allowed = "metadata such as ^{:a 1} or ^:a";
-                Err(self.invalid_token_error("^", &other.to_string(), allowed))
+                let expected = "metadata such as ^{:a 1} or ^:a";
+                Err(self.invalid_token_error("^", &other.to_string(), expected))
             }
         }
     }
@@ -354,19 +356,19 @@ impl<'a> Reader<'a> {
         Some(c)
     }
 
-    fn invalid_token_error(&self, mark: &str, word: &str, allowed: &str) -> Issue {
-        self.syntax_error(&format!("\"{mark}{}\"", shorten(word)), allowed)
+    fn invalid_token_error(&self, prefix: &str, word: &str, expected: &str) -> Issue {
+        self.syntax_error(&format!("\"{prefix}{}\"", shorten(word)), expected)
     }
 
-    fn syntax_error(&self, found: &str, allowed: &str) -> Issue {
-        at_line(self.line, format!("expected {allowed}, found {found}"))
+    fn syntax_error(&self, found: &str, expected: &str) -> Issue {
+        at_line(self.line, format!("expected {expected}, found {found}"))
     }
 }
 
 /// Adds the namespace to a key of a namespaced map. The namespace `_` means none.
-fn qualified(namespace: &str, name: Form) -> Form {
+fn qualify_key(namespace: &str, name: Form) -> Form {
     let qualify = |name: String| match name.strip_prefix("_/") {
-        Some(bare) => bare.to_owned(),
+        Some(bare_name) => bare_name.to_owned(),
         None if name.contains('/') => name,
         None => format!("{namespace}/{name}"),
     };

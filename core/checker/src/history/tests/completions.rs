@@ -2,15 +2,15 @@
 
 use super::*;
 
-/// The outcome of a failed compare-and-set whose completion has the extra fields `more`.
-fn failed_cas_outcome(more: &str) -> Completion {
+/// The outcome of a failed compare-and-set whose completion includes `extra_fields`.
+fn failed_cas_outcome(extra_fields: &str) -> Completion {
     let text = format!(
-        "{{:process 0 :type :invoke :f :cas :value [1 2]}} {{:process 0 :type :fail :f :cas {more}}}"
+        "{{:process 0 :type :invoke :f :cas :value [1 2]}} {{:process 0 :type :fail :f :cas {extra_fields}}}"
     );
     read_text(&text).operations[0].outcome.clone()
 }
 
-const MISMATCHES: [&str; 10] = [
+const MISMATCH_ERRORS: [&str; 10] = [
     "",
     ":error nil",
     ":error \"\"",
@@ -38,7 +38,7 @@ const OTHER_ERRORS: [&str; 9] = [
 #[test]
 fn failed_cas_with_another_error_implies_no_mismatch() {
     for value in ["", ":value nil", ":value [1 2]"] {
-        for error in MISMATCHES {
+        for error in MISMATCH_ERRORS {
             assert_eq!(
                 failed_cas_outcome(&format!("{value} {error}")),
                 Completion::Mismatch,
@@ -59,7 +59,7 @@ fn failed_cas_with_another_error_implies_no_mismatch() {
 
 #[test]
 fn failure_reasons_are_parsed_from_json_and_logs() {
-    let json = |error: &str| {
+    let json_outcome = |error: &str| {
         let text = format!(
             r#"{{"process":0,"type":"invoke","f":"cas","value":[1,2]}}
 {{"process":0,"type":"fail","f":"cas","value":[1,2]{error}}}"#
@@ -80,15 +80,15 @@ fn failure_reasons_are_parsed_from_json_and_logs() {
         ),
         (r#","error":{"code":11}"#, Completion::Failed),
     ] {
-        assert_eq!(json(error), outcome, "{error}");
+        assert_eq!(json_outcome(error), outcome, "{error}");
     }
-    let log = |end: &str| {
+    let log_outcome = |line_suffix: &str| {
         let text = format!(
-            "INFO jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO jepsen.util - 0\t:fail\t:cas\t{end}"
+            "INFO jepsen.util - 0\t:invoke\t:cas\t[1 2]\nINFO jepsen.util - 0\t:fail\t:cas\t{line_suffix}"
         );
         read_text(&text).operations[0].outcome.clone()
     };
-    for (end, outcome) in [
+    for (line_suffix, outcome) in [
         ("[1 2]", Completion::Mismatch),
         ("nil", Completion::Mismatch),
         (
@@ -109,7 +109,7 @@ fn failure_reasons_are_parsed_from_json_and_logs() {
             Completion::Failed,
         ),
     ] {
-        assert_eq!(log(end), outcome, "{end}");
+        assert_eq!(log_outcome(line_suffix), outcome, "{line_suffix}");
     }
 }
 
@@ -205,11 +205,14 @@ const CONTRADICTIONS: [(&str, &str, &str, &str); 13] = [
 
 #[test]
 fn completions_that_contradict_their_invocation_are_rejected() {
-    for (invocation, kind, completion, says) in CONTRADICTIONS {
+    for (invocation, kind, completion, expected_error) in CONTRADICTIONS {
         let issue = parse_pair(invocation, kind, completion)
             .unwrap_err()
             .to_string();
-        assert!(issue.starts_with(&format!("line 2: {says}")), "{issue}");
+        assert!(
+            issue.starts_with(&format!("line 2: {expected_error}")),
+            "{issue}"
+        );
         assert!(issue.contains("as invoked on line 1, found"), "{issue}");
     }
 }
@@ -238,7 +241,7 @@ fn completions_may_omit_the_invocation_arguments() {
         (":f :cas :value [1 2]", "ok", ":f :cas :value (1 2)"),
         (":f :read :value 1", "ok", ":f :read :value 2"),
     ] {
-        let read = parse_pair(invocation, kind, completion);
-        assert!(read.is_ok(), "{invocation} {completion}: {read:?}");
+        let result = parse_pair(invocation, kind, completion);
+        assert!(result.is_ok(), "{invocation} {completion}: {result:?}");
     }
 }

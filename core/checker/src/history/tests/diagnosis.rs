@@ -11,18 +11,18 @@ fn check(text: &str) -> Result<Judged, Issue> {
 
 #[test]
 fn transactions_are_read_from_a_log() {
-    for (list, holds) in [("[5]", Holds::Yes), ("[5 5]", Holds::No)] {
+    for (list, expected) in [("[5]", Holds::Yes), ("[5 5]", Holds::No)] {
         let text = format!(
             "0 :invoke :txn [[:append 1 5]]\n:nemesis :info :start nil\n0 :ok :txn [[:append 1 5]]\n1 :invoke :txn [[:r 1 nil]]\n1 :ok :txn [[:r 1 {list}]]"
         );
-        assert_eq!(check(&text).unwrap().holds(), holds);
+        assert_eq!(check(&text).unwrap().holds(), expected);
     }
 }
 
 #[test]
 fn a_transaction_that_never_completes_is_inconclusive() {
-    let judged = check("0 :invoke :txn [[:r 1 nil]]").unwrap();
-    assert_eq!(judged.holds(), Holds::Undecided);
+    let result = check("0 :invoke :txn [[:r 1 nil]]").unwrap();
+    assert_eq!(result.holds(), Holds::Undecided);
 }
 
 #[test]
@@ -46,9 +46,9 @@ fn parse_errors_never_blame_a_supported_function() {
 
 #[test]
 fn an_initial_value_is_suggested_only_if_it_explains_everything() {
-    for (last, is_suggested) in [(3, true), (7, false)] {
+    for (last_read, is_suggested) in [(3, true), (7, false)] {
         let text = format!(
-            "0 :invoke :read nil\n0 :ok :read 7\n0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :read nil\n0 :ok :read {last}"
+            "0 :invoke :read nil\n0 :ok :read 7\n0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :read nil\n0 :ok :read {last_read}"
         );
         let Ok(Judged::Keys(judged)) = check(&text) else {
             panic!("{text}");

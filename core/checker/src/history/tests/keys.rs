@@ -2,8 +2,8 @@
 
 use super::*;
 
-/// Events as (process, type, f, value), in every format.
-fn formats(events: &[(u32, &str, &str, &str)]) -> [String; 3] {
+/// Renders `(process, type, f, value)` events as EDN, JSON and a jepsen.log.
+fn render_all_formats(events: &[(u32, &str, &str, &str)]) -> [String; 3] {
     let render = |line: fn(&(u32, &str, &str, &str)) -> String| -> String {
         events.iter().map(|event| line(event) + "\n").collect()
     };
@@ -20,7 +20,7 @@ fn formats(events: &[(u32, &str, &str, &str)]) -> [String; 3] {
     [edn, json, log]
 }
 
-const INDEPENDENT: [(u32, &str, &str, &str); 8] = [
+const TUPLE_KEY_EVENTS: [(u32, &str, &str, &str); 8] = [
     (0, "invoke", "write", "[7 3]"),
     (0, "ok", "write", "[7 3]"),
     (1, "invoke", "cas", "[8 [3 4]]"),
@@ -48,12 +48,12 @@ fn options_with(keys: Keys) -> ReadOptions {
 
 #[test]
 fn tuples_are_detected_by_how_reads_are_invoked() {
-    for text in formats(&INDEPENDENT) {
+    for text in render_all_formats(&TUPLE_KEY_EVENTS) {
         for keys in [Keys::Detect, Keys::Tuples] {
-            let read = read_as(&text, &options_with(keys));
-            assert_eq!(read.keys, Keys::Tuples, "{text}");
+            let parsed = read_as(&text, &options_with(keys));
+            assert_eq!(parsed.keys, Keys::Tuples, "{text}");
             assert_eq!(
-                describe_operations(&read.history),
+                describe_operations(&parsed.history),
                 [
                     "7: write of 3 Done",
                     "8: compare-and-set from 3 to 4 Mismatch",
@@ -63,15 +63,18 @@ fn tuples_are_detected_by_how_reads_are_invoked() {
                 "{text}"
             );
         }
-        let plain = read_as(
+        let without_keys = read_as(
             &text
                 .replace("[8 [3 4]]", "[3 4]")
                 .replace("[8,[3,4]]", "[3,4]"),
             &options_with(Keys::None),
         );
-        assert_eq!((plain.keys, plain.history.keys.len()), (Keys::None, 1));
         assert_eq!(
-            describe_operations(&plain.history)[0],
+            (without_keys.keys, without_keys.history.keys.len()),
+            (Keys::None, 1)
+        );
+        assert_eq!(
+            describe_operations(&without_keys.history)[0],
             "nil: write of [7 3] Done"
         );
     }
@@ -89,17 +92,20 @@ fn plain_registers_are_not_taken_for_tuples() {
         ],
         &[(0, "invoke", "read", "[7 3]"), (0, "ok", "read", "[7 3]")],
     ] {
-        for text in formats(events) {
-            let read = read_as(&text, &ReadOptions::default());
+        for text in render_all_formats(events) {
+            let parsed = read_as(&text, &ReadOptions::default());
             assert_eq!(
-                (read.keys, read.history.keys),
+                (parsed.keys, parsed.history.keys),
                 (Keys::Field, vec![Value::Nil]),
                 "{text}"
             );
         }
     }
-    let field = r#"{"process":0,"type":"invoke","f":"read","key":1,"value":[7,null]}"#;
-    assert_eq!(read_as(field, &ReadOptions::default()).keys, Keys::Field);
+    let with_key_field = r#"{"process":0,"type":"invoke","f":"read","key":1,"value":[7,null]}"#;
+    assert_eq!(
+        read_as(with_key_field, &ReadOptions::default()).keys,
+        Keys::Field
+    );
 }
 
 /// A failed operation may replace the tuple with its error, and an indeterminate operation may omit it.
@@ -113,7 +119,7 @@ fn failure_reasons_may_replace_key_tuples() {
         (0, "invoke", "write", "[7 1]"),
         (0, "info", "write", "nil"),
     ];
-    for text in formats(&events) {
+    for text in render_all_formats(&events) {
         let outcomes: Vec<_> = read_text(&text)
             .operations
             .into_iter()
@@ -130,7 +136,7 @@ fn failure_reasons_may_replace_key_tuples() {
 #[test]
 fn non_tuple_values_are_rejected_with_tuple_keys() {
     let read = (0, "invoke", "read", "[7 nil]");
-    for (other, says) in [
+    for (invalid_event, expected_error) in [
         (
             (1, "invoke", "write", "3"),
             "line 2: expected a tuple [key value] such as [7 3] (or use --keys none), found value 3",
@@ -156,8 +162,12 @@ fn non_tuple_values_are_rejected_with_tuple_keys() {
             "line 2: expected [key nil] as on line 1 (or choose a format with --keys tuples or --keys none), found a read invoked with nil",
         ),
     ] {
-        for text in formats(&[read, other]) {
-            assert!(problem(&text).starts_with(says), "{}", problem(&text));
+        for text in render_all_formats(&[read, invalid_event]) {
+            assert!(
+                problem(&text).starts_with(expected_error),
+                "{}",
+                problem(&text)
+            );
         }
     }
 }
@@ -167,9 +177,9 @@ fn key_locations_parse_from_their_names() {
     for keys in [Keys::Detect, Keys::Tuples, Keys::Field, Keys::None] {
         assert_eq!(keys.name().parse(), Ok(keys));
     }
-    let refused = "pairs".parse::<Keys>().unwrap_err();
+    let error = "pairs".parse::<Keys>().unwrap_err();
     assert_eq!(
-        refused,
+        error,
         "expected detect or tuples or field or none, found \"pairs\""
     );
 }

@@ -210,16 +210,16 @@ fn parse_errors_name_the_line() {
 
 #[test]
 fn hostile_files_produce_an_error_message() {
-    let deep = |open: &str| open.repeat(200_000);
+    let deeply_nested = |open: &str| open.repeat(200_000);
     for text in [
-        deep("["),
-        deep("{"),
-        deep("("),
-        deep("#"),
-        deep("#_"),
-        deep("#a "),
-        deep("{\"a\":"),
-        deep("[{:a "),
+        deeply_nested("["),
+        deeply_nested("{"),
+        deeply_nested("("),
+        deeply_nested("#"),
+        deeply_nested("#_"),
+        deeply_nested("#a "),
+        deeply_nested("{\"a\":"),
+        deeply_nested("[{:a "),
     ] {
         assert!(problem(&text).len() < 300);
     }
@@ -250,11 +250,11 @@ fn hostile_files_produce_an_error_message() {
 #[test]
 fn corrupt_files_never_panic() {
     for text in SAMPLE_FILES {
-        for at in 0..text.len() {
-            let _ = read(&text.as_bytes()[..at]).is_ok();
+        for offset in 0..text.len() {
+            let _ = read(&text.as_bytes()[..offset]).is_ok();
             for byte in [b'"', b'[', b'}', b'\\', b'#', 0, 0x80] {
                 let mut bytes = text.as_bytes().to_vec();
-                bytes[at] = byte;
+                bytes[offset] = byte;
                 let _ = read(&bytes).is_ok();
             }
         }
@@ -280,12 +280,12 @@ fn json_entries_may_span_lines() {
     let line =
         |kind: &str| format!("{{\"process\":0,\"type\":\"{kind}\",\"f\":\"write\",\"value\":3}}");
     let (invoke, ok) = (line("invoke"), line("ok"));
-    let spread = |text: &str| text.replace(',', ",\n");
+    let multiline = |text: &str| text.replace(',', ",\n");
     for (text, source) in [
         (format!("[{invoke},{ok}]"), 1),
         (format!("[\n{invoke},\n{ok}\n]\n"), 2),
-        (format!("[{},{}]", spread(&invoke), spread(&ok)), 1),
-        (format!("\n{}\n\n{}", spread(&invoke), spread(&ok)), 2),
+        (format!("[{},{}]", multiline(&invoke), multiline(&ok)), 1),
+        (format!("\n{}\n\n{}", multiline(&invoke), multiline(&ok)), 2),
         (format!("{invoke}{ok}"), 1),
     ] {
         let history = read_text(&text);
@@ -293,8 +293,12 @@ fn json_entries_may_span_lines() {
         assert_eq!(history.operations[0].source, source, "{text}");
         assert_eq!(history.operations[0].outcome, Completion::Done, "{text}");
     }
-    let wrong = format!("[{},\n{}]", spread(&invoke), invoke.replace("write", "mix"));
-    assert!(problem(&wrong).starts_with(
+    let invalid_text = format!(
+        "[{},\n{}]",
+        multiline(&invoke),
+        invoke.replace("write", "mix")
+    );
+    assert!(problem(&invalid_text).starts_with(
         "line 5: expected read, write, cas, get, put, append, acquire or release, found f \"mix\""
     ));
 }
@@ -307,30 +311,30 @@ fn a_successful_read_requires_a_value() {
         problem(text),
         "line 2: a successful read must return a value or nil, but this read completed without value; if the result is in another field, pass that field's name to --read-value"
     );
-    let named = |name: &str| ReadOptions {
+    let with_read_field = |name: &str| ReadOptions {
         read_value: Some(name.to_owned()),
         ..ReadOptions::default()
     };
-    let history = read_as(text, &named("result")).history;
+    let history = read_as(text, &with_read_field("result")).history;
     assert_eq!(
         history.operations[0].outcome,
         Completion::Returned(Value::Int(3))
     );
-    let issue = read_with(text.as_bytes(), &named("answer")).unwrap_err();
+    let issue = read_with(text.as_bytes(), &with_read_field("answer")).unwrap_err();
     assert!(
         issue.to_string().contains("read completed without answer"),
         "{issue}"
     );
     let edn =
         "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :result :a :value 7}";
-    let history = read_as(edn, &named("result")).history;
-    let returned = Completion::Returned(Value::Form(":a".to_owned()));
-    assert_eq!(history.operations[0].outcome, returned);
+    let history = read_as(edn, &with_read_field("result")).history;
+    let expected = Completion::Returned(Value::Form(":a".to_owned()));
+    assert_eq!(history.operations[0].outcome, expected);
     let log = "0 :invoke :read nil\n0 :ok :read";
     assert!(problem(log).starts_with(
         "line 2: a successful read must return a value or nil, but this read completed without value"
     ));
-    let issue = read_with(log.as_bytes(), &named("result")).unwrap_err();
+    let issue = read_with(log.as_bytes(), &with_read_field("result")).unwrap_err();
     assert!(
         issue
             .to_string()

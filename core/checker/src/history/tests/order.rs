@@ -16,8 +16,8 @@ fn events_are_ordered_by_time_if_all_have_timestamps() {
         + &line("ok", "1", 60);
     let history = read_text(&text);
     assert_eq!(history.clock, Clock::Nanoseconds);
-    let invoked = |operation: &Operation| operation.invoked.at;
-    let times: Vec<_> = history.operations.iter().map(invoked).collect();
+    let invocation_time = |operation: &Operation| operation.invoked.at;
+    let times: Vec<_> = history.operations.iter().map(invocation_time).collect();
     assert_eq!(times, [10, 50]);
     // Both operations complete at time 60, so their completions are unordered.
     assert_eq!(
@@ -52,19 +52,19 @@ fn line_order_is_ignored_for_equal_timestamps() {
         descriptions.sort();
         descriptions
     };
-    let sorted = describe(&[0, 1, 2, 3, 4, 5, 6, 7]);
+    let expected = describe(&[0, 1, 2, 3, 4, 5, 6, 7]);
     assert!(
-        sorted
+        expected
             .iter()
             .all(|description| !description.contains("Unknown")),
-        "{sorted:?}"
+        "{expected:?}"
     );
     for order in [
         [7, 6, 5, 4, 3, 2, 1, 0],
         [6, 7, 0, 2, 3, 1, 4, 5],
         [4, 2, 0, 6, 3, 1, 7, 5],
     ] {
-        assert_eq!(describe(&order), sorted, "{order:?}");
+        assert_eq!(describe(&order), expected, "{order:?}");
     }
 }
 
@@ -110,33 +110,40 @@ fn events_are_ordered_by_index_if_all_have_an_index() {
                 &format!(":value nil :index 7 :time {}", times[3]),
             )
     };
-    let behind = read_text(&text([900, 1500, 1480, 1600]));
-    assert_eq!(behind.clock, Clock::Index);
-    assert!(behind.operations[0].completed < Some(behind.operations[1].invoked));
-    assert_eq!(behind.operations[1].completed.map(|at| at.at), Some(7));
+    let skewed_history = read_text(&text([900, 1500, 1480, 1600]));
+    assert_eq!(skewed_history.clock, Clock::Index);
+    assert!(skewed_history.operations[0].completed < Some(skewed_history.operations[1].invoked));
+    assert_eq!(
+        skewed_history.operations[1].completed.map(|at| at.at),
+        Some(7)
+    );
     // Timestamps that agree with the index are kept, and the index breaks ties.
-    let agreeing = read_text(&text([900, 1500, 1500, 1600]));
-    assert_eq!(agreeing.clock, Clock::Nanoseconds);
-    assert!(agreeing.operations[0].completed < Some(agreeing.operations[1].invoked));
+    let consistent_history = read_text(&text([900, 1500, 1500, 1600]));
+    assert_eq!(consistent_history.clock, Clock::Nanoseconds);
+    assert!(
+        consistent_history.operations[0].completed < Some(consistent_history.operations[1].invoked)
+    );
     // Without timestamps, line numbers are shown unless they contradict the index.
-    let no_times = |text: &str| {
-        let words = text.split(" :time ").enumerate();
-        let rest = |(index, part): (usize, &str)| match index {
+    let strip_times = |text: &str| {
+        let segments = text.split(" :time ").enumerate();
+        let strip_time_value = |(index, part): (usize, &str)| match index {
             0 => part.to_owned(),
             _ => part[part.find('}').unwrap_or_default()..].to_owned(),
         };
-        words.map(rest).collect::<String>()
+        segments.map(strip_time_value).collect::<String>()
     };
-    let shuffled = read_text(&no_times(&text([1, 2, 3, 4])));
-    assert_eq!(shuffled.clock, Clock::Index);
-    assert!(shuffled.operations[0].completed < Some(shuffled.operations[1].invoked));
+    let shuffled_history = read_text(&strip_times(&text([1, 2, 3, 4])));
+    assert_eq!(shuffled_history.clock, Clock::Index);
+    assert!(
+        shuffled_history.operations[0].completed < Some(shuffled_history.operations[1].invoked)
+    );
     let lines =
         line("invoke", "0", "read", ":index 3") + &line("ok", "0", "read", ":value 1 :index 8");
     assert_eq!(read_text(&lines).clock, Clock::Lines);
     // If any event lacks an index, timestamps decide.
-    let without = read_text(&text([900, 1500, 1480, 1600]).replace(":index 7", ""));
-    assert_eq!(without.clock, Clock::Nanoseconds);
-    assert!(without.operations[0].completed > Some(without.operations[1].invoked));
+    let partly_indexed = read_text(&text([900, 1500, 1480, 1600]).replace(":index 7", ""));
+    assert_eq!(partly_indexed.clock, Clock::Nanoseconds);
+    assert!(partly_indexed.operations[0].completed > Some(partly_indexed.operations[1].invoked));
 }
 
 #[test]
@@ -147,9 +154,9 @@ fn duplicate_indices_are_rejected() {
         problem(&text),
         "line 2: index 3 is already used on line 1; each event needs a unique index"
     );
-    let wrong = line("invoke", "0", "read", ":index -1");
+    let negative_index = line("invoke", "0", "read", ":index -1");
     assert_eq!(
-        problem(&wrong),
+        problem(&negative_index),
         "line 1: expected a non-negative integer, found index -1"
     );
 }

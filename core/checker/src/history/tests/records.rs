@@ -1,4 +1,4 @@
-//! Tests of records of whole operations.
+//! Tests of Porcupine-style records, which each describe a whole operation.
 
 use super::*;
 
@@ -16,13 +16,13 @@ fn porcupine_field_names_are_case_insensitive() {
     let porcupine = r#"{"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"a"},"Call":10,"Output":{},"Return":20}
 {"ClientId":1,"Input":{"Op":0,"Key":"x","Value":""},"Call":30,"Output":{"Value":"a"},"Return":40}
 {"ClientId":1,"Input":{"Op":2,"Key":"x","Value":"b"},"Call":50,"Output":null,"Return":null}"#;
-    let lower = porcupine.to_lowercase().replace("clientid", "client_id");
+    let lowercase_text = porcupine.to_lowercase().replace("clientid", "client_id");
     let array = format!("[{}]", porcupine.replace('\n', ",\n"));
     let edn =
         "{:client 0 :input {:op :put :key \"x\" :value \"a\"} :call 10 :output nil :return 20}
 {:client 1 :input {:op :get :key \"x\"} :call 30 :output \"a\" :return 40}
 {:client 1 :input {:op :append :key \"x\" :value \"b\"} :call 50}";
-    for text in [porcupine, &lower, &array, edn] {
+    for text in [porcupine, &lowercase_text, &array, edn] {
         let expected = [
             "\"x\": write of \"a\" Done",
             "\"x\": read Returned(Text(\"a\"))",
@@ -111,21 +111,21 @@ fn a_client_may_have_several_operations_in_flight() {
         )
     };
     let client_field = r#""client":0,"#;
-    let in_turn = record(client_field, "put", 1, 5) + &record(client_field, "get", 5, 9);
-    assert_eq!(read_text(&in_turn).processes, ["0"]);
-    let at_once = in_turn.clone() + &record(client_field, "get", 3, 6);
-    let history = read_text(&at_once);
+    let sequential_records = record(client_field, "put", 1, 5) + &record(client_field, "get", 5, 9);
+    assert_eq!(read_text(&sequential_records).processes, ["0"]);
+    let overlapping_records = sequential_records.clone() + &record(client_field, "get", 3, 6);
+    let history = read_text(&overlapping_records);
     assert_eq!(history.processes, ["0", "0", "0"]);
     assert_eq!(history.operations[1].invoked.at, 3);
-    let nobody = record("", "put", 1, 5) + &record("", "get", 5, 9);
-    assert_eq!(read_text(&nobody).processes.len(), 2);
+    let anonymous_records = record("", "put", 1, 5) + &record("", "get", 5, 9);
+    assert_eq!(read_text(&anonymous_records).processes.len(), 2);
 }
 
 #[test]
 fn invalid_records_are_rejected() {
     let event = r#"{"process":0,"type":"invoke","f":"read"}"#;
     let read = r#"{"client":0,"input":{"op":"get"},"call":1,"output":3,"return":2}"#;
-    for (text, says) in [
+    for (text, expected_error) in [
         (
             read.replace("\"return\":2", "\"return\":0"),
             "line 1: this operation's return time is earlier than its call time",
@@ -167,29 +167,35 @@ fn invalid_records_are_rejected() {
             "line 1: expected a pair [expected new], found cas value nil",
         ),
     ] {
-        assert!(problem(&text).starts_with(says), "{}", problem(&text));
+        assert!(
+            problem(&text).starts_with(expected_error),
+            "{}",
+            problem(&text)
+        );
     }
 }
 
 #[test]
 fn records_refuse_tuple_keys_and_take_a_named_read_value() {
     let read = r#"{"client":0,"input":{"op":"get"},"call":1,"output":3,"return":2}"#;
-    let tuples = ReadOptions {
+    let tuple_options = ReadOptions {
         keys: Keys::Tuples,
         ..ReadOptions::default()
     };
-    let issue = read_with(read.as_bytes(), &tuples).unwrap_err().to_string();
+    let issue = read_with(read.as_bytes(), &tuple_options)
+        .unwrap_err()
+        .to_string();
     assert!(
         issue.starts_with("line 1: --keys tuples does not apply to Porcupine-style records"),
         "{issue}"
     );
-    let named = ReadOptions {
+    let read_field_options = ReadOptions {
         read_value: Some("Data".to_owned()),
         ..ReadOptions::default()
     };
     let history = read_as(
         &read.replace("\"output\":3", "\"output\":{\"data\":3}"),
-        &named,
+        &read_field_options,
     )
     .history;
     assert_eq!(

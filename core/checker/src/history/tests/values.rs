@@ -4,19 +4,19 @@ use super::*;
 
 /// Parses an EDN value as the argument of a write.
 fn edn(value: &str) -> Value {
-    written(&format!(
+    written_value(&format!(
         "{{:process 0 :type :invoke :f :write :value {value}}}"
     ))
 }
 
 /// Parses a JSON value as the argument of a write.
 fn json(value: &str) -> Value {
-    written(&format!(
+    written_value(&format!(
         r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#
     ))
 }
 
-fn written(text: &str) -> Value {
+fn written_value(text: &str) -> Value {
     match &read_text(text).operations[0].call {
         Call::Write(value) => value.clone(),
         other => panic!("{other}"),
@@ -25,7 +25,7 @@ fn written(text: &str) -> Value {
 
 #[test]
 fn equivalent_edn_spellings_compare_equal() {
-    for (values, shown) in [
+    for (values, expected_display) in [
         (
             &[
                 "{:qty 2, :sku \"a\"}",
@@ -89,7 +89,7 @@ fn equivalent_edn_spellings_compare_equal() {
     ] {
         for value in values {
             assert_eq!(edn(value), edn(values[0]), "{value}");
-            assert_eq!(edn(value).to_string(), shown, "{value}");
+            assert_eq!(edn(value).to_string(), expected_display, "{value}");
         }
     }
 }
@@ -141,8 +141,8 @@ fn distinct_edn_values_compare_unequal() {
         "9007199254740992.0",
     ];
     for (index, value) in values.iter().enumerate() {
-        for different in &values[index + 1..] {
-            assert_ne!(edn(value), edn(different), "{value} {different}");
+        for other_value in &values[index + 1..] {
+            assert_ne!(edn(value), edn(other_value), "{value} {other_value}");
         }
     }
 }
@@ -176,26 +176,26 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
     ] {
         assert_ne!(json(left), json(right), "{left} {right}");
     }
-    let parts = r#"[1 [] {} {"a" "],\"}\\", "b" [nil true]}]"#;
-    for same in [
+    let edn_text = r#"[1 [] {} {"a" "],\"}\\", "b" [nil true]}]"#;
+    for json_text in [
         r#"[1,[],{},{"a":"],\"}\\","b":[null,true]}]"#,
         "[ 1 ,[ ], {\n} , { \"a\" : \"],\\\"}\\\\\" ,\"b\": [ null, true ] } ]",
     ] {
-        assert_eq!(json(same), edn(parts), "{same}");
+        assert_eq!(json(json_text), edn(edn_text), "{json_text}");
     }
     assert_eq!(json("18446744073709551616"), edn("18446744073709551616"));
     assert_eq!(json("9223372036854775807"), Value::Int(i64::MAX));
-    let long = "9".repeat(5000);
-    assert_ne!(json(&long), json(&long.replace("99", "98")));
+    let long_number = "9".repeat(5000);
+    assert_ne!(json(&long_number), json(&long_number.replace("99", "98")));
 }
 
-/// Checks that each value is refused with the message that is paired with it.
+/// Asserts that parsing each EDN value fails with the paired error message.
 fn assert_edn_is_refused(cases: &[(&str, &str)]) {
-    for (value, says) in cases {
+    for (value, expected_error) in cases {
         let text = format!("{{:process 0 :type :invoke :f :write :value {value}}}");
         let issue = problem(&text);
         assert!(
-            issue.starts_with(&format!("line 1: {says}")),
+            issue.starts_with(&format!("line 1: {expected_error}")),
             "{value}: {issue}"
         );
     }
@@ -287,7 +287,7 @@ fn malformed_edn_tokens_are_refused() {
 
 #[test]
 fn malformed_json_values_are_refused() {
-    for (value, says) in [
+    for (value, expected_error) in [
         (
             r#"{"a":1,"a":2}"#,
             "the key \"a\" appears twice in one JSON object; remove one",
@@ -304,12 +304,12 @@ fn malformed_json_values_are_refused() {
         let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#);
         let issue = problem(&text);
         assert!(
-            issue.starts_with(&format!("line 1: {says}")),
+            issue.starts_with(&format!("line 1: {expected_error}")),
             "{value}: {issue}"
         );
     }
-    let deep = format!("{}{}", "[".repeat(70), "]".repeat(70));
-    let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{deep}}}"#);
+    let deep_array = format!("{}{}", "[".repeat(70), "]".repeat(70));
+    let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{deep_array}}}"#);
     assert_eq!(
         problem(&text),
         "line 1: the JSON is nested more than 64 levels deep"
@@ -335,7 +335,7 @@ fn keys_and_processes_may_be_long_numbers() {
 /// An ignored field may hold any form, and must not swallow the fields after it.
 #[test]
 fn unknown_fields_are_skipped_exactly() {
-    for (more, is_fine) in [
+    for (extra_fields, is_valid) in [
         (":lo ##Inf", true),
         (":at #inst \"2020-01-01T00:00:00.000-00:00\"", true),
         (
@@ -348,15 +348,15 @@ fn unknown_fields_are_skipped_exactly() {
         (":meta ^{:line 3} x", true),
         (":lo ##", false),
     ] {
-        let text = format!("{{:process 0 :type :invoke :f :write {more} :value 3}}");
+        let text = format!("{{:process 0 :type :invoke :f :write {extra_fields} :value 3}}");
         match read(text.as_bytes()) {
-            Ok(history) if is_fine => assert_eq!(
+            Ok(history) if is_valid => assert_eq!(
                 history.operations[0].call,
                 Call::Write(Value::Int(3)),
-                "{more}"
+                "{extra_fields}"
             ),
-            Err(_) if !is_fine => {}
-            other => panic!("{more}: {other:?}"),
+            Err(_) if !is_valid => {}
+            other => panic!("{extra_fields}: {other:?}"),
         }
     }
 }
@@ -418,10 +418,10 @@ fn broken_values_on_a_command_line_are_refused() {
         "]",
         "{\"a\": 1",
     ] {
-        let refused = text.parse::<Value>().unwrap_err();
+        let error = text.parse::<Value>().unwrap_err();
         assert!(
-            refused.contains("quote a string that looks like EDN"),
-            "{text}: {refused}"
+            error.contains("quote a string that looks like EDN"),
+            "{text}: {error}"
         );
     }
 }

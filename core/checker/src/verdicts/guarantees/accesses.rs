@@ -14,7 +14,7 @@ pub(super) struct Access {
     /// Index of the operation in the history.
     pub(super) operation: u32,
     pub(super) session: u32,
-    /// The index of the first access invoked after this one completed; `u32::MAX` if its outcome is unknown.
+    /// The index of the first access invoked after this access completed; `u32::MAX` if this access has an unknown outcome.
     pub(super) successor: u32,
     pub(super) key: u32,
     /// The value read.
@@ -45,7 +45,7 @@ pub(super) struct Accesses {
     pub(super) sessions: Vec<Vec<u32>>,
     /// The initial value of each key.
     pub(super) initial: Vec<u32>,
-    /// Number of values.
+    /// The number of distinct interned values, over all keys.
     pub(super) values: usize,
     pub(super) write_order: WriteOrder,
 }
@@ -63,9 +63,9 @@ impl ValueInterner<'_> {
             Model::KeyValue => Value::Text(text(value).into_owned()),
             Model::Register | Model::CasRegister | Model::Mutex => value.clone(),
         };
-        let number = *self.of[key as usize].entry(value).or_insert(self.count);
-        self.count = self.count.max(number + 1);
-        number
+        let value_id = *self.of[key as usize].entry(value).or_insert(self.count);
+        self.count = self.count.max(value_id + 1);
+        value_id
     }
 }
 
@@ -80,14 +80,14 @@ impl Accesses {
         guarantee: Guarantee,
         write_order: WriteOrder,
     ) -> Result<Self, Issue> {
-        let mut numbers = ValueInterner {
+        let mut interner = ValueInterner {
             options,
             of: vec![SortedMap::new(); history.keys.len()],
             count: 0,
         };
         let keys = 0..history.keys.len() as u32;
-        let initial = keys.map(|key| numbers.of(key, &options.initial)).collect();
-        let mut list = Vec::with_capacity(history.operations.len());
+        let initial = keys.map(|key| interner.of(key, &options.initial)).collect();
+        let mut accesses = Vec::with_capacity(history.operations.len());
         for (operation, index) in history.operations.iter().zip(0..) {
             if let Call::Append(_) | Call::Acquire | Call::Release = operation.call {
                 return Err(unsupported_error(
@@ -97,14 +97,14 @@ impl Accesses {
                     "read, write or compare-and-set",
                 ));
             }
-            list.extend(numbers.access(index, operation));
+            accesses.extend(interner.access(index, operation));
         }
         Ok(Self {
-            sessions: assign_sessions(history, &mut list),
-            list,
+            sessions: assign_sessions(history, &mut accesses),
+            list: accesses,
             initial,
             write_order,
-            values: numbers.count as usize,
+            values: interner.count as usize,
         })
     }
 
@@ -117,32 +117,35 @@ impl Accesses {
         history: &History,
         guarantee: Guarantee,
     ) -> Result<Vec<Option<Source>>, Issue> {
-        let mut source = vec![Source::Unwritten; self.values];
-        let mut again = vec![None; self.values];
+        let mut source_by_value = vec![Source::Unwritten; self.values];
+        let mut duplicate_writes = vec![None; self.values];
         for value in &self.initial {
-            source[*value as usize] = Source::Start;
+            source_by_value[*value as usize] = Source::Start;
         }
         for (access, position) in self.list.iter().zip(0..) {
             let Some(written) = access.written.map(|written| written as usize) else {
                 continue;
             };
-            if source[written] == Source::Unwritten {
-                source[written] = Source::Access(position);
+            if source_by_value[written] == Source::Unwritten {
+                source_by_value[written] = Source::Access(position);
             } else {
-                again[written] = again[written].or(Some(position));
+                duplicate_writes[written] = duplicate_writes[written].or(Some(position));
             }
         }
         let sources = self.list.iter().map(|access| {
             let Some(value) = access.read_value.map(|value| value as usize) else {
                 return Ok(None);
             };
-            match again[value] {
-                None => Ok(Some(source[value])),
+            match duplicate_writes[value] {
+                None => Ok(Some(source_by_value[value])),
                 // An indeterminate operation may not have read anything.
                 Some(_) if !access.is_known => Ok(None),
-                Some(second) => {
-                    Err(self.ambiguous_source_error(history, guarantee, source[value], second))
-                }
+                Some(duplicate) => Err(self.ambiguous_source_error(
+                    history,
+                    guarantee,
+                    source_by_value[value],
+                    duplicate,
+                )),
             }
         });
         sources.collect()
@@ -152,26 +155,26 @@ impl Accesses {
         &self,
         history: &History,
         guarantee: Guarantee,
-        first: Source,
-        second: u32,
+        first_source: Source,
+        duplicate_position: u32,
     ) -> Issue {
         let operation = |position: u32| {
             let index = self.list[position as usize].operation;
             &history.operations[index as usize]
         };
-        let before = match first {
+        let repeat_clause = match first_source {
             Source::Access(position) => format!(
                 "which repeats the write on line {}",
                 operation(position).source
             ),
             Source::Start | Source::Unwritten => "which repeats the initial value".to_owned(),
         };
-        let second = operation(second);
+        let duplicate_write = operation(duplicate_position);
         unsupported_error(
-            second,
+            duplicate_write,
             &format!(
-                "found another {}, {before}, and an operation observed that value; check sequential or linearizable consistency instead",
-                second.call
+                "found another {}, {repeat_clause}, and an operation observed that value; check sequential or linearizable consistency instead",
+                duplicate_write.call
             ),
             guarantee,
             "a unique value for each write to a key",
@@ -230,25 +233,25 @@ impl ValueInterner<'_> {
 
 /// Sets each access's session and successor, and returns the accesses by session. Processes with the same name form one session.
 fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> {
-    let mut names = SortedMap::new();
-    let named = history.processes.iter().zip(0..);
-    let named: Vec<u32> = named
-        .map(|(name, process)| *names.entry(name).or_insert(process))
+    let mut session_by_name = SortedMap::new();
+    let processes = history.processes.iter().zip(0..);
+    let session_by_process: Vec<u32> = processes
+        .map(|(name, process)| *session_by_name.entry(name).or_insert(process))
         .collect();
     let operation = |access: &Access| &history.operations[access.operation as usize];
-    let invoked: Vec<_> = accesses
+    let invocation_times: Vec<_> = accesses
         .iter()
         .map(|access| operation(access).invoked)
         .collect();
     let mut sessions: Vec<Vec<u32>> = Vec::new();
     for (position, access) in accesses.iter_mut().enumerate() {
         let current = operation(access);
-        access.session = *named
+        access.session = *session_by_process
             .get(current.process as usize)
             .unwrap_or(&current.process);
         if let Some(completed) = current.known() {
-            let successor = minimal::first(position + 1, invoked.len(), |next| {
-                invoked[next] >= completed
+            let successor = minimal::first(position + 1, invocation_times.len(), |next| {
+                invocation_times[next] >= completed
             });
             access.successor = successor as u32;
         }
@@ -263,12 +266,12 @@ fn unsupported_error(
     operation: &Operation,
     found: &str,
     guarantee: Guarantee,
-    allowed: &str,
+    expected: &str,
 ) -> Issue {
     Issue {
         path: format!("line {}", operation.source),
         problem: format!(
-            "expected {allowed} for the {} check, {found}",
+            "expected {expected} for the {} check, {found}",
             guarantee.name()
         ),
     }

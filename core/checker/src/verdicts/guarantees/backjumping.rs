@@ -1,4 +1,4 @@
-//! The search for a total order of reads and writes with unique values. It follows completion order, and learns from each dead end.
+//! Searches for a total order of reads and writes with unique values. The search tries completion order first, and learns from each dead end.
 //!
 //! ```text
 //! any node waits for    the earlier operations of its session
@@ -6,8 +6,9 @@
 //! a write               all reads of the value that it would replace
 //! ```
 //!
-//! Only the last dependency involves a choice: the order of two writes to a key. The choices on a wait-for cycle are inconsistent, so
-//! they are recorded as a nogood and the latest is undone. A cycle without a choice proves that no order exists.
+//! Only the third kind of dependency involves a choice: the order of two writes to a key. The choices on a wait-for cycle contradict each other, so
+//! the search records them as a nogood (a combination to avoid) and undoes the latest choice. A cycle that involves no choice proves that no order
+//! exists.
 //!
 //! Source: Dechter 1990, "Enhancement schemes for constraint processing: backjumping, learning, and cutset decomposition".
 
@@ -23,9 +24,9 @@ const UNPLACED: usize = usize::MAX;
 struct Node {
     /// The node's predecessors.
     after: [Option<usize>; 2],
-    /// For a write, its key, identified by the node of the key's initial value.
+    /// The key that this node writes, identified by the node of the key's initial value. `None` if this node is not a write.
     key: Option<usize>,
-    /// For a write or an initial value, the reads that return it, in ascending order.
+    /// The reads that return this node's value, in ascending order. Only writes and initial values have reads.
     reads: Vec<usize>,
 }
 
@@ -40,7 +41,7 @@ pub(super) enum Failure {
 /// A set of write-order choices that is known to be inconsistent.
 #[derive(Default)]
 struct Nogood {
-    /// Pairs of writes, of which the first comes before the second.
+    /// The chosen write orders, as `(earlier, later)` pairs.
     choices: SortedSet<(usize, usize)>,
     /// The nodes that prove the inconsistency.
     nodes: SortedSet<usize>,
@@ -48,11 +49,11 @@ struct Nogood {
 
 /// The reason why a node waits.
 enum Wait<'a> {
-    /// Waits for a predecessor that every order has.
+    /// The node waits for a predecessor that must precede it in every order.
     Node(usize),
-    /// Waits for a read of the value that the waiting write would overwrite.
+    /// The node is a write that waits for a read of the value it would overwrite.
     Read { read: usize, write: usize },
-    /// Waits for another write, because ordering this write first would repeat a nogood.
+    /// The node is a write that waits for another write, because placing it first would repeat a nogood.
     Learned(&'a Nogood),
 }
 
@@ -72,25 +73,25 @@ impl Wait<'_> {
 struct Search<'a> {
     nodes: &'a [Node],
     steps: &'a mut u64,
-    /// The order so far: each node, and the number of goals that were reached before it.
+    /// The nodes placed so far. Each is paired with the number of goals (completed operations to place) already reached, for backtracking.
     order: Vec<(usize, usize)>,
     positions: Vec<usize>,
     /// For each key, its writes in the order so far.
     writes: SortedMap<usize, Vec<usize>>,
-    /// For each value, the number of its leading reads that are placed.
+    /// For each value, the length of the prefix of its reads that has been placed.
     read: Vec<usize>,
     /// Nogoods, keyed by the write that they caused to be undone.
     learned: SortedMap<usize, Vec<Nogood>>,
     reached: usize,
 }
 
-/// The nodes of the graph, then one for the initial value of each key. Only the reads before `end` must return their values.
+/// Builds a search node for each graph node, followed by a node for each key's initial value. Reads at or after index `end` are unconstrained.
 fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
-    let initial = |operation: u32| graph.after.len() + graph.access(operation).key as usize;
+    let initial_node = |operation: u32| graph.after.len() + graph.access(operation).key as usize;
     let node = |(node, [first, second]): (u32, &[Option<u32>; 2])| Node {
         after: [*first, second.filter(|_| graph.is_join(node))]
             .map(|predecessor| predecessor.map(|id| id as usize)),
-        key: graph.is_write(node).then(|| initial(node)),
+        key: graph.is_write(node).then(|| initial_node(node)),
         reads: Vec::new(),
     };
     let mut nodes: Vec<_> = (0..).zip(&graph.after).map(node).collect();
@@ -99,7 +100,7 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
         if (read as usize) < end && !graph.is_write(read) {
             let value = graph
                 .source(read)
-                .map_or(initial(read), |write| write as usize);
+                .map_or(initial_node(read), |write| write as usize);
             nodes[read as usize].after[1] = Some(value);
             nodes[value].reads.push(read as usize);
         }
@@ -107,7 +108,7 @@ fn nodes(graph: &Graph<'_>, end: usize) -> Vec<Node> {
     nodes
 }
 
-/// Orders the completed operations, each after its dependencies. The values of the reads from `end` on are ignored.
+/// Orders the completed operations, each after its dependencies. Ignores the values returned by reads at or after index `end`.
 pub(super) fn order(graph: &Graph<'_>, end: usize, steps: &mut u64) -> Result<(), Failure> {
     let nodes = &nodes(graph, end);
     let by_completion = |goal: &u32| (graph.access(*goal).successor, *goal);
@@ -155,7 +156,7 @@ impl Search<'_> {
             self.spend(1 + self.learned.get(&node).map_or(0, Vec::len))?;
             match self.wait(node).map(|wait| wait.nodes(node)[0]) {
                 Some(next) if visited.insert(next) => path.push(next),
-                Some(next) => return self.resolve(next),
+                Some(next) => return self.resolve_cycle(next),
                 None => {
                     self.place(node)?;
                     path.pop();
@@ -166,29 +167,29 @@ impl Search<'_> {
     }
 
     fn wait(&self, node: usize) -> Option<Wait<'_>> {
-        let mut before = self.nodes[node].after.into_iter().flatten();
-        if let Some(predecessor) = before.find(|predecessor| !self.is_placed(*predecessor)) {
+        let mut predecessors = self.nodes[node].after.into_iter().flatten();
+        if let Some(predecessor) = predecessors.find(|predecessor| !self.is_placed(*predecessor)) {
             return Some(Wait::Node(predecessor));
         }
         let key = self.nodes[node].key?;
-        let mut learned = self.learned.get(&node).into_iter().flatten();
-        if let Some(nogood) = learned.find(|nogood| self.would_repeat(nogood, node)) {
+        let mut nogoods = self.learned.get(&node).into_iter().flatten();
+        if let Some(nogood) = nogoods.find(|nogood| self.would_repeat(nogood, node)) {
             return Some(Wait::Learned(nogood));
         }
-        let last = self
+        let last_write = self
             .writes
             .get(&key)
             .and_then(|writes| writes.last().copied());
-        let value = last.unwrap_or(key);
+        let value = last_write.unwrap_or(key);
         let read = *self.nodes[value].reads.get(self.read[value])?;
-        Some(last.map_or(Wait::Node(read), |write| Wait::Read { read, write }))
+        Some(last_write.map_or(Wait::Node(read), |write| Wait::Read { read, write }))
     }
 
     /// True if ordering `write` next would make all the choices of a nogood.
     fn would_repeat(&self, nogood: &Nogood, write: usize) -> bool {
-        nogood.choices.iter().all(|&(first, second)| {
-            self.positions[first] < self.positions[second]
-                || first == write && !self.is_placed(second)
+        nogood.choices.iter().all(|&(earlier, later)| {
+            self.positions[earlier] < self.positions[later]
+                || earlier == write && !self.is_placed(later)
         })
     }
 
@@ -201,21 +202,23 @@ impl Search<'_> {
         let Some(value) = self.nodes[node].after[1] else {
             return Ok(());
         };
-        let rest = self.nodes[value].reads[self.read[value]..].iter();
-        let placed = rest.take_while(|read| self.is_placed(**read)).count();
-        self.read[value] += placed;
-        self.spend(placed)
+        let remaining_reads = self.nodes[value].reads[self.read[value]..].iter();
+        let placed_count = remaining_reads
+            .take_while(|read| self.is_placed(**read))
+            .count();
+        self.read[value] += placed_count;
+        self.spend(placed_count)
     }
 
     /// Explores the wait-for graph from a node on a cycle. Either places a node, or learns a nogood and backjumps.
-    fn resolve(&mut self, start: usize) -> Result<(), Failure> {
+    fn resolve_cycle(&mut self, start: usize) -> Result<(), Failure> {
         let mut nogood = Nogood::default();
-        let (mut open, mut visited) = (vec![start], SortedSet::from([start]));
-        while let Some(node) = open.pop() {
+        let (mut stack, mut visited) = (vec![start], SortedSet::from([start]));
+        while let Some(node) = stack.pop() {
             let Some(wait) = self.wait(node) else {
                 return self.place(node);
             };
-            open.extend(
+            stack.extend(
                 wait.nodes(node)
                     .into_iter()
                     .filter(|blocker| visited.insert(*blocker)),
@@ -223,12 +226,12 @@ impl Search<'_> {
             let steps = nogood.add(node, &wait);
             self.spend(steps)?;
         }
-        let chosen = nogood.choices.iter().map(|(first, _)| *first);
-        let Some(latest) = chosen.max_by_key(|write| self.positions[*write]) else {
+        let chosen_writes = nogood.choices.iter().map(|(earlier, _)| *earlier);
+        let Some(latest_choice) = chosen_writes.max_by_key(|write| self.positions[*write]) else {
             return Err(Failure::Cycle(nogood.nodes));
         };
-        self.learned.entry(latest).or_default().push(nogood);
-        self.undo(self.positions[latest]);
+        self.learned.entry(latest_choice).or_default().push(nogood);
+        self.undo(self.positions[latest_choice]);
         Ok(())
     }
 
@@ -241,9 +244,9 @@ impl Search<'_> {
                 self.writes.entry(key).or_default().pop();
             }
             if let Some(value) = self.nodes[node].after[1]
-                && let Ok(read) = self.nodes[value].reads.binary_search(&node)
+                && let Ok(read_index) = self.nodes[value].reads.binary_search(&node)
             {
-                self.read[value] = self.read[value].min(read);
+                self.read[value] = self.read[value].min(read_index);
             }
         }
     }
@@ -259,11 +262,14 @@ impl Nogood {
                 self.choices.insert((*write, node));
                 1
             }
-            Wait::Learned(learned) => {
-                let others = learned.choices.iter().filter(|(first, _)| *first != node);
-                self.choices.extend(others);
-                self.nodes.extend(&learned.nodes);
-                learned.nodes.len()
+            Wait::Learned(nogood) => {
+                let other_choices = nogood
+                    .choices
+                    .iter()
+                    .filter(|(earlier, _)| *earlier != node);
+                self.choices.extend(other_choices);
+                self.nodes.extend(&nogood.nodes);
+                nogood.nodes.len()
             }
         }
     }

@@ -1,11 +1,11 @@
-//! Causal consistency. A read orders every write of its key in its causal past before the write that it returns.
+//! Checks causal consistency. If a read returns write W, every other write to that key in the read's causal past must be ordered before W.
 //!
 //! | model | these orders must be acyclic | typical store |
 //! |---|---|---|
 //! | causal convergence | for all sessions together | resolves conflicts by last-writer-wins |
 //! | causal memory | for each session, where they also extend the past of its reads | applies writes as they arrive |
 //!
-//! Neither model implies the other, and a history may satisfy either.
+//! Neither model implies the other. A history passes if it satisfies either model.
 //!
 //! Source: Bouajjani, Enea, Guerraoui and Hamza 2017, "On verifying causal consistency", section 3.
 
@@ -13,8 +13,8 @@ use netsplit_base::internal::SortedMap;
 
 use super::graph::{Edge, Exhausted, Graph};
 
-/// The steps that an edge costs, so that the step limit also bounds memory.
-const EDGE_STEPS: usize = 8;
+/// The number of steps charged for each edge, so that the step limit also bounds memory.
+const STEPS_PER_EDGE: usize = 8;
 
 /// True if the history satisfies causal convergence.
 pub(super) fn converges(graph: &Graph<'_>) -> Result<bool, Exhausted> {
@@ -37,33 +37,33 @@ pub(super) fn is_causal_memory(graph: &Graph<'_>) -> Result<bool, Exhausted> {
 
 /// False if no total order explains the reads of these sessions. The result is exact for one sequential session.
 pub(super) fn may_serialize(graph: &Graph<'_>, sessions: &[Vec<u32>]) -> Result<bool, Exhausted> {
-    let mut known = Vec::new();
-    while let Some(edges) = implied_edges(graph, sessions, &known)? {
-        if edges.len() == known.len() {
+    let mut known_edges = Vec::new();
+    while let Some(edges) = implied_edges(graph, sessions, &known_edges)? {
+        if edges.len() == known_edges.len() {
             return Ok(true);
         }
         if graph.sort(&edges).is_none() {
             break;
         }
-        known = edges;
+        known_edges = edges;
     }
     Ok(false)
 }
 
-/// The `known` edges and those that reads imply with them, sorted. `None` if a read returns an overwritten initial value.
+/// Returns `known_edges` plus the edges that the reads imply, sorted. Returns `None` if a read returns an overwritten initial value.
 fn implied_edges(
     graph: &Graph<'_>,
     sessions: &[Vec<u32>],
-    known: &[Edge],
+    known_edges: &[Edge],
 ) -> Result<Option<Vec<Edge>>, Exhausted> {
-    graph.spend(graph.after.len() + known.len())?;
-    let (mut edges, mut stack) = (known.to_vec(), Vec::new());
+    graph.spend(graph.after.len() + known_edges.len())?;
+    let (mut edges, mut stack) = (known_edges.to_vec(), Vec::new());
     let mut visited = vec![0_u32; graph.after.len()];
-    // For each read: its session, and the number of writes of its key in its past.
-    let mut ordered = vec![(0, 0); graph.after.len()];
+    // Stores each read's session, and the number of writes to its key in its causal past.
+    let mut past_by_read = vec![(0, 0); graph.after.len()];
     for (session, reads) in (1..).zip(sessions) {
-        // For each key: the writes in the session's past, and how many of them completed reads have ordered.
-        let mut keys: SortedMap<u32, (Vec<u32>, usize)> = SortedMap::new();
+        // Maps each key to the writes in the session's causal past, and the number of those writes that earlier reads have already ordered.
+        let mut writes_by_key: SortedMap<u32, (Vec<u32>, usize)> = SortedMap::new();
         for &read in reads {
             stack.extend(graph.previous(read));
             while let Some(node) = stack.pop() {
@@ -71,27 +71,34 @@ fn implied_edges(
                     continue;
                 }
                 graph.spend(1)?;
-                stack.extend(graph.predecessors(node, known));
+                stack.extend(graph.predecessors(node, known_edges));
                 if graph.is_write(node) {
-                    keys.entry(graph.access(node).key).or_default().0.push(node);
+                    writes_by_key
+                        .entry(graph.access(node).key)
+                        .or_default()
+                        .0
+                        .push(node);
                 }
-                let (reader, count) = ordered[node as usize];
-                if reader == session {
-                    let (writes, settled) = keys.entry(graph.access(node).key).or_default();
-                    *settled = count.max(*settled);
+                let (read_session, write_count) = past_by_read[node as usize];
+                if read_session == session {
+                    let (writes, ordered_count) =
+                        writes_by_key.entry(graph.access(node).key).or_default();
+                    *ordered_count = write_count.max(*ordered_count);
                     writes.extend(graph.source(node));
                 }
             }
-            let Some((writes, settled)) = keys.get(&graph.access(read).key) else {
+            let Some((writes, ordered_count)) = writes_by_key.get(&graph.access(read).key) else {
                 continue;
             };
             let Some(source) = graph.source(read) else {
                 return Ok(None);
             };
-            graph.spend(EDGE_STEPS * (writes.len() - settled))?;
-            let older = writes[*settled..].iter().filter(|write| **write != source);
-            edges.extend(older.map(|write| (source, *write)));
-            ordered[read as usize] = (session, writes.len());
+            graph.spend(STEPS_PER_EDGE * (writes.len() - ordered_count))?;
+            let older_writes = writes[*ordered_count..]
+                .iter()
+                .filter(|write| **write != source);
+            edges.extend(older_writes.map(|write| (source, *write)));
+            past_by_read[read as usize] = (session, writes.len());
         }
     }
     edges.sort_unstable();

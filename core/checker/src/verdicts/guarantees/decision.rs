@@ -30,7 +30,7 @@ pub enum Decision {
 }
 
 impl Decision {
-    /// A violation that has not been located yet.
+    /// A violation whose operations have not been identified yet.
     const UNLOCATED: Self = Self::Violated(Vec::new());
 
     pub(super) fn violated(others: impl Iterator<Item = u32>, read: u32) -> Self {
@@ -55,21 +55,21 @@ impl<'d> Decider<'d> {
     pub(super) fn new(
         accesses: &'d Accesses,
         sources: Option<&[Option<Source>]>,
-        counts: &'d [bool],
+        selection: &'d [bool],
         steps: u64,
     ) -> Self {
         Self {
             accesses,
-            counts,
+            counts: selection,
             has_unique_values: sources.is_some(),
-            graph: sources.and_then(|sources| Graph::new(accesses, sources, counts)),
+            graph: sources.and_then(|sources| Graph::new(accesses, sources, selection)),
             backjumped: OnceCell::new(),
             is_causal: Cell::new(false),
             steps: Cell::new(steps),
         }
     }
 
-    /// Decides a guarantee weaker than linearizability. Only sequential consistency can do without unique values.
+    /// Checks a guarantee weaker than linearizability. Every guarantee except sequential consistency requires unique written values.
     pub(super) fn decide(&self, guarantee: Guarantee) -> Decision {
         let graph = match &self.graph {
             Some(graph) => graph,
@@ -88,7 +88,7 @@ impl<'d> Decider<'d> {
                 Ok(self.satisfied())
             }
             Guarantee::Causal => self.causal(graph),
-            session => sessions::check(graph, session),
+            session_guarantee => sessions::check(graph, session_guarantee),
         };
         decision.unwrap_or(Decision::Exhausted)
     }
@@ -97,7 +97,8 @@ impl<'d> Decider<'d> {
         self.is_causal.get() || matches!(self.backjump(graph), Decision::Satisfied { .. })
     }
 
-    /// A pass of a guarantee across keys. It constrains every read that follows another operation, if anything was written.
+    /// The passing result of a cross-key guarantee. Each read that follows another operation of its session counts as a checked case, unless the
+    /// history has no writes.
     fn satisfied(&self) -> Decision {
         let cases = self.graph.as_ref().map_or(0, |graph| {
             let reads = graph.reads.iter().flatten();
@@ -117,8 +118,8 @@ impl<'d> Decider<'d> {
 
     fn causal(&self, graph: &Graph<'_>) -> Result<Decision, Exhausted> {
         if !causal::converges(graph)? {
-            if let violated @ Decision::Violated(_) = sessions::check(graph, Guarantee::Causal)? {
-                return Ok(violated);
+            if let violation @ Decision::Violated(_) = sessions::check(graph, Guarantee::Causal)? {
+                return Ok(violation);
             }
             if !causal::is_causal_memory(graph)? {
                 return Ok(Decision::UNLOCATED);
@@ -139,7 +140,7 @@ impl<'d> Decider<'d> {
         }
     }
 
-    /// The fast search for a total order, which cannot handle compare-and-set.
+    /// Runs the fast search for a total order once, and caches the result. This search cannot handle compare-and-set.
     fn backjump(&self, graph: &Graph<'_>) -> &Decision {
         self.backjumped.get_or_init(|| {
             let accesses = &self.accesses.list;
@@ -161,8 +162,8 @@ impl<'d> Decider<'d> {
                     Ok(()) => break self.satisfied(),
                     Err(Failure::Exhausted) => break Decision::Exhausted,
                     Err(Failure::Cycle(nodes)) => {
-                        let mut earlier = nodes.range(..end).copied();
-                        end = earlier
+                        let mut earlier_nodes = nodes.range(..end).copied();
+                        end = earlier_nodes
                             .rfind(|node| accesses[*node].read_value.is_some())
                             .unwrap_or(0);
                         let cycle = nodes.range(..accesses.len()).map(|node| *node as u32);

@@ -6,8 +6,8 @@
 //!   session 1                      read y 1 ---- read x nil     the write of x precedes this read, which missed it
 //! ```
 //!
-//! Operations of a session that overlap are unordered. A join node stands for all that have completed, so no node has more than two
-//! predecessors. An operation with an unknown outcome precedes only the reads of its value.
+//! Overlapping operations of a session are unordered. A join node represents all the session's operations that have completed so far, so no node needs
+//! more than two predecessors. An operation with an unknown outcome precedes only the reads of its value.
 
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -15,25 +15,25 @@ use std::collections::BinaryHeap;
 
 use super::accesses::{Access, Accesses, Source};
 
-/// Steps that one check may spend on traversals: a fixed number, and a number for each node.
+/// The traversal budget of one check, as `(base steps, additional steps per node)`.
 const MAX_STEPS: (u64, u64) = (400_000_000, 200);
 
 /// The check has reached its step limit.
 pub(super) struct Exhausted;
 
-/// An order between two writes that reads imply: the later write, then the earlier one.
+/// An ordering of two writes that is implied by reads, as `(later write, earlier write)`.
 pub(super) type Edge = (u32, u32);
 
-/// The causal order. The first nodes are the operations, and the others are joins.
+/// The causal order as a graph. Operation nodes have the lowest indices, followed by join nodes.
 pub(super) struct Graph<'d> {
     pub(super) accesses: &'d Accesses,
     /// Each node's predecessors: the previous node of its session, and the write that it read. A join has two session predecessors.
     pub(super) after: Vec<[Option<u32>; 2]>,
-    /// The operations that surely took effect.
+    /// The operations that are known to have taken effect.
     pub(super) completed: Vec<u32>,
     /// For each session, the completed operations that observed a value.
     pub(super) reads: Vec<Vec<u32>>,
-    /// A topological order, as the position of each node from 1. It is 0 for an operation that may have had no effect.
+    /// Each node's one-based position in a topological order, or 0 for an operation that may have had no effect.
     pub(super) ranks: Vec<u32>,
     steps: Cell<u64>,
 }
@@ -43,58 +43,58 @@ impl<'d> Graph<'d> {
     pub(super) fn new(
         accesses: &'d Accesses,
         sources: &[Option<Source>],
-        counts: &[bool],
+        selection: &[bool],
     ) -> Option<Self> {
         let reads_from = |source: &Option<Source>| match source {
             Some(Source::Access(write)) => [None, Some(*write)],
             Some(Source::Start | Source::Unwritten) | None => [None; 2],
         };
-        let is_certain =
-            |index: &u32| counts[*index as usize] && accesses.list[*index as usize].is_known;
+        let took_effect =
+            |index: &u32| selection[*index as usize] && accesses.list[*index as usize].is_known;
         let mut graph = Self {
             accesses,
             after: sources.iter().map(reads_from).collect(),
-            completed: (0..sources.len() as u32).filter(is_certain).collect(),
+            completed: (0..sources.len() as u32).filter(took_effect).collect(),
             reads: Vec::new(),
             ranks: Vec::new(),
             steps: Cell::new(0),
         };
         for session in &accesses.sessions {
             let indices = session.iter().copied();
-            graph.add_session(indices.clone().filter(|index| counts[*index as usize]));
+            graph.add_session(indices.clone().filter(|index| selection[*index as usize]));
             let reads =
-                indices.filter(|index| is_certain(index) && sources[*index as usize].is_some());
+                indices.filter(|index| took_effect(index) && sources[*index as usize].is_some());
             graph.reads.push(reads.collect());
         }
         graph.ranks = graph.sort(&[])?;
         let mut ranked_sources = sources.iter().zip(&graph.ranks);
-        let has_garbage =
+        let reads_unwritten_value =
             ranked_sources.any(|(source, rank)| *rank > 0 && *source == Some(Source::Unwritten));
-        (!has_garbage).then_some(graph)
+        (!reads_unwritten_value).then_some(graph)
     }
 
     fn add_session(&mut self, operations: impl Iterator<Item = u32>) {
-        let (mut last, mut in_flight) = (None, BinaryHeap::<Reverse<(u32, u32)>>::new());
+        let (mut frontier, mut in_flight) = (None, BinaryHeap::<Reverse<(u32, u32)>>::new());
         for index in operations {
-            while let Some(&Reverse((successor, ended))) = in_flight.peek()
+            while let Some(&Reverse((successor, completed_index))) = in_flight.peek()
                 && successor <= index
             {
                 in_flight.pop();
-                last = Some(if self.previous(ended) == last {
-                    ended
+                frontier = Some(if self.previous(completed_index) == frontier {
+                    completed_index
                 } else {
-                    self.after.push([last, Some(ended)]);
+                    self.after.push([frontier, Some(completed_index)]);
                     self.after.len() as u32 - 1
                 });
             }
-            self.after[index as usize][0] = last;
+            self.after[index as usize][0] = frontier;
             in_flight.push(Reverse((self.access(index).successor, index)));
         }
     }
 
     /// The ranks of a topological order that also respects the sorted `edges`; `None` if there is a cycle.
     pub(super) fn sort(&self, edges: &[Edge]) -> Option<Vec<u32>> {
-        const OPEN: u32 = u32::MAX;
+        const IN_PROGRESS: u32 = u32::MAX;
         let (mut ranks, mut count) = (vec![0; self.after.len()], 0);
         let roots = self.completed.iter().rev();
         let mut stack: Vec<_> = roots.map(|node| (*node, false)).collect();
@@ -103,10 +103,10 @@ impl<'d> Graph<'d> {
             if is_finished {
                 count += 1;
                 *rank = count;
-            } else if *rank == OPEN {
+            } else if *rank == IN_PROGRESS {
                 return None;
             } else if *rank == 0 {
-                *rank = OPEN;
+                *rank = IN_PROGRESS;
                 stack.push((node, true));
                 stack.extend(
                     self.predecessors(node, edges)
@@ -117,16 +117,16 @@ impl<'d> Graph<'d> {
         Some(ranks)
     }
 
-    /// The direct predecessors of a node, including those by the sorted `edges`.
+    /// The direct predecessors of a node, including any that `edges` adds. `edges` must be sorted.
     pub(super) fn predecessors(&self, node: u32, edges: &[Edge]) -> impl Iterator<Item = u32> {
-        let remaining = edges[edges.partition_point(|edge| edge.0 < node)..].iter();
-        let implied = remaining
+        let remaining_edges = edges[edges.partition_point(|edge| edge.0 < node)..].iter();
+        let implied_predecessors = remaining_edges
             .take_while(move |edge| edge.0 == node)
             .map(|edge| edge.1);
         self.after[node as usize]
             .into_iter()
             .flatten()
-            .chain(implied)
+            .chain(implied_predecessors)
     }
 
     pub(super) fn access(&self, operation: u32) -> &'d Access {
@@ -141,7 +141,7 @@ impl<'d> Graph<'d> {
         !self.is_join(node) && self.access(node).written.is_some()
     }
 
-    /// The node that stands for everything that the session had completed before an operation.
+    /// The node that represents all operations that the session completed before invoking `operation`.
     pub(super) fn previous(&self, operation: u32) -> Option<u32> {
         self.after[operation as usize][0]
     }
@@ -158,8 +158,8 @@ impl<'d> Graph<'d> {
     }
 
     pub(super) fn spend(&self, steps: usize) -> Result<(), Exhausted> {
-        let left = self.steps.get().checked_sub(steps as u64);
-        self.steps.set(left.ok_or(Exhausted)?);
+        let remaining_steps = self.steps.get().checked_sub(steps as u64);
+        self.steps.set(remaining_steps.ok_or(Exhausted)?);
         Ok(())
     }
 }

@@ -7,9 +7,14 @@ use crate::history::{Call, Completion, History, Operation, Value};
 use crate::verdicts::evidence::client;
 use crate::verdicts::linearizability::failed_write;
 
-/// The message for a passing history. `is_partial` is true if it has failed compare-and-sets, which weaker models do not check.
-pub(super) fn pass_message(history: &History, guarantee: Guarantee, is_partial: bool) -> String {
-    let how = match guarantee {
+/// The message for a passing history. Models weaker than sequential consistency skip failed compare-and-sets, so the message says so if
+/// `has_failed_cas` is true.
+pub(super) fn pass_message(
+    history: &History,
+    guarantee: Guarantee,
+    has_failed_cas: bool,
+) -> String {
+    let explanation = match guarantee {
         Guarantee::Linearizable | Guarantee::Sequential => {
             "every read is consistent with a total order that preserves each client's program order"
         }
@@ -25,41 +30,46 @@ pub(super) fn pass_message(history: &History, guarantee: Guarantee, is_partial: 
         1 => "1 operation".to_owned(),
         count => format!("{count} operations"),
     };
-    let rest = if is_partial && guarantee != Guarantee::Sequential {
+    let caveat = if has_failed_cas && guarantee != Guarantee::Sequential {
         " Failed compare-and-set operations were not checked."
     } else {
         ""
     };
-    format!("{}: in {count}, {how}.{rest}", guarantee.verdict(true))
+    format!(
+        "{}: in {count}, {explanation}.{caveat}",
+        guarantee.verdict(true)
+    )
 }
 
 /// Maximum number of operations named in a message.
-const MAX_LISTED: usize = 10;
+const MAX_LISTED_OPERATIONS: usize = 10;
 
-/// The message for a violation: the operations by client, ending with the client that exposes it.
+/// Describes a violation by listing each client's operations. The client that exposes the violation comes last.
 pub(super) fn violation_message(history: &History, operations: &[usize], last: usize) -> String {
     let process = |index: &usize| &history.processes[history.operations[*index].process as usize];
-    let named = &operations[operations.len().saturating_sub(MAX_LISTED)..];
+    let listed_operations = &operations[operations.len().saturating_sub(MAX_LISTED_OPERATIONS)..];
     let mut clients: Vec<&String> = Vec::new();
-    for client in named.iter().map(process) {
+    for client in listed_operations.iter().map(process) {
         if !clients.contains(&client) {
             clients.push(client);
         }
     }
     sort::by_key(&mut clients, |client| *client == process(&last));
     let clauses = clients.iter().map(|client_id| {
-        let accesses = named.iter().filter(|index| process(index) == *client_id);
+        let accesses = listed_operations
+            .iter()
+            .filter(|index| process(index) == *client_id);
         let accesses: Vec<String> = accesses
-            .map(|index| access(history, &history.operations[*index]))
+            .map(|index| describe_access(history, &history.operations[*index]))
             .collect();
         let name = client(client_id);
         format!("{name} {}", accesses.join(", then "))
     });
     let mut clauses: Vec<String> = clauses.collect();
-    if let [_, .., shows] = &mut clauses[..] {
-        shows.insert_str(0, "but ");
+    if let [_, .., last_clause] = &mut clauses[..] {
+        last_clause.insert_str(0, "but ");
     }
-    let end = match operations.len() {
+    let suffix = match operations.len() {
         1 => match failed_write(history, &history.operations[last]) {
             Some(index) => format!(
                 ", but the write of that value by {} (line {}) was recorded as failed",
@@ -68,36 +78,36 @@ pub(super) fn violation_message(history: &History, operations: &[usize], last: u
             ),
             None => ", but no operation wrote that value".to_owned(),
         },
-        2..=MAX_LISTED => String::new(),
+        2..=MAX_LISTED_OPERATIONS => String::new(),
         count => format!("; the proof involves {count} operations"),
     };
-    format!("{}{end}.", clauses.join("; "))
+    format!("{}{suffix}.", clauses.join("; "))
 }
 
 /// Describes an operation, with its position in the file.
-fn access(history: &History, operation: &Operation) -> String {
+fn describe_access(history: &History, operation: &Operation) -> String {
     let key = &history.keys[operation.key as usize];
-    let of_key = |word: &str| match key {
+    let key_phrase = |preposition: &str| match key {
         Value::Nil => String::new(),
-        key => format!(" {word} {key}"),
+        key => format!(" {preposition} {key}"),
     };
     let action = match (&operation.call, &operation.outcome) {
         (Call::Read, Completion::Returned(value)) => {
-            format!("read value {value}{}", of_key("from"))
+            format!("read value {value}{}", key_phrase("from"))
         }
-        (Call::Read, _) => format!("read{}", of_key("from")),
+        (Call::Read, _) => format!("read{}", key_phrase("from")),
         (Call::Write(value) | Call::Append(value), _) => {
-            format!("wrote value {value}{}", of_key("to"))
+            format!("wrote value {value}{}", key_phrase("to"))
         }
-        (call @ (Call::Acquire | Call::Release), _) => format!("{call}{}", of_key("of")),
+        (call @ (Call::Acquire | Call::Release), _) => format!("{call}{}", key_phrase("of")),
         (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
             format!(
                 "failed a compare-and-set expecting value {expected}{}",
-                of_key("in")
+                key_phrase("in")
             )
         }
         (Call::CompareAndSet { expected, new }, _) => {
-            format!("replaced value {expected} with {new}{}", of_key("in"))
+            format!("replaced value {expected} with {new}{}", key_phrase("in"))
         }
     };
     format!("{action} (line {})", operation.source)

@@ -131,7 +131,7 @@ pub(super) fn check_in_order(
     } else {
         Some(sources?)
     };
-    let mut judge = SubsetChecker {
+    let mut checker = SubsetChecker {
         guarantee,
         accesses: &accesses,
         sources: sources.as_deref(),
@@ -139,13 +139,13 @@ pub(super) fn check_in_order(
         budget: options.steps,
         minimal: true,
     };
-    let holds = judge.holds(&vec![true; accesses.list.len()]);
-    let is_partial = accesses.list.iter().any(|access| access.missed.is_some());
+    let holds = checker.holds(&vec![true; accesses.list.len()]);
+    let has_failed_cas = accesses.list.iter().any(|access| access.missed.is_some());
     Ok(match holds {
-        Holds::No => judge.violated(history),
+        Holds::No => checker.violation_finding(history),
         Holds::Yes => Finding {
             holds,
-            says: messages::pass_message(history, guarantee, is_partial),
+            says: messages::pass_message(history, guarantee, has_failed_cas),
             violation: None,
         },
         Holds::Undecided => Finding {
@@ -171,14 +171,14 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
         WriteOrder::RealTime,
     )?;
     let sources = accesses.sources(history, Guarantee::Causal)?;
-    let counts = vec![true; accesses.list.len()];
-    let steps = STEPS_PER_OPERATION * counts.len() as u64;
-    let decider = Decider::new(&accesses, Some(&sources), &counts, steps);
+    let selection = vec![true; accesses.list.len()];
+    let steps = STEPS_PER_OPERATION * selection.len() as u64;
+    let decider = Decider::new(&accesses, Some(&sources), &selection, steps);
     let decide = |&guarantee: &Guarantee| {
         let mut decision = decider.decide(guarantee);
-        if let Decision::Violated(places) = &mut decision {
-            if places.is_empty() {
-                let mut judge = SubsetChecker {
+        if let Decision::Violated(positions) = &mut decision {
+            if positions.is_empty() {
+                let mut checker = SubsetChecker {
                     guarantee,
                     accesses: &accesses,
                     sources: Some(&sources),
@@ -186,9 +186,9 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
                     budget: steps,
                     minimal: false,
                 };
-                places.push(judge.first_violation(history).0 as u32);
+                positions.push(checker.first_violation(history).0 as u32);
             }
-            for position in places {
+            for position in positions {
                 *position = accesses.list[*position as usize].operation;
             }
         }
@@ -197,7 +197,7 @@ pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decisio
     Ok(guarantees.iter().map(decide).collect())
 }
 
-/// The step limit of one search during shrinking, and the total budget as a multiple of it.
+/// The limits for shrinking, as `(steps per search, number of such searches that the total budget allows)`.
 const SHRINK_STEPS: (u64, u64) = (500_000, 40);
 
 /// Checks subsets of a history against a guarantee.
@@ -213,12 +213,12 @@ struct SubsetChecker<'d> {
 }
 
 impl SubsetChecker<'_> {
-    /// Checks the accesses selected by `counts`, and treats the others as indeterminate.
-    fn holds(&mut self, counts: &[bool]) -> Holds {
+    /// Checks the accesses flagged in `selection`, and treats all other accesses as indeterminate.
+    fn holds(&mut self, selection: &[bool]) -> Holds {
         let steps = self.steps.min(self.budget);
-        let decider = Decider::new(self.accesses, self.sources, counts, steps);
+        let decider = Decider::new(self.accesses, self.sources, selection, steps);
         let decision = decider.decide(self.guarantee);
-        // For other guarantees the search is only a shortcut.
+        // Only sequential consistency is charged to the budget. The other guarantees use the search only as a shortcut.
         if self.guarantee == Guarantee::Sequential {
             self.budget -= steps - decider.steps.get();
         }
@@ -234,28 +234,31 @@ impl SubsetChecker<'_> {
         let accesses = &self.accesses.list;
         let operation =
             |position: usize| &history.operations[accesses[position].operation as usize];
-        let end = |position: &usize| {
+        let end_time = |position: &usize| {
             let operation = operation(*position);
             operation.known().unwrap_or(operation.invoked)
         };
-        let mut ended: Vec<usize> = (0..accesses.len()).collect();
-        sort::by_key(&mut ended, end);
-        let first = minimal::first(0, ended.len() - 1, |middle| {
-            self.is_violation(&ended[..=middle], &[])
+        let mut by_end_time: Vec<usize> = (0..accesses.len()).collect();
+        sort::by_key(&mut by_end_time, end_time);
+        let violation_index = minimal::first(0, by_end_time.len() - 1, |middle| {
+            self.is_violation(&by_end_time[..=middle], &[])
         });
-        (ended[first], ended[..first].to_vec())
+        (
+            by_end_time[violation_index],
+            by_end_time[..violation_index].to_vec(),
+        )
     }
 
     /// Builds the finding for a violation, with a minimal set of operations.
-    fn violated(&mut self, history: &History) -> Finding {
+    fn violation_finding(&mut self, history: &History) -> Finding {
         (self.steps, self.budget) = (SHRINK_STEPS.0, SHRINK_STEPS.0 * SHRINK_STEPS.1);
         let accesses = &self.accesses.list;
-        let (first, earlier) = self.first_violation(history);
-        let mut needed = minimal::needed(self, first, &earlier);
-        sort::ascending(&mut needed);
+        let (violating_access, earlier_accesses) = self.first_violation(history);
+        let mut minimal_set = minimal::needed(self, violating_access, &earlier_accesses);
+        sort::ascending(&mut minimal_set);
         let index = |position: usize| accesses[position].operation as usize;
-        let operations: Vec<usize> = needed.into_iter().map(index).collect();
-        let last = index(first);
+        let operations: Vec<usize> = minimal_set.into_iter().map(index).collect();
+        let last = index(violating_access);
         let says = messages::violation_message(history, &operations, last);
         Finding {
             holds: Holds::No,
@@ -272,11 +275,11 @@ impl SubsetChecker<'_> {
 
 impl Oracle for SubsetChecker<'_> {
     fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
-        let mut counts = vec![false; self.accesses.list.len()];
+        let mut selection = vec![false; self.accesses.list.len()];
         for position in needed.iter().chain(rest) {
-            counts[*position] = true;
+            selection[*position] = true;
         }
-        let holds = self.holds(&counts);
+        let holds = self.holds(&selection);
         self.minimal &= holds != Holds::Undecided;
         holds == Holds::No
     }

@@ -30,16 +30,16 @@ pub(super) enum SearchResult {
 /// An indeterminate write.
 struct IndeterminateWrite {
     access: u32,
-    /// True if the write must follow the earlier operations of its session.
+    /// True if the write must be ordered after the earlier operations of its session.
     is_in_session: bool,
 }
 
-/// Counts of the unordered accesses to one value.
+/// Counts the accesses to one value that the search has not ordered yet.
 #[derive(Clone, Copy, Default)]
 struct PendingCounts {
     /// Accesses that must read the value.
     required_reads: u32,
-    /// Accesses that may read the value, or must not.
+    /// Indeterminate accesses that may read the value, and failed compare-and-sets that must not see it.
     optional_reads: u32,
     /// Accesses that write or may write the value.
     writes: u32,
@@ -52,8 +52,8 @@ enum Choice {
     IndeterminateWrite(u32),
 }
 
-/// An ordered access, and how to undo it.
-struct Ordered {
+/// An access that the search has ordered, with the state needed to undo that step.
+struct OrderedAccess {
     next: Choice,
     access: u32,
     /// The key's value before the access.
@@ -64,7 +64,7 @@ struct Ordered {
 
 struct Search<'d> {
     accesses: &'d [Access],
-    /// The accesses of each client whose outcome is known.
+    /// Each client's accesses, excluding those with an unknown outcome.
     clients: Vec<Vec<u32>>,
     /// The clients of each session: a session with overlapping operations is split into sequential clients.
     sessions: Vec<Vec<usize>>,
@@ -77,29 +77,29 @@ struct Search<'d> {
     /// For each key, the number of unordered failed compare-and-sets.
     misses: Vec<u32>,
     open: usize,
-    stack: Vec<Ordered>,
+    stack: Vec<OrderedAccess>,
     memo: Memo,
     key: Vec<u64>,
 }
 
-/// Searches for an order of the accesses selected by `counts`, treating the others as indeterminate. Deducts its cost from `steps`.
-pub(super) fn search(accesses: &Accesses, counts: &[bool], steps: &mut u64) -> SearchResult {
-    let mut search = Search::new(accesses, counts);
-    let mut after = None;
+/// Searches for an order of the accesses flagged in `selection`, treating the others as indeterminate. Deducts the search's cost from `steps`.
+pub(super) fn search(accesses: &Accesses, selection: &[bool], steps: &mut u64) -> SearchResult {
+    let mut search = Search::new(accesses, selection);
+    let mut undone_access = None;
     while search.open > 0 {
         if *steps == 0 {
             return SearchResult::Undecided;
         }
-        let next = match after {
+        let candidate = match undone_access {
             None => search.next_read(steps).or_else(|| {
                 let is_new = search.is_new();
                 is_new.then(|| search.next_write(0, steps)).flatten()
             }),
             Some(access) => search.next_write(access + 1, steps),
         };
-        after = match next {
-            Some((next, access)) => {
-                search.order(next, access);
+        undone_access = match candidate {
+            Some((choice, access)) => {
+                search.order(choice, access);
                 None
             }
             None => match search.undo() {
@@ -112,7 +112,7 @@ pub(super) fn search(accesses: &Accesses, counts: &[bool], steps: &mut u64) -> S
 }
 
 impl<'d> Search<'d> {
-    fn new(accesses: &'d Accesses, counts: &[bool]) -> Self {
+    fn new(accesses: &'d Accesses, selection: &[bool]) -> Self {
         let mut search = Self {
             accesses: &accesses.list,
             clients: Vec::new(),
@@ -129,25 +129,25 @@ impl<'d> Search<'d> {
             key: Vec::new(),
         };
         for (position, access) in (0..).zip(&accesses.list) {
-            search.add(position, access, counts[position as usize]);
+            search.add(position, access, selection[position as usize]);
         }
         search.positions = vec![0; search.clients.len()];
         search.used = vec![false; search.indeterminate_writes.len()];
         search
     }
 
-    fn add(&mut self, position: u32, access: &Access, counts: bool) {
-        if !counts && access.written.is_none() {
+    fn add(&mut self, position: u32, access: &Access, is_selected: bool) {
+        if !is_selected && access.written.is_none() {
             return;
         }
-        if counts && access.is_known {
+        if is_selected && access.is_known {
             let session = &mut self.sessions[access.session as usize];
             let has_ended = |last: &u32| self.accesses[*last as usize].successor <= position;
             let mut clients = session.iter();
-            if let Some(idle) =
+            if let Some(idle_client) =
                 clients.find(|client| self.clients[**client].last().is_some_and(has_ended))
             {
-                self.clients[*idle].push(position);
+                self.clients[*idle_client].push(position);
             } else {
                 session.push(self.clients.len());
                 self.clients.push(vec![position]);
@@ -156,44 +156,49 @@ impl<'d> Search<'d> {
         } else {
             self.indeterminate_writes.push(IndeterminateWrite {
                 access: position,
-                is_in_session: counts,
+                is_in_session: is_selected,
             });
         }
-        self.count(access, counts && access.is_known, true);
+        self.update_pending(access, is_selected && access.is_known, true);
     }
 
-    /// Adds an access to the unordered counts, or removes it.
-    fn count(&mut self, access: &Access, is_certain: bool, is_pending: bool) {
-        let change =
-            |number: &mut u32| *number = if is_pending { *number + 1 } else { *number - 1 };
+    /// Adds an access to the pending counts if `is_pending` is true, and otherwise removes it.
+    fn update_pending(&mut self, access: &Access, is_certain: bool, is_pending: bool) {
+        let adjust = |counter: &mut u32| {
+            *counter = if is_pending {
+                *counter + 1
+            } else {
+                *counter - 1
+            }
+        };
         if let Some(value) = access.read_value {
             let pending = &mut self.pending[value as usize];
-            change(if is_certain {
+            adjust(if is_certain {
                 &mut pending.required_reads
             } else {
                 &mut pending.optional_reads
             });
         }
-        if let Some(missed) = access.missed {
-            change(&mut self.pending[missed as usize].optional_reads);
-            change(&mut self.misses[access.key as usize]);
+        if let Some(excluded_value) = access.missed {
+            adjust(&mut self.pending[excluded_value as usize].optional_reads);
+            adjust(&mut self.misses[access.key as usize]);
         }
-        if let Some(brought) = access.written {
-            change(&mut self.pending[brought as usize].writes);
+        if let Some(written_value) = access.written {
+            adjust(&mut self.pending[written_value as usize].writes);
         }
     }
 
-    /// A client's next access that is read-only and enabled.
+    /// Finds a client whose next access is a read that can be ordered now.
     fn next_read(&self, steps: &mut u64) -> Option<(Choice, u32)> {
-        let next = |client: usize| self.clients[client].get(self.positions[client] as usize);
+        let next_access = |client: usize| self.clients[client].get(self.positions[client] as usize);
         *steps = steps.saturating_sub(self.clients.len() as u64);
         (0..self.clients.len()).find_map(|client| {
-            let position = *next(client)?;
+            let position = *next_access(client)?;
             let access = &self.accesses[position as usize];
-            let may = access.written.is_none()
+            let is_enabled = access.written.is_none()
                 && self.matches_value(access)
                 && self.predecessors_are_ordered(position);
-            may.then_some((Choice::Client(client as u32), position))
+            is_enabled.then_some((Choice::Client(client as u32), position))
         })
     }
 
@@ -212,50 +217,55 @@ impl<'d> Search<'d> {
         access
             .read_value
             .is_none_or(|read_value| read_value == value)
-            && access.missed.is_none_or(|missed| missed != value)
+            && access
+                .missed
+                .is_none_or(|excluded_value| excluded_value != value)
     }
 
-    /// The first enabled write from index `from`, in invocation order.
+    /// Finds the first write at or after index `from` that can be ordered now.
     ///
-    /// Most histories have a valid order that is close to real-time order.
+    /// Writes are tried in invocation order, because most histories have a valid order close to real-time order.
     fn next_write(&self, from: u32, steps: &mut u64) -> Option<(Choice, u32)> {
-        let next = |client: usize| self.clients[client].get(self.positions[client] as usize);
-        let sure = (0..self.clients.len()).filter_map(|client| {
-            let position = *next(client)?;
+        let next_access = |client: usize| self.clients[client].get(self.positions[client] as usize);
+        let completed_writes = (0..self.clients.len()).filter_map(|client| {
+            let position = *next_access(client)?;
             let access = &self.accesses[position as usize];
-            let may = position >= from
+            let is_enabled = position >= from
                 && access.written.is_some()
                 && self.matches_value(access)
                 && self.predecessors_are_ordered(position);
-            (may && !self.loses_needed_value(access, true))
+            (is_enabled && !self.loses_needed_value(access, true))
                 .then_some((Choice::Client(client as u32), position))
         });
-        let first = self
+        let start_index = self
             .indeterminate_writes
             .partition_point(|indeterminate| indeterminate.access < from);
-        let indeterminate = (first..self.indeterminate_writes.len()).find_map(|index| {
-            let may = !self.used[index] && self.may_happen(&self.indeterminate_writes[index]);
-            may.then_some((
+        let indeterminate = (start_index..self.indeterminate_writes.len()).find_map(|index| {
+            let is_enabled =
+                !self.used[index] && self.is_worth_ordering(&self.indeterminate_writes[index]);
+            is_enabled.then_some((
                 Choice::IndeterminateWrite(index as u32),
                 self.indeterminate_writes[index].access,
             ))
         });
-        *steps = steps
-            .saturating_sub((self.clients.len() + self.indeterminate_writes.len() - first) as u64);
-        sure.chain(indeterminate)
+        *steps = steps.saturating_sub(
+            (self.clients.len() + self.indeterminate_writes.len() - start_index) as u64,
+        );
+        completed_writes
+            .chain(indeterminate)
             .min_by_key(|(_, position)| *position)
     }
 
-    fn may_happen(&self, indeterminate: &IndeterminateWrite) -> bool {
+    fn is_worth_ordering(&self, indeterminate: &IndeterminateWrite) -> bool {
         let access = &self.accesses[indeterminate.access as usize];
-        let Some(brings) = access.written else {
+        let Some(written_value) = access.written else {
             return false;
         };
-        let wanted = &self.pending[brings as usize];
-        let is_useful = wanted.required_reads + wanted.optional_reads > 0
+        let pending = &self.pending[written_value as usize];
+        let is_useful = pending.required_reads + pending.optional_reads > 0
             || self.misses[access.key as usize] > 0;
         is_useful
-            && self.values[access.key as usize] != brings
+            && self.values[access.key as usize] != written_value
             && (!indeterminate.is_in_session || self.predecessors_are_ordered(indeterminate.access))
             && self.matches_value(access)
             && !self.loses_needed_value(access, false)
@@ -269,42 +279,42 @@ impl<'d> Search<'d> {
         access.written != Some(value) && pending.required_reads > self_reads && pending.writes == 0
     }
 
-    fn order(&mut self, next: Choice, position: u32) {
+    fn order(&mut self, choice: Choice, position: u32) {
         let access = &self.accesses[position as usize];
         let value = self.values[access.key as usize];
-        self.stack.push(Ordered {
-            next,
+        self.stack.push(OrderedAccess {
+            next: choice,
             access: position,
             value,
             is_forced: access.written.is_none(),
         });
         self.values[access.key as usize] = access.written.unwrap_or(value);
-        match next {
+        match choice {
             Choice::Client(client) => {
                 self.positions[client as usize] += 1;
                 self.open -= 1;
             }
             Choice::IndeterminateWrite(index) => self.used[index as usize] = true,
         }
-        self.count(access, matches!(next, Choice::Client(_)), false);
+        self.update_pending(access, matches!(choice, Choice::Client(_)), false);
     }
 
     /// Undoes choices up to and including the last one that had an alternative, and returns that access.
     fn undo(&mut self) -> Option<u32> {
         loop {
-            let last = self.stack.pop()?;
-            let access = &self.accesses[last.access as usize];
-            self.values[access.key as usize] = last.value;
-            match last.next {
+            let entry = self.stack.pop()?;
+            let access = &self.accesses[entry.access as usize];
+            self.values[access.key as usize] = entry.value;
+            match entry.next {
                 Choice::Client(client) => {
                     self.positions[client as usize] -= 1;
                     self.open += 1;
                 }
                 Choice::IndeterminateWrite(index) => self.used[index as usize] = false,
             }
-            self.count(access, matches!(last.next, Choice::Client(_)), true);
-            if !last.is_forced {
-                return Some(last.access);
+            self.update_pending(access, matches!(entry.next, Choice::Client(_)), true);
+            if !entry.is_forced {
+                return Some(entry.access);
             }
         }
     }

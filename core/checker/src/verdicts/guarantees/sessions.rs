@@ -8,9 +8,9 @@
 //! | writes follow reads | a write that such an author had read before writing |
 //! | causal consistency | any write that causally precedes it |
 //!
-//! A value is older than a write if it causally precedes that write. For the session guarantees it is also older if it was
-//! acknowledged before that write began, provided that the history declares [`WriteOrder::RealTime`]. The required writes of a session
-//! only grow, so one traversal serves all of its reads.
+//! A value is older than a write if it causally precedes that write. If the history declares [`WriteOrder::RealTime`], the session guarantees also
+//! treat a value as older if it was acknowledged before that write began. A session's set of required writes only grows, so one traversal serves all
+//! of its reads.
 //!
 //! Source: Terry, Demers, Petersen, Spreitzer, Theimer and Welch 1994, "Session guarantees for weakly consistent replicated data".
 
@@ -33,10 +33,10 @@ enum Role {
     Required,
 }
 
-/// A node in a role, and the session's operation that led to it.
+/// A traversal step: a node, its role, and the session's operation through which the node was reached.
 type Visit = (u32, Role, u32);
 
-/// Follows the edges that a guarantee takes into account, one step back.
+/// Pushes the visited node's direct predecessors, following only the edges that matter to `guarantee`.
 fn expand(graph: &Graph<'_>, guarantee: Guarantee, visit: Visit, stack: &mut Vec<Visit>) {
     use Guarantee::{Causal, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads};
     let (node, role, via) = visit;
@@ -71,7 +71,7 @@ fn expand(graph: &Graph<'_>, guarantee: Guarantee, visit: Visit, stack: &mut Vec
     }
 }
 
-/// A depth-first traversal that skips the nodes that it has visited under the same mark.
+/// A depth-first traversal. The caller identifies each pass with a mark, and nodes already visited with that mark are skipped.
 struct Traversal<'g> {
     graph: &'g Graph<'g>,
     guarantee: Guarantee,
@@ -92,9 +92,9 @@ impl<'g> Traversal<'g> {
     fn advance(&mut self, mark: u32, min_rank: u32) -> Result<Option<Visit>, Exhausted> {
         while let Some(visit @ (node, role, _)) = self.stack.pop() {
             self.graph.spend(1)?;
-            let known = &mut self.marks[node as usize][role as usize];
-            if *known != mark && self.graph.ranks[node as usize] >= min_rank {
-                *known = mark;
+            let last_mark = &mut self.marks[node as usize][role as usize];
+            if *last_mark != mark && self.graph.ranks[node as usize] >= min_rank {
+                *last_mark = mark;
                 expand(self.graph, self.guarantee, visit, &mut self.stack);
                 return Ok(Some(visit));
             }
@@ -102,14 +102,14 @@ impl<'g> Traversal<'g> {
         Ok(None)
     }
 
-    /// One of the `writes` that depends on the write `old`.
-    fn find_newer(&mut self, writes: &[Write], old: u32) -> Result<Option<Write>, Exhausted> {
-        let rank = self.graph.ranks[old as usize];
+    /// Finds a write in `writes` that depends on `old_write`.
+    fn find_newer(&mut self, writes: &[Write], old_write: u32) -> Result<Option<Write>, Exhausted> {
+        let rank = self.graph.ranks[old_write as usize];
         for write in writes.iter().rev().take_while(|write| write.rank > rank) {
             self.stack.push((write.node, Role::Seen, 0));
             while let Some((node, role, _)) = self.advance(rank, rank)? {
-                if (node, role) == (old, Role::Required) {
-                    // A mark means that a node does not lead to `old`.
+                if (node, role) == (old_write, Role::Required) {
+                    // Reset the marks, because later searches assume that a marked node does not lead to `old_write`.
                     *self = Self::new(self.graph, self.guarantee);
                     return Ok(Some(*write));
                 }
@@ -119,7 +119,7 @@ impl<'g> Traversal<'g> {
     }
 }
 
-/// A write that a session knows of through its operation `via`.
+/// A write that a session has learned about through its operation `via`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Write {
     rank: u32,
@@ -127,7 +127,7 @@ struct Write {
     via: u32,
 }
 
-/// A session's knowledge of a key. Writes are sorted by rank.
+/// The writes to one key that a session knows about, sorted by topological rank.
 #[derive(Clone, Default)]
 struct KeyState {
     session: u32,
@@ -135,16 +135,16 @@ struct KeyState {
     seen: Vec<Write>,
     /// The required write that was invoked last.
     newest: Option<Write>,
-    /// The latest completed read, and the latest that returned a different value.
+    /// The latest completed read, and the latest read that returned a different value.
     latest: [Option<u32>; 2],
 }
 
 struct Scan<'g> {
     graph: &'g Graph<'g>,
-    /// The current session, from 1.
+    /// The one-based number of the current session.
     session: u32,
     keys: Vec<KeyState>,
-    /// For each write, the session's first completed read of it.
+    /// Maps each write to the session's first completed read of its value.
     first_reads: SortedMap<u32, u32>,
     past: Traversal<'g>,
     causes: Traversal<'g>,
@@ -170,18 +170,18 @@ pub(super) fn check(graph: &Graph<'_>, guarantee: Guarantee) -> Result<Decision,
         scan.session += 1;
         scan.first_reads.clear();
         for &read in &reads[..reads.partition_point(|read| *read < end)] {
-            let contradiction = match scan.missed(read) {
+            let contradiction = match scan.find_contradiction(read) {
                 Ok(contradiction) => contradiction,
                 Err(exhausted) => return violation.ok_or(exhausted),
             };
             if let Some([cause, via]) = contradiction {
-                let involved = [
+                let evidence = [
                     graph.source(read),
                     Some(cause),
                     graph.source(via),
                     Some(via),
                 ];
-                violation = Some(Decision::violated(involved.into_iter().flatten(), read));
+                violation = Some(Decision::violated(evidence.into_iter().flatten(), read));
                 end = read;
                 break;
             }
@@ -190,9 +190,10 @@ pub(super) fn check(graph: &Graph<'_>, guarantee: Guarantee) -> Result<Decision,
     Ok(violation.unwrap_or(Decision::Satisfied { cases: scan.cases }))
 }
 
-/// False if the real-time order of writes adds no violation to a causally consistent history.
+/// Returns false if ordering writes by real time cannot add a violation to a causally consistent history.
 ///
-/// It searches back from each read only as far as the writes that replaced its value, and gives up where [`check`] would be cheaper.
+/// The search goes back from each read only as far as the writes that replaced the value read. It gives up and returns true once [`check`] would be
+/// cheaper.
 pub(super) fn may_fail_in_real_time(
     graph: &Graph<'_>,
     guarantee: Guarantee,
@@ -200,30 +201,30 @@ pub(super) fn may_fail_in_real_time(
     if graph.accesses.write_order == WriteOrder::Causal {
         return Ok(false);
     }
-    // For each key, from the last write to the first: the write, and the lowest rank so far.
-    let mut keys: Vec<Vec<(u32, u32)>> = vec![Vec::new(); graph.accesses.initial.len()];
+    // Lists each key's writes from last to first. Each write is paired with the minimum rank of itself and all later writes.
+    let mut writes_by_key: Vec<Vec<(u32, u32)>> = vec![Vec::new(); graph.accesses.initial.len()];
     for node in (0..graph.accesses.list.len() as u32).rev() {
         let rank = graph.ranks[node as usize];
         if rank > 0 && graph.is_write(node) {
-            let writes = &mut keys[graph.access(node).key as usize];
+            let writes = &mut writes_by_key[graph.access(node).key as usize];
             writes.push((node, writes.last().map_or(rank, |later| later.1.min(rank))));
         }
     }
-    let mut past = Traversal::new(graph, guarantee);
+    let mut traversal = Traversal::new(graph, guarantee);
     let mut steps = graph.after.len() as u64 * graph.reads.len() as u64;
     for &read in graph.reads.iter().flatten() {
         let (Some(previous), Some(source)) = (graph.previous(read), graph.source(read)) else {
             continue;
         };
-        let (key, first) = (graph.access(read).key, graph.access(source).successor);
-        let writes = &keys[key as usize];
-        let newer = &writes[..writes.partition_point(|(write, _)| *write >= first)];
-        let min_rank = newer.last().map_or(u32::MAX, |(_, rank)| *rank);
-        past.stack.push((previous, Role::InSession, previous));
-        while let Some((node, role, _)) = past.advance(read + 1, min_rank)? {
+        let (key, first_newer) = (graph.access(read).key, graph.access(source).successor);
+        let writes = &writes_by_key[key as usize];
+        let newer_writes = &writes[..writes.partition_point(|(write, _)| *write >= first_newer)];
+        let min_rank = newer_writes.last().map_or(u32::MAX, |(_, rank)| *rank);
+        traversal.stack.push((previous, Role::InSession, previous));
+        while let Some((node, role, _)) = traversal.advance(read + 1, min_rank)? {
             steps -= 1;
             if steps == 0
-                || role == Role::Required && node >= first && graph.access(node).key == key
+                || role == Role::Required && node >= first_newer && graph.access(node).key == key
             {
                 return Ok(true);
             }
@@ -233,7 +234,7 @@ pub(super) fn may_fail_in_real_time(
 }
 
 impl Scan<'_> {
-    fn key_of(&mut self, operation: u32) -> &mut KeyState {
+    fn key_state(&mut self, operation: u32) -> &mut KeyState {
         let state = &mut self.keys[self.graph.access(operation).key as usize];
         if state.session != self.session {
             (state.session, state.latest) = (self.session, [None; 2]);
@@ -265,16 +266,19 @@ impl Scan<'_> {
         }
         writes.sort_unstable();
         for (write, is_seen) in writes {
-            let state = self.key_of(write.node);
+            let state = self.key_state(write.node);
             if !is_seen && state.newest.is_none_or(|newest| newest.node < write.node) {
                 state.newest = Some(write);
             }
-            let list = if is_seen {
+            let sorted_writes = if is_seen {
                 &mut state.seen
             } else {
                 &mut state.required
             };
-            list.insert(list.partition_point(|other| other.rank < write.rank), write);
+            sorted_writes.insert(
+                sorted_writes.partition_point(|other| other.rank < write.rank),
+                write,
+            );
         }
         Ok(())
     }
@@ -284,21 +288,21 @@ impl Scan<'_> {
         let Some(write) = graph.source(node).filter(|_| !graph.is_join(node)) else {
             return;
         };
-        let first = self.first_reads.entry(write).or_insert(node);
-        if graph.access(node).successor < graph.access(*first).successor {
-            *first = node;
+        let first_read = self.first_reads.entry(write).or_insert(node);
+        if graph.access(node).successor < graph.access(*first_read).successor {
+            *first_read = node;
         }
-        let [last, other] = &mut self.key_of(node).latest;
-        if last.is_some_and(|last| graph.source(last) != Some(write)) {
-            *other = Some(node).min(*last).max(*other);
+        let [latest_read, latest_different_read] = &mut self.key_state(node).latest;
+        if latest_read.is_some_and(|last| graph.source(last) != Some(write)) {
+            *latest_different_read = Some(node).min(*latest_read).max(*latest_different_read);
         }
-        *last = Some(node).max(*last);
+        *latest_read = Some(node).max(*latest_read);
     }
 
-    /// If a read is a violation: the operation that it contradicts, and the session's operation that had revealed it.
-    fn missed(&mut self, read: u32) -> Result<Option<[u32; 2]>, Exhausted> {
+    /// If `read` violates the guarantee, returns the operation that it contradicts and the session's operation that revealed that operation.
+    fn find_contradiction(&mut self, read: u32) -> Result<Option<[u32; 2]>, Exhausted> {
         self.catch_up(read)?;
-        self.cases += usize::from(!self.key_of(read).required.is_empty());
+        self.cases += usize::from(!self.key_state(read).required.is_empty());
         let graph = self.graph;
         let state = &self.keys[graph.access(read).key as usize];
         let evidence = |write: Write| [write.node, write.via];
@@ -314,14 +318,18 @@ impl Scan<'_> {
         {
             return Ok(state.newest.map(evidence));
         }
-        let required = self.causes.find_newer(&state.required, source)?;
-        let replaced = self.dependencies.find_newer(&state.seen, source)?;
+        let missed_write = self.causes.find_newer(&state.required, source)?;
+        let replacing_write = self.dependencies.find_newer(&state.seen, source)?;
         // A session that reads a, then b, then a goes back in time, whichever value is newer.
-        let returned = self.first_reads.get(&source).and_then(|&first| {
+        let reverted_reads = self.first_reads.get(&source).and_then(|&first_read| {
             let mut reads = state.latest.into_iter().flatten();
-            let between = reads.find(|other| graph.source(*other) != Some(source))?;
-            (graph.access(first).successor <= between).then_some([first, between])
+            let intervening_read = reads.find(|other| graph.source(*other) != Some(source))?;
+            (graph.access(first_read).successor <= intervening_read)
+                .then_some([first_read, intervening_read])
         });
-        Ok(required.or(replaced).map(evidence).or(returned))
+        Ok(missed_write
+            .or(replacing_write)
+            .map(evidence)
+            .or(reverted_reads))
     }
 }

@@ -13,7 +13,7 @@ use super::{Dependency, Edge};
 /// The step budget of the search for longer cycles, per dependency edge.
 const STEPS_PER_EDGE: usize = 20;
 
-/// A short cycle, if there is any. Among two-transaction cycles, prefers fewer rw edges.
+/// Finds a short cycle, if any exists. Among two-transaction cycles, it prefers those with fewer anti-dependency (rw) edges.
 pub(super) fn smallest(graph: &Graph) -> Option<Vec<Edge>> {
     let components = graph.cyclic_components();
     let mut edges = graph.edges().iter();
@@ -28,20 +28,20 @@ fn two_edge_cycle(graph: &Graph) -> Option<Vec<Edge>> {
     let pairs = graph.edges().iter().flat_map(|edge| {
         let outgoing = graph.from(edge.to);
         // Parallel edges are sorted by dependency and item. Try the first reverse edge, and the one on the same item.
-        let same = (edge.from, Dependency::Overwritten, edge.item);
-        let places = [(edge.from, Dependency::Overwritten, 0), same].map(|wanted| {
+        let same_item_key = (edge.from, Dependency::Overwritten, edge.item);
+        let indices = [(edge.from, Dependency::Overwritten, 0), same_item_key].map(|sort_key| {
             outgoing.partition_point(|candidate| {
-                (candidate.to, candidate.dependency, candidate.item) < wanted
+                (candidate.to, candidate.dependency, candidate.item) < sort_key
             })
         });
-        let candidates = places.into_iter().filter_map(|index| outgoing.get(index));
+        let candidates = indices.into_iter().filter_map(|index| outgoing.get(index));
         let reverse_edges = candidates.filter(|candidate| candidate.to == edge.from);
         reverse_edges.map(|reverse| [*edge, *reverse])
     });
     let preference = |[edge, reverse]: &[Edge; 2]| {
-        let reads = [edge, reverse].map(|edge| edge.dependency == Dependency::ReadBefore);
-        let reads = reads.into_iter().filter(|is_read| *is_read).count();
-        (reads, edge.item != reverse.item, edge.from.max(edge.to))
+        let rw_flags = [edge, reverse].map(|edge| edge.dependency == Dependency::ReadBefore);
+        let rw_count = rw_flags.into_iter().filter(|is_rw| *is_rw).count();
+        (rw_count, edge.item != reverse.item, edge.from.max(edge.to))
     };
     pairs.min_by_key(preference).map(Vec::from)
 }
@@ -49,19 +49,22 @@ fn two_edge_cycle(graph: &Graph) -> Option<Vec<Edge>> {
 /// The shortest cycle found within the step budget.
 fn longer_cycle(graph: &Graph, components: &Components) -> Option<Vec<Edge>> {
     let mut steps = graph.edges().len() * STEPS_PER_EDGE;
-    let mut best: Option<Vec<Edge>> = None;
+    let mut shortest_cycle: Option<Vec<Edge>> = None;
     for start in (0..graph.transactions()).filter(|node| components.contains(*node)) {
         let candidate = shortest_through(graph, components, start, &mut steps);
-        let is_better =
-            |cycle: &Vec<Edge>| best.as_ref().is_none_or(|best| cycle.len() < best.len());
+        let is_better = |cycle: &Vec<Edge>| {
+            shortest_cycle
+                .as_ref()
+                .is_none_or(|best| cycle.len() < best.len())
+        };
         if let Some(shorter) = candidate.filter(is_better) {
-            best = Some(shorter);
+            shortest_cycle = Some(shorter);
         }
-        if steps == 0 && best.is_some() {
+        if steps == 0 && shortest_cycle.is_some() {
             break;
         }
     }
-    best
+    shortest_cycle
 }
 
 /// The shortest cycle through `start`, by breadth-first search. It finishes even if the budget runs out.
@@ -71,10 +74,10 @@ fn shortest_through(
     start: u32,
     steps: &mut usize,
 ) -> Option<Vec<Edge>> {
-    let is_moment = |node| node >= graph.transactions();
+    let is_junction = |node| node >= graph.transactions();
     let mut parent_edges: SortedMap<u32, Edge> = SortedMap::new();
-    let mut next = VecDeque::from([start]);
-    while let Some(node) = next.pop_front() {
+    let mut queue = VecDeque::from([start]);
+    while let Some(node) = queue.pop_front() {
         for edge in graph
             .from(node)
             .iter()
@@ -84,8 +87,8 @@ fn shortest_through(
             if parent_edges.contains_key(&edge.to) {
                 continue;
             }
-            // A path through junctions counts as one edge.
-            let from = if is_moment(node) {
+            // A path through junctions (auxiliary nodes that are not transactions) counts as one edge.
+            let from = if is_junction(node) {
                 parent_edges[&node].from
             } else {
                 node
@@ -94,10 +97,10 @@ fn shortest_through(
             if edge.to == start {
                 return Some(trace_cycle(start, &parent_edges));
             }
-            if is_moment(edge.to) {
-                next.push_front(edge.to);
+            if is_junction(edge.to) {
+                queue.push_front(edge.to);
             } else {
-                next.push_back(edge.to);
+                queue.push_back(edge.to);
             }
         }
     }
@@ -106,14 +109,14 @@ fn shortest_through(
 
 /// Reconstructs the cycle through `start` from the search's parent edges.
 fn trace_cycle(start: u32, parent_edges: &SortedMap<u32, Edge>) -> Vec<Edge> {
-    let (mut way, mut at) = (Vec::new(), start);
-    while let Some(edge) = parent_edges.get(&at) {
-        way.push(*edge);
-        at = edge.from;
-        if at == start {
+    let (mut cycle, mut node) = (Vec::new(), start);
+    while let Some(edge) = parent_edges.get(&node) {
+        cycle.push(*edge);
+        node = edge.from;
+        if node == start {
             break;
         }
     }
-    way.reverse();
-    way
+    cycle.reverse();
+    cycle
 }

@@ -8,7 +8,7 @@ pub(super) struct Graph {
     edges: Vec<Edge>,
     /// The offset of each node's first edge, followed by the total number of edges.
     first: Vec<u32>,
-    /// Number of nodes that are transactions; those after them are junctions.
+    /// The number of transaction nodes. Nodes with higher indices are junctions: auxiliary nodes that connect transactions.
     transactions: u32,
 }
 
@@ -36,26 +36,27 @@ impl Components {
 const UNVISITED: u32 = u32::MAX;
 
 impl Graph {
-    /// A graph of `nodes` transactions, with the edges whose type satisfies `counts`.
-    pub(super) fn new(nodes: usize, edges: &[Edge], counts: impl Fn(Dependency) -> bool) -> Self {
-        let edges = edges.iter().filter(|edge| counts(edge.dependency));
+    /// Builds a graph of `nodes` transactions from the edges whose dependency type satisfies `include`.
+    pub(super) fn new(nodes: usize, edges: &[Edge], include: impl Fn(Dependency) -> bool) -> Self {
+        let edges = edges.iter().filter(|edge| include(edge.dependency));
         let mut edges: Vec<_> = edges.copied().collect();
         edges.sort_unstable();
-        let mut first = vec![0; nodes + 1];
+        let mut offsets = vec![0; nodes + 1];
         for edge in &edges {
-            first[edge.from as usize + 1] += 1;
+            offsets[edge.from as usize + 1] += 1;
         }
         for node in 0..nodes {
-            first[node + 1] += first[node];
+            offsets[node + 1] += offsets[node];
         }
         Self {
             edges,
-            first,
+            first: offsets,
             transactions: nodes as u32,
         }
     }
 
-    /// A graph whose nodes from `transactions` on are junctions, such as moments: a path through them counts as one edge.
+    /// Builds a graph in which nodes at or above index `transactions` are junctions, such as points in time. A path through junctions counts as one
+    /// edge.
     pub(super) fn with_junctions(transactions: u32, nodes: u32, edges: &[Edge]) -> Self {
         Self {
             transactions,
@@ -80,14 +81,14 @@ impl Graph {
 
     /// The outgoing edges of a node, sorted by target.
     pub(super) fn from(&self, node: u32) -> &[Edge] {
-        let (first, end) = (self.first[node as usize], self.first[node as usize + 1]);
-        &self.edges[first as usize..end as usize]
+        let (start, end) = (self.first[node as usize], self.first[node as usize + 1]);
+        &self.edges[start as usize..end as usize]
     }
 
     /// Finds the strongly connected components with an iterative version of Tarjan's algorithm (1972).
     pub(super) fn cyclic_components(&self) -> Components {
         let nodes = self.nodes() as usize;
-        let mut search = Search {
+        let mut search = TarjanSearch {
             order: vec![UNVISITED; nodes],
             lowest: vec![0; nodes],
             open: Vec::new(),
@@ -108,7 +109,7 @@ impl Graph {
 }
 
 /// The state of Tarjan's algorithm.
-struct Search {
+struct TarjanSearch {
     /// The discovery index of each node.
     order: Vec<u32>,
     /// The low-link of each node.
@@ -119,19 +120,19 @@ struct Search {
     found: Components,
 }
 
-impl Search {
+impl TarjanSearch {
     /// Runs a depth-first search from `start`. `path` is a reusable stack of nodes, each with the index of its next edge.
     fn from(&mut self, graph: &Graph, start: u32, path: &mut Vec<(u32, usize)>) {
         self.discover(start);
         path.push((start, 0));
-        while let Some((node, next)) = path.last_mut() {
+        while let Some((node, next_edge)) = path.last_mut() {
             let node = *node;
-            let Some(edge) = graph.from(node).get(*next) else {
+            let Some(edge) = graph.from(node).get(*next_edge) else {
                 path.pop();
-                self.finish_node(node, path.last().map(|(before, _)| *before));
+                self.finish_node(node, path.last().map(|(parent, _)| *parent));
                 continue;
             };
-            *next += 1;
+            *next_edge += 1;
             let to = edge.to as usize;
             if self.order[to] == UNVISITED {
                 self.discover(edge.to);
@@ -149,24 +150,24 @@ impl Search {
         self.open.push(node);
     }
 
-    fn lower_low_link(&mut self, node: u32, to: u32) {
+    fn lower_low_link(&mut self, node: u32, candidate: u32) {
         let low_link = &mut self.lowest[node as usize];
-        *low_link = (*low_link).min(to);
+        *low_link = (*low_link).min(candidate);
     }
 
     /// Finishes a node, and pops its component if the node is the root.
-    fn finish_node(&mut self, node: u32, before: Option<u32>) {
-        let lowest = self.lowest[node as usize];
-        if let Some(before) = before {
-            self.lower_low_link(before, lowest);
+    fn finish_node(&mut self, node: u32, parent: Option<u32>) {
+        let low_link = self.lowest[node as usize];
+        if let Some(parent) = parent {
+            self.lower_low_link(parent, low_link);
         }
-        if lowest != self.order[node as usize] {
+        if low_link != self.order[node as usize] {
             return;
         }
-        let number = self.found.is_cyclic.len() as u32;
+        let component = self.found.is_cyclic.len() as u32;
         let mut size = 0;
         while let Some(member) = self.open.pop() {
-            self.found.of[member as usize] = number;
+            self.found.of[member as usize] = component;
             size += 1;
             if member == node {
                 break;

@@ -33,7 +33,7 @@ impl FromStr for Level {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // The name used by a scenario's database.
+        // Scenario files use this shorter name for snapshot isolation.
         if text == "snapshot" {
             return Ok(Self::Snapshot);
         }
@@ -52,7 +52,7 @@ impl Level {
         }
     }
 
-    /// A short cycle that this level forbids, other than G0 and G1c.
+    /// Finds a short cycle that this level forbids. Write cycles (G0) and circular information flow (G1c) are checked separately.
     pub(super) fn forbidden_cycle(self, transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
         match self {
             Self::ReadCommitted => None,
@@ -67,16 +67,16 @@ impl Level {
 
 /// Finds a lost update: two transactions with rw edges to each other on the same item.
 fn find_lost_update(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
-    let is_read = |dependency| dependency == Dependency::ReadBefore;
-    let reads = Graph::new(transactions, edges, is_read);
-    reads.edges().iter().find_map(|edge| {
+    let is_rw = |dependency| dependency == Dependency::ReadBefore;
+    let rw_graph = Graph::new(transactions, edges, is_rw);
+    rw_graph.edges().iter().find_map(|edge| {
         let reverse = Edge {
             from: edge.to,
             to: edge.from,
             ..*edge
         };
-        let is_there = reads.from(edge.to).binary_search(&reverse).is_ok();
-        is_there.then(|| vec![*edge, reverse])
+        let has_reverse = rw_graph.from(edge.to).binary_search(&reverse).is_ok();
+        has_reverse.then(|| vec![*edge, reverse])
     })
 }
 
@@ -85,12 +85,12 @@ fn find_lost_update(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
 ///
 /// Each transaction becomes two nodes. The node entered by an rw edge has no outgoing rw edges.
 fn cycle_without_adjacent_rw(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
-    let by_read = transactions as u32;
-    let doubled = edges.iter().flat_map(|edge| {
-        let twice = match edge.dependency {
+    let rw_offset = transactions as u32;
+    let split_edges = edges.iter().flat_map(|edge| {
+        let copies = match edge.dependency {
             Dependency::ReadBefore => [
                 Some(Edge {
-                    to: edge.to + by_read,
+                    to: edge.to + rw_offset,
                     ..*edge
                 }),
                 None,
@@ -98,19 +98,19 @@ fn cycle_without_adjacent_rw(transactions: usize, edges: &[Edge]) -> Option<Vec<
             Dependency::Overwritten | Dependency::Read | Dependency::RealTime => [
                 Some(*edge),
                 Some(Edge {
-                    from: edge.from + by_read,
+                    from: edge.from + rw_offset,
                     ..*edge
                 }),
             ],
         };
-        twice.into_iter().flatten()
+        copies.into_iter().flatten()
     });
-    let doubled: Vec<_> = doubled.collect();
-    let cycle = cycles::smallest(&Graph::new(2 * transactions, &doubled, |_| true))?;
-    let plain = cycle.into_iter().map(|edge| Edge {
-        from: edge.from % by_read,
-        to: edge.to % by_read,
+    let split_edges: Vec<_> = split_edges.collect();
+    let cycle = cycles::smallest(&Graph::new(2 * transactions, &split_edges, |_| true))?;
+    let original_edges = cycle.into_iter().map(|edge| Edge {
+        from: edge.from % rw_offset,
+        to: edge.to % rw_offset,
         ..edge
     });
-    Some(plain.collect())
+    Some(original_edges.collect())
 }

@@ -6,9 +6,10 @@
 //! T1 read a version,  T2 wrote the next one     T1 -rw-> T2
 //! ```
 //!
-//! T1 precedes T2 in any serial order that explains all reads. A dependency cycle therefore rules out such an order, and its edge types
-//! name the anomaly. Given the version order, which the simulator knows, the check is exact and linear in the number of reads and writes.
-//! External histories reveal only part of that order. `polygraph` checks those, and passes a history only if it finds a witness order.
+//! Each edge means that T1 precedes T2 in any serial order that explains all reads. A dependency cycle therefore rules out such an order, and its edge
+//! types name the anomaly. Given the version order, which the simulator knows, the check is exact and linear in the number of reads and writes.
+//! External histories reveal only part of the version order, so `polygraph` checks them instead, by searching for a version order without a forbidden
+//! cycle.
 //!
 //! Sources: Adya 1999, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions",
 //! chapters 3 and 4; Alvaro and Kingsbury 2020, "Elle" (names of anomalies).
@@ -171,15 +172,15 @@ impl Anomaly {
 
     /// Classifies a dependency cycle.
     fn of(cycle: &[Edge]) -> Self {
-        let count = |wanted| {
-            let edges = cycle.iter().filter(|edge| edge.dependency == wanted);
+        let count = |dependency| {
+            let edges = cycle.iter().filter(|edge| edge.dependency == dependency);
             edges.count()
         };
-        let one_item = cycle.iter().all(|edge| edge.item == cycle[0].item);
+        let is_single_item = cycle.iter().all(|edge| edge.item == cycle[0].item);
         match (count(Dependency::ReadBefore), count(Dependency::Read)) {
             (0, 0) => Self::DirtyWrite,
             (0, _) => Self::CircularInformation,
-            (1 | 2, 0) if one_item => Self::LostUpdate,
+            (1 | 2, 0) if is_single_item => Self::LostUpdate,
             (1, _) => Self::ReadSkew,
             (2, 0) if cycle.len() == 2 => Self::WriteSkew,
             (_, _) => Self::AntiDependencyCycle,
@@ -219,31 +220,31 @@ pub fn check_at(history: &History, level: Level) -> Report {
     edges.retain(|edge| cyclic_components.contains_edge(edge));
     let entangled =
         (0..history.transactions.len() as u32).filter(|node| cyclic_components.contains(*node));
-    let weaker = [
+    let edge_filters = [
         |dependency| dependency == Dependency::Overwritten,
         |dependency| dependency != Dependency::ReadBefore,
     ];
-    let [dirty, circular] = weaker.map(|counts| {
-        let graph = Graph::new(history.transactions.len(), &edges, counts);
+    let [write_cycle, flow_cycle] = edge_filters.map(|include| {
+        let graph = Graph::new(history.transactions.len(), &edges, include);
         cycles::smallest(&graph)
     });
-    let cycle = |mut edges: Vec<Edge>| {
+    let to_finding = |mut edges: Vec<Edge>| {
         // Start the cycle at an rw edge, if it has one.
-        let mut reads = edges.iter();
-        let first = reads.position(|edge| edge.dependency == Dependency::ReadBefore);
-        edges.rotate_left(first.unwrap_or_default());
+        let mut edge_iter = edges.iter();
+        let first_rw = edge_iter.position(|edge| edge.dependency == Dependency::ReadBefore);
+        edges.rotate_left(first_rw.unwrap_or_default());
         Finding {
             anomaly: Anomaly::of(&edges),
             edges,
         }
     };
-    let finding = dirty
-        .map(cycle)
+    let finding = write_cycle
+        .map(to_finding)
         .or_else(|| first_dirty_read(history))
-        .or_else(|| circular.map(cycle))
+        .or_else(|| flow_cycle.map(to_finding))
         .or_else(|| {
             let forbidden = level.forbidden_cycle(history.transactions.len(), &edges);
-            forbidden.map(cycle)
+            forbidden.map(to_finding)
         });
     Report {
         entangled: entangled.collect(),
@@ -253,8 +254,8 @@ pub fn check_at(history: &History, level: Level) -> Report {
 
 /// The first aborted or intermediate read.
 fn first_dirty_read(history: &History) -> Option<Finding> {
-    let reads = history.transactions.iter().enumerate();
-    let committed = reads.filter(|(_, transaction)| !transaction.aborted);
+    let transactions = history.transactions.iter().enumerate();
+    let committed = transactions.filter(|(_, transaction)| !transaction.aborted);
     let mut reads = committed
         .flat_map(|(to, transaction)| transaction.reads.iter().map(move |read| (to, read)));
     reads.find_map(|(to, read)| {
@@ -280,21 +281,23 @@ fn first_dirty_read(history: &History) -> Option<Finding> {
 fn dependencies(history: &History) -> Vec<Edge> {
     let mut edges = Vec::new();
     // The successors of each version, sorted by item and writer. A version can have several.
-    let mut next: Vec<(u32, Option<u32>, u32)> = Vec::new();
+    let mut successors: Vec<(u32, Option<u32>, u32)> = Vec::new();
     for (item, writers) in &history.versions {
         let item = *item;
-        next.extend(writers.first().map(|first| (item, None, *first)));
-        next.extend(
+        successors.extend(writers.first().map(|first| (item, None, *first)));
+        successors.extend(
             writers
                 .windows(2)
                 .map(|pair| (item, Some(pair[0]), pair[1])),
         );
     }
     let updates = history.updates.iter();
-    next.extend(updates.map(|update| (update.item, update.before, update.by)));
-    sort::by_key(&mut next, |next| *next);
-    for (item, before, by) in &next {
-        edges.extend(before.map(|before| (before, *by, Dependency::Overwritten, *item)));
+    successors.extend(updates.map(|update| (update.item, update.before, update.by)));
+    sort::by_key(&mut successors, |entry| *entry);
+    for (item, previous_writer, next_writer) in &successors {
+        edges.extend(
+            previous_writer.map(|writer| (writer, *next_writer, Dependency::Overwritten, *item)),
+        );
     }
     for (reader, transaction) in history.transactions.iter().enumerate() {
         let reader = reader as u32;
@@ -302,16 +305,16 @@ fn dependencies(history: &History) -> Vec<Edge> {
             let item = read.item;
             let writer = read.writer;
             edges.extend(writer.map(|writer| (writer, reader, Dependency::Read, item)));
-            let first = next.partition_point(|next| (next.0, next.1) < (item, writer));
-            let later = next[first..].iter();
-            let later = later.take_while(|next| (next.0, next.1) == (item, writer));
-            edges.extend(later.map(|later| (reader, later.2, Dependency::ReadBefore, item)));
+            let start = successors.partition_point(|entry| (entry.0, entry.1) < (item, writer));
+            let overwriters = successors[start..].iter();
+            let overwriters = overwriters.take_while(|entry| (entry.0, entry.1) == (item, writer));
+            edges.extend(overwriters.map(|entry| (reader, entry.2, Dependency::ReadBefore, item)));
         }
     }
-    let is_between_two = |(from, to, ..): &(u32, u32, Dependency, u32)| {
+    let is_valid_edge = |(from, to, ..): &(u32, u32, Dependency, u32)| {
         from != to && !history.transactions[*from as usize].aborted
     };
-    let edges = edges.into_iter().filter(is_between_two);
+    let edges = edges.into_iter().filter(is_valid_edge);
     let edges = edges.map(|(from, to, dependency, item)| Edge {
         from,
         to,

@@ -1,4 +1,4 @@
-//! Isolation levels by Elle's names: each combines forbidden dependency cycles with an order of transactions.
+//! Isolation levels, named as in Elle. Each level combines a set of forbidden dependency cycles with an optional session or real-time order.
 
 use std::str::FromStr;
 
@@ -46,17 +46,17 @@ pub enum IsolationLevel {
 /// The dependency cycles that a level forbids, weakest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Isolation {
-    /// Cycles of ww edges.
+    /// Forbids cycles of write-write (ww) edges.
     Uncommitted,
-    /// Cycles of ww and wr edges.
+    /// Forbids cycles of write-write (ww) and write-read (wr) edges.
     Committed,
-    /// Cycles without two adjacent rw edges.
+    /// Forbids cycles that lack two adjacent read-write (rw) edges.
     Snapshot,
-    /// All cycles.
+    /// Forbids all cycles.
     Serial,
 }
 
-/// The order of transactions that a level adds to their dependencies, weakest first.
+/// The ordering constraint that a level imposes in addition to data dependencies, weakest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Precedence {
     None,
@@ -66,7 +66,7 @@ pub(crate) enum Precedence {
     RealTime,
 }
 
-/// Other names of levels: Elle's, Adya's, and `snapshot` as in a scenario's database.
+/// Alternative level names: those of Elle and Adya, and `snapshot`, which scenario files use.
 const ALIASES: [(&str, IsolationLevel); 9] = [
     ("snapshot", IsolationLevel::SnapshotIsolation),
     ("conflict-serializable", IsolationLevel::Serializable),
@@ -152,7 +152,7 @@ impl IsolationLevel {
         }
     }
 
-    /// The closest [`Level`].
+    /// The [`Level`] that best approximates this isolation level.
     pub(crate) const fn closest(self) -> Level {
         match (self.isolation(), self.precedence()) {
             (Isolation::Uncommitted | Isolation::Committed, _) => Level::ReadCommitted,

@@ -50,7 +50,7 @@ fn anomaly(cycle: &[Edge]) -> Anomaly {
 fn find_cycle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
     let mut edges = dependencies(history);
     two_edge_cycle(&edges, periods).or_else(|| {
-        edges.extend(chain(periods));
+        edges.extend(start_chain_edges(periods));
         let count = periods.len() as u32;
         cycles::smallest(&Graph::with_junctions(count, 2 * count, &edges))
     })
@@ -58,11 +58,11 @@ fn find_cycle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
 
 /// A two-edge cycle: a dependency that contradicts real time, and the real-time edge.
 fn two_edge_cycle(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
-    let goes_back =
+    let contradicts_real_time =
         |edge: &&Edge| periods[edge.to as usize].ended < periods[edge.from as usize].began;
     let backward_edge = edges
         .iter()
-        .filter(goes_back)
+        .filter(contradicts_real_time)
         .min_by_key(|edge| edge.dependency)?;
     Some(vec![
         *backward_edge,
@@ -71,15 +71,15 @@ fn two_edge_cycle(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
 }
 
 /// The edges that connect transactions through the chain of start-time nodes.
-fn chain(periods: &[Period]) -> impl Iterator<Item = Edge> {
+fn start_chain_edges(periods: &[Period]) -> impl Iterator<Item = Edge> {
     let count = periods.len() as u32;
     let edges = (0..).zip(periods).flat_map(move |(transaction, period)| {
-        let next = periods.partition_point(|other| other.began <= period.ended) as u32;
+        let first_after_end = periods.partition_point(|other| other.began <= period.ended) as u32;
         let start = count + transaction;
         [
             real_time_edge(start, transaction),
             real_time_edge(start, start + 1),
-            real_time_edge(transaction, count + next),
+            real_time_edge(transaction, count + first_after_end),
         ]
     });
     edges.filter(move |edge| edge.to < 2 * count)
@@ -94,7 +94,8 @@ fn real_time_edge(from: u32, to: u32) -> Edge {
     }
 }
 
-/// Infers version order from real time. A version precedes the earliest-finishing writer among those that began after it existed.
+/// Infers version order from real time. Among the writers that began after a version was known to exist, the earliest to finish is ordered after that
+/// version.
 fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
     let writers = earliest_finishing_writers(periods);
     let update = |((item, before), since)| {
@@ -107,31 +108,31 @@ fn updates(history: &History, periods: &[Period]) -> Vec<Update> {
         .collect()
 }
 
-/// For each item and writer's start time, the earliest-finishing writer among those that began then or later.
+/// Maps each `(item, start time)` of a writer to the item's earliest-finishing writer that began at or after that time.
 fn earliest_finishing_writers(periods: &[Period]) -> SortedMap<(u32, u32), u32> {
-    let (mut firsts, mut writers) = (SortedMap::new(), SortedMap::new());
-    for (number, period) in periods.iter().enumerate().rev() {
-        let candidate = (period.ended, number as u32);
+    let (mut earliest_by_item, mut writers) = (SortedMap::new(), SortedMap::new());
+    for (index, period) in periods.iter().enumerate().rev() {
+        let candidate = (period.ended, index as u32);
         for &item in &period.written {
-            let first = firsts.entry(item).or_insert(candidate);
-            *first = candidate.min(*first);
-            writers.insert((item, period.began), first.1);
+            let earliest = earliest_by_item.entry(item).or_insert(candidate);
+            *earliest = candidate.min(*earliest);
+            writers.insert((item, period.began), earliest.1);
         }
     }
     writers
 }
 
-/// For each version that was read, keyed by item and writer, the earliest end of its writer or any reader.
+/// The time by which each read version is known to have existed, keyed by `(item, writer)`. This is the earliest end time of its writer or any reader.
 fn known_since(history: &History, periods: &[Period]) -> SortedMap<(u32, Option<u32>), u32> {
-    let mut known = SortedMap::new();
+    let mut times = SortedMap::new();
     for (reader, period) in history.transactions.iter().zip(periods) {
         for read in &reader.reads {
-            let written = read
+            let write_time = read
                 .writer
                 .map_or(0, |writer| periods[writer as usize].ended);
-            let since = known.entry((read.item, read.writer)).or_insert(written);
+            let since = times.entry((read.item, read.writer)).or_insert(write_time);
             *since = period.ended.min(*since);
         }
     }
-    known
+    times
 }

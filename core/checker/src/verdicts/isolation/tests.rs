@@ -6,7 +6,7 @@ const A: u32 = 0;
 const B: u32 = 1;
 
 /// Builds a history from each transaction's `(item, writer)` reads, and the version orders of A and B.
-fn history(reads: &[&[(u32, Option<u32>)]], a: &[u32], b: &[u32]) -> History {
+fn history(reads: &[&[(u32, Option<u32>)]], a_writers: &[u32], b_writers: &[u32]) -> History {
     let read = |(item, writer): &(u32, Option<u32>)| Read {
         item: *item,
         writer: *writer,
@@ -18,7 +18,7 @@ fn history(reads: &[&[(u32, Option<u32>)]], a: &[u32], b: &[u32]) -> History {
     };
     History {
         transactions: reads.iter().map(transaction).collect(),
-        versions: [(A, a.to_vec()), (B, b.to_vec())].into(),
+        versions: [(A, a_writers.to_vec()), (B, b_writers.to_vec())].into(),
         ..History::default()
     }
 }
@@ -29,7 +29,7 @@ fn anomaly(history: &History) -> Option<Anomaly> {
 
 #[test]
 fn anomalies_are_classified() {
-    let start = |item| (item, None);
+    let initial = |item| (item, None);
     for (history, expected) in [
         (history(&[&[], &[]], &[0, 1], &[1, 0]), Anomaly::DirtyWrite),
         (
@@ -37,15 +37,19 @@ fn anomalies_are_classified() {
             Anomaly::CircularInformation,
         ),
         (
-            history(&[&[start(A)], &[start(A)]], &[0, 1], &[]),
+            history(&[&[initial(A)], &[initial(A)]], &[0, 1], &[]),
             Anomaly::LostUpdate,
         ),
         (
-            history(&[&[start(A), (B, Some(1))], &[]], &[1], &[1]),
+            history(&[&[initial(A), (B, Some(1))], &[]], &[1], &[1]),
             Anomaly::ReadSkew,
         ),
         (
-            history(&[&[start(A), start(B)], &[start(A), start(B)]], &[0], &[1]),
+            history(
+                &[&[initial(A), initial(B)], &[initial(A), initial(B)]],
+                &[0],
+                &[1],
+            ),
             Anomaly::WriteSkew,
         ),
         // Two readers see two writers in different orders (long fork).
@@ -54,8 +58,8 @@ fn anomalies_are_classified() {
                 &[
                     &[],
                     &[],
-                    &[(A, Some(0)), start(B)],
-                    &[start(A), (B, Some(1))],
+                    &[(A, Some(0)), initial(B)],
+                    &[initial(A), (B, Some(1))],
                 ],
                 &[0],
                 &[1],
@@ -69,14 +73,14 @@ fn anomalies_are_classified() {
 
 #[test]
 fn serializable_histories_have_no_anomaly() {
-    let start = |item| (item, None);
+    let initial = |item| (item, None);
     for history in [
         History::default(),
-        history(&[&[start(A)], &[(A, Some(0))]], &[0, 1], &[]),
+        history(&[&[initial(A)], &[(A, Some(0))]], &[0, 1], &[]),
         // A stale read is serializable if the reader's writes conflict with nothing.
-        history(&[&[start(A)], &[start(A)]], &[0], &[1]),
+        history(&[&[initial(A)], &[initial(A)]], &[0], &[1]),
         history(
-            &[&[], &[(A, Some(0)), start(B)], &[(A, Some(0))]],
+            &[&[], &[(A, Some(0)), initial(B)], &[(A, Some(0))]],
             &[0],
             &[2],
         ),
@@ -87,27 +91,27 @@ fn serializable_histories_have_no_anomaly() {
 
 #[test]
 fn aborted_and_intermediate_reads_are_reported_first() {
-    let mut aborted = history(&[&[], &[(A, Some(0))]], &[], &[]);
-    aborted.transactions[0].aborted = true;
-    assert_eq!(anomaly(&aborted), Some(Anomaly::AbortedRead));
-    aborted.transactions[1].aborted = true;
-    assert_eq!(anomaly(&aborted), None, "nobody relies on it");
-    let mut middle = history(&[&[], &[(A, Some(0))]], &[0], &[]);
-    middle.transactions[1].reads[0].intermediate = true;
-    assert_eq!(anomaly(&middle), Some(Anomaly::IntermediateRead));
+    let mut aborted_read = history(&[&[], &[(A, Some(0))]], &[], &[]);
+    aborted_read.transactions[0].aborted = true;
+    assert_eq!(anomaly(&aborted_read), Some(Anomaly::AbortedRead));
+    aborted_read.transactions[1].aborted = true;
+    assert_eq!(anomaly(&aborted_read), None, "nobody relies on it");
+    let mut intermediate_read = history(&[&[], &[(A, Some(0))]], &[0], &[]);
+    intermediate_read.transactions[1].reads[0].intermediate = true;
+    assert_eq!(anomaly(&intermediate_read), Some(Anomaly::IntermediateRead));
 }
 
 #[test]
 fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
-    let start = |item| (item, None);
+    let initial = |item| (item, None);
     // A three-transaction write skew, and an unrelated lost update.
-    let mut two_cycles = history(&[&[start(A)], &[start(B)], &[start(2)]], &[2], &[0]);
+    let mut two_cycles = history(&[&[initial(A)], &[initial(B)], &[initial(2)]], &[2], &[0]);
     two_cycles.versions.insert(2, vec![1]);
     let report = check(&two_cycles);
     let finding = report.finding.unwrap();
     assert_eq!(finding.anomaly, Anomaly::AntiDependencyCycle);
-    let ways = finding.edges.iter().map(|edge| (edge.from, edge.to));
-    assert_eq!(ways.collect::<Vec<_>>(), [(0, 2), (2, 1), (1, 0)]);
+    let endpoints = finding.edges.iter().map(|edge| (edge.from, edge.to));
+    assert_eq!(endpoints.collect::<Vec<_>>(), [(0, 2), (2, 1), (1, 0)]);
     assert_eq!(report.entangled, [0, 1, 2]);
     let updater = Transaction {
         aborted: false,
@@ -130,45 +134,47 @@ fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
 struct Rng(u64);
 
 impl Rng {
-    fn roll(&mut self, below: usize) -> usize {
+    fn roll(&mut self, bound: usize) -> usize {
         self.0 = self
             .0
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1);
-        (self.0 >> 33) as usize % below
+        (self.0 >> 33) as usize % bound
     }
 }
 
 /// True if some order of the transactions explains all reads and versions.
-fn has_order(history: &History, done: &mut Vec<u32>) -> bool {
+fn has_serial_order(history: &History, prefix: &mut Vec<u32>) -> bool {
     let count = history.transactions.len();
-    if done.len() == count {
+    if prefix.len() == count {
         return true;
     }
     (0..count as u32).any(|next| {
-        let last = |item: &u32| {
+        let last_writer = |item: &u32| {
             let writers = &history.versions[item];
-            let mut done = done.iter().rev();
-            done.find(|writer| writers.contains(writer)).copied()
+            let mut newest_first = prefix.iter().rev();
+            newest_first
+                .find(|writer| writers.contains(writer))
+                .copied()
         };
         let mut reads = history.transactions[next as usize].reads.iter();
         let mut versions = history.versions.iter();
-        let is_next = !done.contains(&next)
-            && reads.all(|read| last(&read.item) == read.writer)
+        let can_come_next = !prefix.contains(&next)
+            && reads.all(|read| last_writer(&read.item) == read.writer)
             && versions.all(|(_, writers)| {
                 let position = writers.iter().position(|writer| *writer == next);
                 position.is_none_or(|position| {
                     writers[..position]
                         .iter()
-                        .all(|writer| done.contains(writer))
+                        .all(|writer| prefix.contains(writer))
                 })
             });
-        if !is_next {
+        if !can_come_next {
             return false;
         }
-        done.push(next);
-        let is_serializable = has_order(history, done);
-        done.pop();
+        prefix.push(next);
+        let is_serializable = has_serial_order(history, prefix);
+        prefix.pop();
         is_serializable
     })
 }
@@ -176,7 +182,7 @@ fn has_order(history: &History, done: &mut Vec<u32>) -> bool {
 #[test]
 fn serializability_matches_brute_force() {
     let mut rng = Rng(1);
-    let mut serializable = 0;
+    let mut serializable_count = 0;
     for _ in 0..5_000 {
         let count = 2 + rng.roll(4);
         let mut versions = BTreeMap::new();
@@ -205,13 +211,13 @@ fn serializability_matches_brute_force() {
             versions,
             ..History::default()
         };
-        let expected = has_order(&history, &mut Vec::new());
+        let expected = has_serial_order(&history, &mut Vec::new());
         assert_eq!(anomaly(&history).is_none(), expected, "{history:?}");
-        serializable += usize::from(expected);
+        serializable_count += usize::from(expected);
     }
     assert!(
-        (500..4_500).contains(&serializable),
-        "{serializable} of 5,000"
+        (500..4_500).contains(&serializable_count),
+        "{serializable_count} of 5,000"
     );
 }
 

@@ -9,7 +9,7 @@ use super::model::expected;
 use super::options::{FailedCas, Model, Options};
 use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value, decimals};
 
-/// The source of a simulated operation that belongs to no client request.
+/// The `source` value of a simulated operation that belongs to no client request.
 pub(super) const NO_REQUEST: u32 = u32::MAX;
 
 /// Explains why the operations `shown` cannot be ordered. `last` exposes the violation, and `all` has every operation on the key.
@@ -20,7 +20,7 @@ pub(super) fn sentence(
     shown: &[&Operation],
     last: &Operation,
 ) -> String {
-    let case = Explanation {
+    let explanation = Explanation {
         history,
         options,
         all,
@@ -28,21 +28,21 @@ pub(super) fn sentence(
         last,
         completed: last.known().unwrap_or_default(),
     };
-    let on = match &history.keys[last.key as usize] {
+    let key_prefix = match &history.keys[last.key as usize] {
         Value::Nil => String::new(),
         key => format!("on key {key}, "),
     };
-    let more = match shown.len() {
+    let size_note = match shown.len() {
         0..=3 => String::new(),
         count => format!("; the proof involves {count} operations"),
     };
-    let saw = case.describe_result();
-    let against = case.describe_conflict();
-    let start = case.describe_start().unwrap_or_default();
-    format!("{on}{saw}{against}{more}.{start}")
+    let result = explanation.describe_result();
+    let conflict = explanation.describe_conflict();
+    let start_note = explanation.describe_start().unwrap_or_default();
+    format!("{key_prefix}{result}{conflict}{size_note}.{start_note}")
 }
 
-/// Source of an operation: the line of a file, or the number of a request.
+/// Formats an operation's location: its line in a file, or its request number.
 pub(super) fn place(history: &History, operation: &Operation) -> String {
     let noun = match history.clock {
         Clock::Lines | Clock::Index => "line",
@@ -57,43 +57,45 @@ struct Explanation<'a> {
     all: &'a [&'a Operation],
     shown: &'a [&'a Operation],
     last: &'a Operation,
-    /// Moment at which the last operation completed.
+    /// The time at which `last`, the violating operation, completed.
     completed: Moment,
 }
 
 impl Explanation<'_> {
     /// Describes the last operation and its outcome.
     fn describe_result(&self) -> String {
-        let (client, at) = (self.client(self.last), self.at(self.completed));
+        let (client, at) = (self.client(self.last), self.time_phrase(self.completed));
         match (&self.last.call, &self.last.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("the read by {client} {at} returned {}", labelled(value))
+                format!("the read by {client} {at} returned {}", format_value(value))
             }
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
             {
-                let call = action(&self.last.call);
+                let call = format_call(&self.last.call);
                 format!(
                     "the {call} by {client} {at} failed as if the key did not hold {}",
-                    labelled(expected)
+                    format_value(expected)
                 )
             }
             (call @ Call::CompareAndSet { .. }, _) => {
-                format!("the {} by {client} {at} succeeded", action(call))
+                format!("the {} by {client} {at} succeeded", format_call(call))
             }
-            (call, _) => format!("the {} by {client} completed {at}", action(call)),
+            (call, _) => format!("the {} by {client} completed {at}", format_call(call)),
         }
     }
 
-    /// The start of a read whose end would more than double its apparent staleness. Only the start proves the violation.
+    /// States when a slow stale read began. Only the start time proves the violation, so this sentence is added if quoting the completion time alone
+    /// would more than double the apparent staleness.
     fn describe_start(&self) -> Option<String> {
-        if self.never_written(self.required_value()?).is_some() {
+        if self.describe_unwritten(self.required_value()?).is_some() {
             return None;
         }
-        let (superseded, began) = (self.blocker()?.known()?, self.last.invoked);
-        let is_slow = self.completed.at.abs_diff(began.at) > began.at.abs_diff(superseded.at);
+        let (superseded_at, read_start) = (self.blocker()?.known()?, self.last.invoked);
+        let is_slow =
+            self.completed.at.abs_diff(read_start.at) > read_start.at.abs_diff(superseded_at.at);
         (self.last.call == Call::Read && self.history.clock == Clock::Nanoseconds && is_slow)
-            .then(|| format!(" The stale read began {}.", self.at(began)))
+            .then(|| format!(" The stale read began {}.", self.time_phrase(read_start)))
     }
 
     /// Names the operation that contradicts the last operation's result.
@@ -103,8 +105,8 @@ impl Explanation<'_> {
         }
         let required_value = self.required_value();
         required_value
-            .and_then(|value| self.never_written(value))
-            .or_else(|| self.lost_append())
+            .and_then(|value| self.describe_unwritten(value))
+            .or_else(|| self.describe_lost_append())
             .or_else(|| {
                 self.blocker()
                     .map(|blocker| self.describe_blocker(blocker, required_value))
@@ -114,8 +116,9 @@ impl Explanation<'_> {
 
     /// Names the client that held the lock, or that had already released it.
     fn describe_holder(&self) -> String {
-        let is_same = |other: &&&Operation| other.call == self.last.call && **other != self.last;
-        let others = self.shown.iter().filter(is_same);
+        let is_same_call =
+            |other: &&&Operation| other.call == self.last.call && **other != self.last;
+        let others = self.shown.iter().filter(is_same_call);
         let (is_acquire, other) = (
             self.last.call == Call::Acquire,
             others.max_by_key(|other| other.known()),
@@ -125,27 +128,27 @@ impl Explanation<'_> {
             return format!(", but the lock cannot have been {state}");
         };
         let client = self.client(other);
-        let at = self.at(other.known().unwrap_or_default());
+        let at = self.time_phrase(other.known().unwrap_or_default());
         if is_acquire {
-            let until = self.held_until(other);
-            format!(", but {client} had acquired the lock {at}{until}")
+            let release_clause = self.describe_release(other);
+            format!(", but {client} had acquired the lock {at}{release_clause}")
         } else {
             format!(", but {client} had released the lock {at}")
         }
     }
 
     /// Describes when the lock's holder released it, if ever.
-    fn held_until(&self, acquire: &Operation) -> String {
-        let is_next = |other: &&&Operation| {
-            let is_own = other.process == acquire.process && other.call == Call::Release;
-            is_own && other.invoked > acquire.invoked
+    fn describe_release(&self, acquire: &Operation) -> String {
+        let is_later_release = |other: &&&Operation| {
+            let is_holder_release = other.process == acquire.process && other.call == Call::Release;
+            is_holder_release && other.invoked > acquire.invoked
         };
-        match self.all.iter().find(is_next) {
+        match self.all.iter().find(is_later_release) {
             None => " and did not release it".to_owned(),
             Some(release) if release.invoked > self.completed => {
                 format!(
                     "; its release was invoked only {}",
-                    self.at(release.invoked)
+                    self.time_phrase(release.invoked)
                 )
             }
             Some(_) => String::new(),
@@ -162,75 +165,78 @@ impl Explanation<'_> {
         }
     }
 
-    /// Reports a value that is not initial and had not been written yet. Skipped if the history has appends.
-    fn never_written(&self, value: &Value) -> Option<String> {
-        let appends = |operation: &&&Operation| matches!(operation.call, Call::Append(_));
-        if *value == self.options.initial || self.all.iter().any(|operation| appends(&operation)) {
+    /// Explains an observed value that is not the initial value and had not been written yet. Returns `None` if the key has appends.
+    fn describe_unwritten(&self, value: &Value) -> Option<String> {
+        let is_append = |operation: &&&Operation| matches!(operation.call, Call::Append(_));
+        if *value == self.options.initial || self.all.iter().any(|operation| is_append(&operation))
+        {
             return None;
         }
         let mut writers = self
             .all
             .iter()
-            .filter(|operation| writes(operation) == Some(value));
-        let first = writers.next();
-        if first.is_some_and(|first| first.invoked <= self.completed) {
+            .filter(|operation| written_value(operation) == Some(value));
+        let first_writer = writers.next();
+        if first_writer.is_some_and(|first| first.invoked <= self.completed) {
             return None;
         }
-        let failed = failed_write(self.history, self.last);
-        let (writer, event, moment) = match (failed, first) {
+        let failed_index = failed_write(self.history, self.last);
+        let (writer, event, moment) = match (failed_index, first_writer) {
             (Some(index), _) => {
-                let failed = &self.history.operations[index];
-                let at = failed.known().unwrap_or(failed.invoked);
-                (failed, "was recorded as failed", at)
+                let failed_writer = &self.history.operations[index];
+                let at = failed_writer.known().unwrap_or(failed_writer.invoked);
+                (failed_writer, "was recorded as failed", at)
             }
             (None, Some(first)) => (*first, "was invoked only", first.invoked),
-            (None, None) => return Some(format!(", but no operation wrote {}", labelled(value))),
+            (None, None) => {
+                return Some(format!(", but no operation wrote {}", format_value(value)));
+            }
         };
-        let (call, client) = (action(&writer.call), self.client(writer));
-        let at = self.at(moment);
+        let (call, client) = (format_call(&writer.call), self.client(writer));
+        let at = self.time_phrase(moment);
         Some(format!(", but the {call} by {client} {event} {at}"))
     }
 
     /// Names an append that completed before the last operation began, but is missing from its result.
-    fn lost_append(&self) -> Option<String> {
-        let (Call::Read, Some(returned)) = (&self.last.call, self.required_value()) else {
+    fn describe_lost_append(&self) -> Option<String> {
+        let (Call::Read, Some(read_value)) = (&self.last.call, self.required_value()) else {
             return None;
         };
-        let is_lost = |operation: &&&Operation| match (&operation.call, returned) {
+        let is_lost = |operation: &&&Operation| match (&operation.call, read_value) {
             (Call::Append(Value::Text(piece)), Value::Text(text)) => !text.contains(piece),
             (Call::Append(_), Value::Nil) => true,
             _ => false,
         };
-        let lost = self.before().filter(is_lost).last()?;
+        let missing_append = self.earlier_evidence().filter(is_lost).last()?;
         Some(format!(
             ", but the {} by {} had completed {}",
-            action(&lost.call),
-            self.client(lost),
-            self.at(lost.known().unwrap_or_default())
+            format_call(&missing_append.call),
+            self.client(missing_append),
+            self.time_phrase(missing_append.known().unwrap_or_default())
         ))
     }
 
-    /// The operations of the evidence that had completed when the last one was invoked.
-    fn before(&self) -> impl Iterator<Item = &&Operation> {
+    /// The evidence operations that completed before the violating operation was invoked.
+    fn earlier_evidence(&self) -> impl Iterator<Item = &&Operation> {
         self.shown
             .iter()
             .filter(|operation| operation.known().is_some_and(|at| at < self.last.invoked))
     }
 
-    /// The operation that contradicts the last one; of several, the one that completed latest.
+    /// The most recently completed operation that contradicts the violating operation.
     fn blocker(&self) -> Option<&Operation> {
         let contradicts = |operation: &&&Operation| match self.required_value() {
             Some(value) => resulting_value(operation).is_some_and(|state| state != value),
             None => resulting_value(operation) == expected(self.last),
         };
-        self.before()
+        self.earlier_evidence()
             .filter(contradicts)
             .max_by_key(|operation| operation.known())
             .copied()
     }
 
     fn describe_blocker(&self, blocker: &Operation, required_value: Option<&Value>) -> String {
-        let as_if = match required_value {
+        let unwritten_clause = match required_value {
             Some(value) if *value == self.options.initial && !self.is_written(value) => {
                 ", as if the key had never been written"
             }
@@ -238,18 +244,18 @@ impl Explanation<'_> {
         };
         let (client, at) = (
             self.client(blocker),
-            self.at(blocker.known().unwrap_or_default()),
+            self.time_phrase(blocker.known().unwrap_or_default()),
         );
         match (&blocker.call, &blocker.outcome) {
             (Call::Read, Completion::Returned(value)) => {
                 format!(
-                    "{as_if}, but a read by {client} had already returned {} {at}",
-                    labelled(value)
+                    "{unwritten_clause}, but a read by {client} had already returned {} {at}",
+                    format_value(value)
                 )
             }
             (call, _) => format!(
-                "{as_if}, but the {} by {client} had completed {at}",
-                action(call)
+                "{unwritten_clause}, but the {} by {client} had completed {at}",
+                format_call(call)
             ),
         }
     }
@@ -257,10 +263,10 @@ impl Explanation<'_> {
     fn is_written(&self, value: &Value) -> bool {
         self.all
             .iter()
-            .any(|operation| writes(operation) == Some(value))
+            .any(|operation| written_value(operation) == Some(value))
     }
 
-    /// Names the operations that contradict the last one only together.
+    /// Names the operations that contradict the violating operation in combination, though none does alone.
     fn describe_joint_conflict(&self) -> String {
         let others: Vec<String> = self
             .shown
@@ -271,7 +277,10 @@ impl Explanation<'_> {
             .collect();
         match (others.is_empty(), expected(self.last)) {
             (true, Some(value)) if *value == self.options.initial => {
-                format!(", but the key had held {} since the start", labelled(value))
+                format!(
+                    ", but the key had held {} since the start",
+                    format_value(value)
+                )
             }
             (true, _) => ", which no ordering of the other operations explains".to_owned(),
             (false, _) => format!(", which conflicts with {}", others.join(", ")),
@@ -279,14 +288,16 @@ impl Explanation<'_> {
     }
 
     fn describe(&self, operation: &Operation) -> String {
-        let at = self.at(operation.known().unwrap_or_default());
+        let at = self.time_phrase(operation.known().unwrap_or_default());
         let client = self.client(operation);
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) => {
-                format!("the read of {} by {client} {at}", labelled(value))
+                format!("the read of {} by {client} {at}", format_value(value))
             }
-            (call, Completion::Mismatch) => format!("the failed {} by {client} {at}", action(call)),
-            (call, _) => format!("the {} by {client} {at}", action(call)),
+            (call, Completion::Mismatch) => {
+                format!("the failed {} by {client} {at}", format_call(call))
+            }
+            (call, _) => format!("the {} by {client} {at}", format_call(call)),
         }
     }
 
@@ -305,7 +316,7 @@ impl Explanation<'_> {
     }
 
     /// Formats a timestamp, to the millisecond or with enough decimals to distinguish it from its neighbours in the counterexample.
-    fn at(&self, moment: Moment) -> String {
+    fn time_phrase(&self, moment: Moment) -> String {
         match self.history.clock {
             Clock::Lines => return format!("on line {}", moment.at),
             Clock::Index => return format!("at index {}", moment.at),
@@ -316,30 +327,30 @@ impl Explanation<'_> {
         let others = starts.chain(ends).map(|other| other.at);
         let before = others.clone().filter(|other| *other < moment.at).max();
         let after = others.filter(|other| *other > moment.at).min();
-        let near = [before, Some(moment.at), after].into_iter().flatten();
-        let decimals = decimals(near.map(Moment::nanos));
+        let neighbours = [before, Some(moment.at), after].into_iter().flatten();
+        let decimals = decimals(neighbours.map(Moment::nanos));
         format!("at {}", moment.seconds(decimals))
     }
 }
 
-/// A value, labelled so that it cannot be mistaken for a request number.
-fn labelled(value: &Value) -> String {
+/// Formats a value as "value 3", so that it cannot be mistaken for a request number.
+fn format_value(value: &Value) -> String {
     match value {
         Value::Nil => value.to_string(),
         _ => format!("value {value}"),
     }
 }
 
-/// A call with its values labelled.
-fn action(call: &Call) -> String {
+/// Formats a call for a message, such as "write of value 3".
+fn format_call(call: &Call) -> String {
     match call {
-        Call::Write(value) => format!("write of {}", labelled(value)),
-        Call::Append(value) => format!("append of {}", labelled(value)),
+        Call::Write(value) => format!("write of {}", format_value(value)),
+        Call::Append(value) => format!("append of {}", format_value(value)),
         Call::CompareAndSet { expected, new } => {
             format!(
                 "compare-and-set from {} to {}",
-                labelled(expected),
-                labelled(new)
+                format_value(expected),
+                format_value(new)
             )
         }
         Call::Read | Call::Acquire | Call::Release => call.to_string(),
@@ -348,27 +359,27 @@ fn action(call: &Call) -> String {
 
 /// The index of the write that explains the value which `reader` returned or expected.
 ///
-/// Among several writes of that value, prefers one in `proof`, then the last one invoked before `reader` completed, then a
-/// failed one, then the first.
+/// If several writes have that value, the order of preference is: a write in `proof`, the last write invoked before `reader` completed, a failed
+/// write, and the earliest write.
 pub(super) fn origin(history: &History, proof: &[usize], reader: &Operation) -> Option<usize> {
-    let value = observed(reader)?;
+    let value = observed_value(reader)?;
     let operations = &history.operations;
     let is_writer = |index: &usize| {
         let operation = &operations[*index];
-        operation.key == reader.key && writes(operation) == Some(value)
+        operation.key == reader.key && written_value(operation) == Some(value)
     };
     let is_in_time = |index: &usize| Some(operations[*index].invoked) <= reader.known();
-    let explains = |index: &usize| is_writer(index) && is_in_time(index);
-    let in_proof = proof.iter().copied().find(explains);
+    let is_possible_source = |index: &usize| is_writer(index) && is_in_time(index);
+    let in_proof = proof.iter().copied().find(is_possible_source);
     in_proof
-        .or_else(|| (0..operations.len()).rfind(explains))
+        .or_else(|| (0..operations.len()).rfind(is_possible_source))
         .or_else(|| failed_write(history, reader))
         .or_else(|| (0..operations.len()).find(is_writer))
 }
 
 /// The index of the last failed write that would explain the value which `reader` observed, had it taken effect.
 pub(crate) fn failed_write(history: &History, reader: &Operation) -> Option<usize> {
-    let value = observed(reader).filter(|_| reader.outcome != Completion::Mismatch)?;
+    let value = observed_value(reader).filter(|_| reader.outcome != Completion::Mismatch)?;
     history.operations.iter().rposition(|operation| {
         matches!(operation.outcome, Completion::Failed | Completion::Mismatch)
             && matches!(&operation.call, Call::Write(new) | Call::CompareAndSet { new, .. } if new == value)
@@ -378,7 +389,7 @@ pub(crate) fn failed_write(history: &History, reader: &Operation) -> Option<usiz
 }
 
 /// The value that an operation returned or expected.
-fn observed(reader: &Operation) -> Option<&Value> {
+fn observed_value(reader: &Operation) -> Option<&Value> {
     match &reader.outcome {
         Completion::Returned(value) => Some(value),
         Completion::Failed => None,
@@ -387,7 +398,7 @@ fn observed(reader: &Operation) -> Option<&Value> {
 }
 
 /// The value that an operation writes, or may write.
-fn writes(operation: &Operation) -> Option<&Value> {
+fn written_value(operation: &Operation) -> Option<&Value> {
     match (&operation.call, &operation.outcome) {
         (_, Completion::Failed | Completion::Mismatch)
         | (Call::Read | Call::Append(_) | Call::Acquire | Call::Release, _) => None,
@@ -399,6 +410,6 @@ fn writes(operation: &Operation) -> Option<&Value> {
 fn resulting_value(operation: &Operation) -> Option<&Value> {
     match &operation.outcome {
         Completion::Returned(value) => Some(value),
-        _ => writes(operation),
+        _ => written_value(operation),
     }
 }

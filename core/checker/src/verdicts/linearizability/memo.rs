@@ -6,7 +6,7 @@
 pub(in crate::verdicts) struct Memo {
     /// The hash table: an index into `keys` plus one, or 0 for an empty slot. Its length is a power of two.
     slots: Vec<u32>,
-    /// Beginning of each key in `words`, and its digest.
+    /// Each key's start offset in `words`, and its hash.
     keys: Vec<(u32, u64)>,
     words: Vec<u64>,
     /// The maximum number of stored words.
@@ -105,8 +105,8 @@ mod tests {
         let mut memo = Memo::new();
         for n in 1..1000 {
             memo.insert(&[n]);
-            let wanted = (2 * n as usize).next_power_of_two().max(64);
-            assert_eq!(memo.slots.len(), wanted, "{n} keys");
+            let expected_size = (2 * n as usize).next_power_of_two().max(64);
+            assert_eq!(memo.slots.len(), expected_size, "{n} keys");
         }
     }
 
@@ -124,25 +124,28 @@ mod tests {
     fn colliding_keys_stay_distinct() {
         // The hash state after the first word.
         let hash_state = |word: u64| {
-            let folded = digest(&[word]);
-            folded ^ folded >> 29 ^ folded >> 58
+            let final_hash = digest(&[word]);
+            final_hash ^ final_hash >> 29 ^ final_hash >> 58
         };
         // The second word cancels the difference between the first words.
-        let (key, colliding) = ([1, 7], [2, 7 ^ hash_state(1) ^ hash_state(2)]);
-        assert_eq!(digest(&key), digest(&colliding));
+        let (key, colliding_key) = ([1, 7], [2, 7 ^ hash_state(1) ^ hash_state(2)]);
+        assert_eq!(digest(&key), digest(&colliding_key));
         let mut memo = Memo::new();
         assert!(memo.insert(&key));
-        assert!(memo.insert(&colliding));
+        assert!(memo.insert(&colliding_key));
     }
 
     #[test]
     fn flipping_a_key_bit_changes_about_half_of_the_digest() {
         for base in [[0, 0, 0], [1, 2, 3], [u64::MAX, 7, 1 << 40]] {
             for bit in 0..192 {
-                let mut flipped = base;
-                flipped[bit / 64] ^= 1 << (bit % 64);
-                let changed = (digest(&base) ^ digest(&flipped)).count_ones();
-                assert!((12..=52).contains(&changed), "bit {bit}: {changed}");
+                let mut flipped_key = base;
+                flipped_key[bit / 64] ^= 1 << (bit % 64);
+                let changed_bits = (digest(&base) ^ digest(&flipped_key)).count_ones();
+                assert!(
+                    (12..=52).contains(&changed_bits),
+                    "bit {bit}: {changed_bits}"
+                );
             }
         }
     }

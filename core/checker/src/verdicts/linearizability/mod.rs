@@ -68,17 +68,17 @@ impl Violation {
     ///
     /// The minimal set omits a write whose outcome does not matter, such as a concurrent write, a failed one or one that timed out.
     pub fn with_writes(&self, history: &History) -> Vec<usize> {
-        let mut shown = self.operations.clone();
-        let mut readers = shown.clone();
-        let start = shown
+        let mut shown_indices = self.operations.clone();
+        let mut readers = shown_indices.clone();
+        let start = shown_indices
             .first()
             .map(|first| history.operations[*first].invoked);
-        // A set that is not minimal can be as long as the history, and each look-up scans the history.
-        for _ in 0..MAX_EXPLAINED {
+        // Limit the look-ups, because each one scans the history and a non-minimal set can be as long as the history.
+        for _ in 0..MAX_TRACED_READS {
             let Some(reader) = readers.pop() else { break };
             let origin = explain::origin(history, &self.operations, &history.operations[reader]);
-            if let Some(index) = origin.filter(|index| !shown.contains(index)) {
-                shown.push(index);
+            if let Some(index) = origin.filter(|index| !shown_indices.contains(index)) {
+                shown_indices.push(index);
                 // A chain of compare-and-sets is followed back to the start of the proof.
                 let writer = &history.operations[index];
                 if writer.outcome == Completion::Done && writer.known() > start {
@@ -86,13 +86,13 @@ impl Violation {
                 }
             }
         }
-        netsplit_base::sort::ascending(&mut shown);
-        shown
+        netsplit_base::sort::ascending(&mut shown_indices);
+        shown_indices
     }
 }
 
-/// The maximum number of operations of a proof whose values are traced back to a write.
-const MAX_EXPLAINED: usize = 64;
+/// The maximum number of counterexample operations whose values are traced back to a write.
+const MAX_TRACED_READS: usize = 64;
 
 /// Checks a history for linearizability.
 ///
@@ -102,8 +102,8 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
     allowed(history, options)?;
     let keys = by_key(history);
     let mut steps = options.steps;
-    let mut undecided = 0;
-    let mut first: Option<(&[&Operation], Counterexample)> = None;
+    let mut undecided_keys = 0;
+    let mut first_violation: Option<(&[&Operation], Counterexample)> = None;
     for operations in &keys {
         if sequence::fits(operations, options) {
             continue;
@@ -111,27 +111,39 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
         let timeline = Timeline::new(operations);
         match decide(options, &timeline, |_| Role::Counts, &mut steps) {
             SearchResult::Ordered => {}
-            SearchResult::Undecided => undecided += 1,
+            SearchResult::Undecided => undecided_keys += 1,
             SearchResult::Stuck(index) => {
-                let shown = |(key, set): &(&[&Operation], Counterexample)| key[set.last].known();
-                let is_earlier = first.as_ref().map(shown).is_none_or(|end| {
-                    operations[index].known() < end
-                        && may_be_violated_before(options, &timeline, end)
-                });
+                let violation_time =
+                    |(key_operations, counterexample): &(&[&Operation], Counterexample)| {
+                        key_operations[counterexample.last].known()
+                    };
+                let is_earlier = first_violation
+                    .as_ref()
+                    .map(violation_time)
+                    .is_none_or(|end| {
+                        operations[index].known() < end
+                            && may_be_violated_before(options, &timeline, end)
+                    });
                 if is_earlier {
                     let violation = (operations.as_slice(), shrink(options, &timeline, index));
-                    first = first.into_iter().chain([violation]).min_by_key(shown);
+                    first_violation = first_violation
+                        .into_iter()
+                        .chain([violation])
+                        .min_by_key(violation_time);
                 }
             }
         }
     }
-    Ok(match first {
-        Some((operations, set)) => violated(history, options, operations, &set),
-        None => satisfied(history, undecided, keys.len()),
+    Ok(match first_violation {
+        Some((operations, counterexample)) => {
+            violation_finding(history, options, operations, &counterexample)
+        }
+        None => no_violation_finding(history, undecided_keys, keys.len()),
     })
 }
 
-/// Checks one key, with each operation's `role`: by zones if every read identifies its write, otherwise by search.
+/// Checks one key's operations, including each as `role` specifies. Uses the fast `zones` algorithm if every read identifies its write, and a search
+/// otherwise.
 fn decide<'h>(
     options: &'h Options,
     timeline: &Timeline<'h>,
@@ -140,23 +152,26 @@ fn decide<'h>(
 ) -> SearchResult {
     match zones::judge(options, timeline, &role) {
         Some(true) => SearchResult::Ordered,
-        Some(false) => SearchResult::Stuck(earliest(timeline.operations)),
+        Some(false) => SearchResult::Stuck(first_completed(timeline.operations)),
         None => search(&Problem::new(options, timeline, role), steps),
     }
 }
 
-/// The operation that completed first.
-fn earliest(operations: &[&Operation]) -> usize {
-    let known = operations.iter().enumerate();
-    let known = known.filter_map(|(index, operation)| Some((operation.known()?, index)));
-    known.min().map_or(0, |(_, index)| index)
+/// The index of the operation that completed first.
+fn first_completed(operations: &[&Operation]) -> usize {
+    let indexed_operations = operations.iter().enumerate();
+    let completions =
+        indexed_operations.filter_map(|(index, operation)| Some((operation.known()?, index)));
+    completions.min().map_or(0, |(_, index)| index)
 }
 
 /// Converts a linearizability result to a [`Verdict`] for a run summary. The counterexample identifies operations by their `source` (request ID).
 pub fn verdict(history: &History, finding: &Finding) -> Verdict {
     let evidence = finding.violation.as_ref().map(|violation| {
-        let shown = violation.with_writes(history);
-        let sources = shown.iter().map(|index| history.operations[*index].source);
+        let shown_indices = violation.with_writes(history);
+        let sources = shown_indices
+            .iter()
+            .map(|index| history.operations[*index].source);
         let at = history.operations[violation.last]
             .known()
             .unwrap_or_default()
@@ -185,8 +200,8 @@ pub fn verdict(history: &History, finding: &Finding) -> Verdict {
 /// Rejects operations that the model does not support.
 pub(super) fn allowed(history: &History, options: &Options) -> Result<(), Issue> {
     let model = options.model;
-    let wrong = |operation: &&Operation| !model.allows(&operation.call);
-    match history.operations.iter().find(wrong) {
+    let is_unsupported = |operation: &&Operation| !model.allows(&operation.call);
+    match history.operations.iter().find(is_unsupported) {
         None => Ok(()),
         Some(operation) => Err(Issue {
             path: explain::place(history, operation),
@@ -209,26 +224,36 @@ fn by_key(history: &History) -> Vec<Vec<&Operation>> {
 }
 
 /// Builds the finding for a violation.
-fn violated(
+fn violation_finding(
     history: &History,
     options: &Options,
     operations: &[&Operation],
-    set: &Counterexample,
+    counterexample: &Counterexample,
 ) -> Finding {
-    let shown: Vec<&Operation> = set
+    let evidence: Vec<&Operation> = counterexample
         .operations
         .iter()
         .map(|index| operations[*index])
         .collect();
-    let says = explain::sentence(history, options, operations, &shown, operations[set.last]);
+    let says = explain::sentence(
+        history,
+        options,
+        operations,
+        &evidence,
+        operations[counterexample.last],
+    );
     let indices = indices(history, operations);
     Finding {
         holds: Holds::No,
         says: format!("Not linearizable: {says}"),
         violation: Some(Violation {
-            operations: set.operations.iter().map(|index| indices[*index]).collect(),
-            last: indices[set.last],
-            minimal: set.minimal,
+            operations: counterexample
+                .operations
+                .iter()
+                .map(|index| indices[*index])
+                .collect(),
+            last: indices[counterexample.last],
+            minimal: counterexample.minimal,
             says,
         }),
     }
@@ -237,23 +262,26 @@ fn violated(
 /// The history indices of one key's operations, which must be in history order.
 fn indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
     let key = operations.first().map(|operation| operation.key);
-    let of_key =
+    let index_if_same_key =
         |(index, operation): (usize, &Operation)| (Some(operation.key) == key).then_some(index);
     history
         .operations
         .iter()
         .enumerate()
-        .filter_map(of_key)
+        .filter_map(index_if_same_key)
         .collect()
 }
 
-fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
-    let (holds, says) = match undecided {
-        0 => (Holds::Yes, pass_message(history.operations.len(), keys)),
+fn no_violation_finding(history: &History, undecided_keys: usize, key_count: usize) -> Finding {
+    let (holds, says) = match undecided_keys {
+        0 => (
+            Holds::Yes,
+            pass_message(history.operations.len(), key_count),
+        ),
         _ => (
             Holds::Undecided,
             format!(
-                "Inconclusive: the checker reached its step limit with {undecided} of {keys} keys unchecked."
+                "Inconclusive: the checker reached its step limit with {undecided_keys} of {key_count} keys unchecked."
             ),
         ),
     };
@@ -266,14 +294,14 @@ fn satisfied(history: &History, undecided: usize, keys: usize) -> Finding {
 
 /// The message for a linearizable history.
 fn pass_message(operations: usize, keys: usize) -> String {
-    let (count, fit) = match operations {
+    let (count, verb) = match operations {
         1 => ("1 operation".to_owned(), "fits"),
         _ => (format!("{operations} operations"), "fit"),
     };
     match keys {
-        1 => format!("Linearizable: {count} on one key {fit} a valid sequential order."),
+        1 => format!("Linearizable: {count} on one key {verb} a valid sequential order."),
         _ => format!(
-            "Linearizable: {count} on {keys} keys {fit} a valid sequential order for each key."
+            "Linearizable: {count} on {keys} keys {verb} a valid sequential order for each key."
         ),
     }
 }

@@ -71,7 +71,7 @@ pub(super) struct States<'h> {
 enum ObservedValues<'h> {
     /// A state is the index of its value.
     Values(Vec<&'h Value>),
-    /// A state is a prefix: the index of the first string that has it in the high bits, and its length in the low bits.
+    /// A state is a string prefix. The high bits hold the index of the first string with that prefix, and the low bits hold the prefix length.
     Texts(Vec<Cow<'h, str>>),
 }
 
@@ -82,22 +82,22 @@ impl<'h> States<'h> {
     /// Builds the state space of a key from its completed and indeterminate operations.
     pub(super) fn new(
         options: &'h Options,
-        known: impl Iterator<Item = &'h Operation>,
-        maybe: impl Iterator<Item = &'h Operation>,
+        completed_operations: impl Iterator<Item = &'h Operation>,
+        indeterminate_operations: impl Iterator<Item = &'h Operation>,
     ) -> Self {
         let mut values = Vec::new();
         let mut pieces = Vec::new();
-        for operation in known {
+        for operation in completed_operations {
             values.extend(observed_value(operation));
             pieces.extend(piece(operation));
         }
-        for operation in maybe {
+        for operation in indeterminate_operations {
             values.extend(expected(operation));
             pieces.extend(piece(operation));
         }
         sort::ascending(&mut pieces);
         pieces.dedup();
-        let seen = if options.model == Model::KeyValue {
+        let observed_values = if options.model == Model::KeyValue {
             let mut texts: Vec<_> = values.into_iter().map(text).collect();
             sort::ascending(&mut texts);
             texts.dedup();
@@ -109,7 +109,7 @@ impl<'h> States<'h> {
         };
         Self {
             options,
-            seen,
+            seen: observed_values,
             pieces,
         }
     }
@@ -119,14 +119,15 @@ impl<'h> States<'h> {
         self.state(&self.options.initial)
     }
 
-    /// The effect of an operation; `None` if it is irrelevant. `known` is false if the operation is treated as indeterminate.
-    pub(super) fn effect(&self, operation: &Operation, known: bool) -> Option<Effect> {
+    /// The effect of an operation; `None` if it is irrelevant. `outcome_known` is false if the operation is treated as indeterminate.
+    pub(super) fn effect(&self, operation: &Operation, outcome_known: bool) -> Option<Effect> {
         match (&operation.call, &operation.outcome) {
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
-                let observed = known && self.options.failed_cas == FailedCas::Observed;
-                observed.then(|| Effect::Mismatch(self.state(expected)))
+                let proves_mismatch =
+                    outcome_known && self.options.failed_cas == FailedCas::Observed;
+                proves_mismatch.then(|| Effect::Mismatch(self.state(expected)))
             }
-            (Call::Read, Completion::Returned(value)) if known => self.read(value),
+            (Call::Read, Completion::Returned(value)) if outcome_known => self.read(value),
             (_, Completion::Failed | Completion::Mismatch) | (Call::Read, _) => None,
             (Call::Write(value), _) => Some(Effect::Write(self.state(value))),
             (Call::CompareAndSet { expected, new }, _) => {
@@ -142,22 +143,22 @@ impl<'h> States<'h> {
     }
 
     fn read(&self, value: &Value) -> Option<Effect> {
-        let anything = *value == Value::Nil && self.options.nil == Nil::Unknown;
-        (!anything).then(|| Effect::Read(self.state(value)))
+        let matches_any_state = *value == Value::Nil && self.options.nil == Nil::Unknown;
+        (!matches_any_state).then(|| Effect::Read(self.state(value)))
     }
 
     /// The state after `effect`; `None` if `state` does not allow it.
     pub(super) fn after(&self, state: State, effect: Effect) -> Option<State> {
         match effect {
-            Effect::Read(wanted) => (state == wanted).then_some(state),
-            Effect::Mismatch(unwanted) => (state != unwanted).then_some(state),
+            Effect::Read(required_state) => (state == required_state).then_some(state),
+            Effect::Mismatch(excluded_state) => (state != excluded_state).then_some(state),
             Effect::Write(new) => Some(new),
             Effect::Swap(from, to) => (state == from).then_some(to),
             Effect::Append(piece) => Some(self.append(state, &self.pieces[piece as usize])),
         }
     }
 
-    /// Number of values that are observed: each has a slot in the value counts.
+    /// The number of observed values. Each has a slot: an index into the counters of `value_counts`.
     pub(super) fn slots(&self) -> usize {
         match &self.seen {
             ObservedValues::Values(values) => values.len(),
@@ -170,41 +171,41 @@ impl<'h> States<'h> {
         matches!(self.seen, ObservedValues::Texts(_))
     }
 
-    /// The slot of an observed state in the value counts.
+    /// The counter index (slot) of the observed value that `state` equals, if any.
     pub(super) fn slot(&self, state: State) -> Option<u32> {
         match &self.seen {
             _ if state == State::UNOBSERVED => None,
             ObservedValues::Values(_) => Some(state.0 as u32),
             ObservedValues::Texts(texts) => {
-                let (first, length) = split(state);
-                (texts[first].len() == length).then_some(first as u32)
+                let (text_index, length) = decode_prefix(state);
+                (texts[text_index].len() == length).then_some(text_index as u32)
             }
         }
     }
 
-    /// The slot that counts the operations that can produce a value.
+    /// The slot that counts the operations able to produce the value in `slot`. With appends, all values share slot 0.
     pub(super) fn source(&self, slot: u32) -> u32 {
         if self.has_appends() { 0 } else { slot }
     }
 
     /// The values that an effect produces and requires. An indeterminate operation requires none, since it need not take effect.
-    pub(super) fn value_use(&self, effect: Effect, known: bool) -> ValueUse {
+    pub(super) fn value_use(&self, effect: Effect, outcome_known: bool) -> ValueUse {
         let slot = |state| self.slot(state).unwrap_or(NONE);
-        let given = |state| match self.slots() {
+        let producer_slot = |state| match self.slots() {
             0 => NONE,
             _ if self.has_appends() => 0,
             _ => slot(state),
         };
         let (produces, requires) = match effect {
             Effect::Read(state) => (NONE, slot(state)),
-            Effect::Write(state) => (given(state), NONE),
+            Effect::Write(state) => (producer_slot(state), NONE),
             Effect::Swap(from, to) if from == to => (NONE, slot(from)),
-            Effect::Swap(from, to) => (given(to), slot(from)),
+            Effect::Swap(from, to) => (producer_slot(to), slot(from)),
             Effect::Mismatch(_) | Effect::Append(_) => (NONE, NONE),
         };
         ValueUse {
             produces,
-            requires: if known { requires } else { NONE },
+            requires: if outcome_known { requires } else { NONE },
         }
     }
 
@@ -222,35 +223,36 @@ impl<'h> States<'h> {
             ObservedValues::Values(_) => State::UNOBSERVED,
             // Appending to an unobserved string gives another unobserved string.
             ObservedValues::Texts(texts) => {
-                let (first, length) = split(state);
-                prefix_state(texts, first, length, piece)
+                let (text_index, length) = decode_prefix(state);
+                prefix_state(texts, text_index, length, piece)
             }
         }
     }
 }
 
 /// Decodes a prefix state into the index of the first string with that prefix, and the prefix length.
-fn split(state: State) -> (usize, usize) {
+fn decode_prefix(state: State) -> (usize, usize) {
     let length = state.0 & ((1 << LENGTH_BITS) - 1);
     ((state.0 >> LENGTH_BITS) as usize, length as usize)
 }
 
-/// The state for the first `length` bytes of `texts[first]`, followed by `piece`.
+/// The state for the first `length` bytes of `texts[text_index]`, followed by `piece`.
 ///
-/// The strings are sorted, so all with this prefix are contiguous, at or after `first`.
-fn prefix_state(texts: &[Cow<'_, str>], first: usize, length: usize, piece: &str) -> State {
-    let Some(start) = texts.get(first).map(|text| &text.as_bytes()[..length]) else {
+/// The strings are sorted, so those with this prefix are contiguous and start at or after `text_index`.
+fn prefix_state(texts: &[Cow<'_, str>], text_index: usize, length: usize, piece: &str) -> State {
+    let Some(prefix) = texts.get(text_index).map(|text| &text.as_bytes()[..length]) else {
         return State::UNOBSERVED;
     };
-    let order = |text: &Cow<'_, str>| {
+    let compare_prefix = |text: &Cow<'_, str>| {
         let text = text.as_bytes();
         let (head, tail) = text.split_at(length.min(text.len()));
         let tail = &tail[..piece.len().min(tail.len())];
-        head.cmp(start).then_with(|| tail.cmp(piece.as_bytes()))
+        head.cmp(prefix).then_with(|| tail.cmp(piece.as_bytes()))
     };
-    let index = first + texts[first..].partition_point(|text| order(text).is_lt());
+    let index =
+        text_index + texts[text_index..].partition_point(|text| compare_prefix(text).is_lt());
     match texts.get(index) {
-        Some(text) if order(text).is_eq() => {
+        Some(text) if compare_prefix(text).is_eq() => {
             State((index as u64) << LENGTH_BITS | (length + piece.len()) as u64)
         }
         _ => State::UNOBSERVED,

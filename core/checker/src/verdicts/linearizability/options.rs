@@ -67,8 +67,8 @@ impl Default for Options {
 
 impl Options {
     /// True if a read of this value carries no information.
-    pub(crate) fn ignores(&self, read: Option<&Value>) -> bool {
-        self.nil == Nil::Unknown && read == Some(&Value::Nil)
+    pub(crate) fn ignores(&self, value: Option<&Value>) -> bool {
+        self.nil == Nil::Unknown && value == Some(&Value::Nil)
     }
 
     /// True if the outcome of an operation reveals something about the state of its key.
@@ -88,29 +88,29 @@ impl Model {
     /// The first match wins: `Mutex` for an acquire or release; `KeyValue` for an append; `CasRegister` for a compare-and-set; `KeyValue` if a
     /// read returns `""` that no operation writes; otherwise `Register`.
     pub fn of(history: &History) -> Self {
-        let has = |wanted: fn(&Call) -> bool| {
+        let has_call = |predicate: fn(&Call) -> bool| {
             history
                 .operations
                 .iter()
-                .any(|operation| wanted(&operation.call))
+                .any(|operation| predicate(&operation.call))
         };
-        let absent_is_empty = || {
+        let reads_unwritten_empty = || {
             let empty = Value::Text(String::new());
             let mut operations = history.operations.iter();
-            let written = |operation: &Operation| operation.call == Call::Write(empty.clone());
-            let returned = Completion::Returned(empty.clone());
+            let writes_empty = |operation: &Operation| operation.call == Call::Write(empty.clone());
+            let empty_result = Completion::Returned(empty.clone());
             operations
                 .clone()
-                .any(|operation| operation.outcome == returned)
-                && !operations.any(written)
+                .any(|operation| operation.outcome == empty_result)
+                && !operations.any(writes_empty)
         };
-        if has(|call| matches!(call, Call::Acquire | Call::Release)) {
+        if has_call(|call| matches!(call, Call::Acquire | Call::Release)) {
             Self::Mutex
-        } else if has(|call| matches!(call, Call::Append(_))) {
+        } else if has_call(|call| matches!(call, Call::Append(_))) {
             Self::KeyValue
-        } else if has(|call| matches!(call, Call::CompareAndSet { .. })) {
+        } else if has_call(|call| matches!(call, Call::CompareAndSet { .. })) {
             Self::CasRegister
-        } else if absent_is_empty() {
+        } else if reads_unwritten_empty() {
             Self::KeyValue
         } else {
             Self::Register
@@ -215,8 +215,8 @@ mod tests {
         assert_eq!("unknown".parse(), Ok(Nil::Unknown));
         assert_eq!("observed".parse(), Ok(FailedCas::Observed));
         assert_eq!("no-effect".parse(), Ok(FailedCas::NoEffect));
-        let refused = "none".parse::<Nil>().unwrap_err();
-        assert_eq!(refused, "expected absent or unknown, found \"none\"");
+        let error = "none".parse::<Nil>().unwrap_err();
+        assert_eq!(error, "expected absent or unknown, found \"none\"");
     }
 
     #[test]
@@ -230,7 +230,7 @@ mod tests {
             Call::Acquire,
             Call::Release,
         ];
-        for (model, allowed, says) in [
+        for (model, allowed, description) in [
             (
                 Model::Register,
                 [true, true, false, false, false, false],
@@ -253,7 +253,7 @@ mod tests {
             ),
         ] {
             assert_eq!(calls.each_ref().map(|call| model.allows(call)), allowed);
-            assert_eq!(model.calls(), says);
+            assert_eq!(model.calls(), description);
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The input of the search: one key's operations as a list of calls and returns.
 //!
-//! Every completed operation must be ordered. Indeterminate operations are optional, and block nothing because they have no return. Those
-//! with the same effect form a class, and differ only in invocation time: an order that uses any `n` of a class can use the first `n`
-//! instead. The search therefore tracks only a count per class.
+//! Every completed operation must be ordered. Indeterminate operations are optional, and block nothing because they have no return. Indeterminate
+//! operations with the same effect form a class, whose members differ only in invocation time. An order that uses any `n` members can use the earliest
+//! `n` instead, so the search tracks only a count per class.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
@@ -21,7 +21,7 @@ pub(super) struct Problem<'h> {
     pub(super) initial: State,
     /// Operations of known outcome, in the order of their calls.
     pub(super) known: Vec<Known>,
-    /// Calls and returns in the order in which they happened, from 1; 0 is the head of the list.
+    /// The calls and returns in time order, starting at index 1. Index 0 is the list's sentinel head.
     pub(super) nodes: Vec<Node>,
     /// The indeterminate operations, grouped by effect.
     pub(super) classes: Vec<Class>,
@@ -46,7 +46,7 @@ pub(super) struct Known {
 /// A call or a return.
 #[derive(Clone, Copy)]
 pub(super) struct Node {
-    /// Index in `known`.
+    /// The operation's index in [`Problem::known`].
     pub(super) known: u32,
     pub(super) is_return: bool,
     /// The number of operations called before this node.
@@ -63,20 +63,20 @@ pub(super) struct Class {
     pub(super) after: u32,
 }
 
-/// Role of an operation in a problem.
+/// How the search treats an operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Role {
-    /// Included with its recorded outcome.
+    /// The operation is included with its recorded outcome.
     Counts,
-    /// Treated as indeterminate: it may take effect at any time after its invocation, or never.
+    /// The operation is treated as indeterminate: it may take effect at any time after its invocation, or never.
     Indeterminate,
-    /// Excluded.
+    /// The operation is excluded.
     Absent,
 }
 
 /// One key's calls and returns in time order, sorted once and shared by all searches.
 pub(super) struct Timeline<'h> {
-    /// The operations.
+    /// The key's operations, which `events` refers to by index.
     pub(super) operations: &'h [&'h Operation],
     pub(super) events: Vec<Boundary>,
     /// True if a process may have invoked an operation at the timestamp of its previous completion, which the event order cannot show.
@@ -94,13 +94,14 @@ impl<'h> Timeline<'h> {
         let mut moments = Vec::with_capacity(operations.len() * 2);
         for (operation, index) in operations.iter().zip(0..) {
             moments.push((operation.invoked, false, index));
-            let returned = operation.known().map(|moment| (moment, true, index));
-            moments.extend(returned);
+            let return_event = operation.known().map(|moment| (moment, true, index));
+            moments.extend(return_event);
         }
         // An invocation and a completion at one moment are concurrent, so calls go first.
         moments.sort_unstable();
-        let mut simultaneous = moments.chunk_by(|(at, _, _), (next_at, _, _)| at == next_at);
-        let has_ties = simultaneous.any(|events| events.len() > 1 && ties(operations, events));
+        let mut simultaneous_groups = moments.chunk_by(|(at, _, _), (next_at, _, _)| at == next_at);
+        let has_ties = simultaneous_groups
+            .any(|events| events.len() > 1 && has_process_tie(operations, events));
         let event = |(_, is_return, operation)| Boundary {
             operation,
             is_return,
@@ -113,19 +114,19 @@ impl<'h> Timeline<'h> {
     }
 }
 
-/// True if a process has both a return and the call of another operation among the events of one moment.
-fn ties(operations: &[&Operation], events: &[(Moment, bool, u32)]) -> bool {
+/// True if, among these simultaneous events, some process completes one operation and invokes another.
+fn has_process_tie(operations: &[&Operation], events: &[(Moment, bool, u32)]) -> bool {
     let process = |operation: u32| operations[operation as usize].process;
-    let mut returned = SortedMap::new();
+    let mut return_by_process = SortedMap::new();
     let mut returns = events.iter().filter(|(_, is_return, _)| *is_return);
-    let twice = returns.any(|(.., operation)| {
-        let other = returned.insert(process(*operation), *operation);
-        other.is_some()
+    let has_two_returns = returns.any(|(.., operation)| {
+        let earlier_return = return_by_process.insert(process(*operation), *operation);
+        earlier_return.is_some()
     });
     let mut calls = events.iter().filter(|(_, is_return, _)| !is_return);
-    twice
+    has_two_returns
         || calls.any(|(.., operation)| {
-            let other = returned.get(&process(*operation));
+            let other = return_by_process.get(&process(*operation));
             other.is_some_and(|other| other != operation)
         })
 }
@@ -162,18 +163,18 @@ impl<'h> Problem<'h> {
                 .iter()
                 .any(|effect| matches!(effect, Some(Effect::Mismatch(_)))),
         };
-        problem.place(timeline, &effects, is_known);
+        problem.add_events(timeline, &effects, is_known);
         problem
     }
 
-    fn place(
+    fn add_events(
         &mut self,
         timeline: &Timeline<'_>,
         effects: &[Option<Effect>],
         is_known: impl Fn(usize) -> bool,
     ) {
         let operations = timeline.operations;
-        let mut numbers = vec![NONE; operations.len()];
+        let mut known_indices = vec![NONE; operations.len()];
         let mut last_of_process = SortedMap::new();
         let mut classes = SortedMap::new();
         for event in &timeline.events {
@@ -183,27 +184,27 @@ impl<'h> Problem<'h> {
             };
             if event.is_return {
                 if is_known(index) {
-                    self.add_return(numbers[index]);
+                    self.add_return(known_indices[index]);
                 }
                 continue;
             }
-            let after = previous(operations, &last_of_process, operation)
-                .map_or(NONE, |index: u32| numbers[index as usize]);
+            let predecessor = tied_predecessor(operations, &last_of_process, operation)
+                .map_or(NONE, |index: u32| known_indices[index as usize]);
             if is_known(index) {
-                numbers[index] = self.add_call(event.operation, effect, after);
+                known_indices[index] = self.add_call(event.operation, effect, predecessor);
                 last_of_process.insert(operation.process, event.operation);
             } else if self.difference_matters || !writes_unobserved_value(effect) {
-                self.add_indeterminate(effect, after, &mut classes);
+                self.add_indeterminate(effect, predecessor, &mut classes);
             }
         }
     }
 
     fn add_call(&mut self, operation: u32, effect: Effect, after: u32) -> u32 {
-        let number = self.known.len() as u32;
+        let known_index = self.known.len() as u32;
         self.nodes.push(Node {
-            known: number,
+            known: known_index,
             is_return: false,
-            called: number,
+            called: known_index,
         });
         self.known.push(Known {
             operation,
@@ -212,13 +213,13 @@ impl<'h> Problem<'h> {
             after,
             returns: 0,
         });
-        number
+        known_index
     }
 
-    fn add_return(&mut self, number: u32) {
-        self.known[number as usize].returns = self.nodes.len() as u32;
+    fn add_return(&mut self, known_index: u32) {
+        self.known[known_index as usize].returns = self.nodes.len() as u32;
         self.nodes.push(Node {
-            known: number,
+            known: known_index,
             is_return: true,
             called: self.known.len() as u32,
         });
@@ -231,13 +232,13 @@ impl<'h> Problem<'h> {
         after: u32,
         classes: &mut SortedMap<Effect, usize>,
     ) {
-        let before = self.nodes.len() as u32 - 1;
-        let next = self.classes.len();
+        let preceding_nodes = self.nodes.len() as u32 - 1;
+        let new_class = self.classes.len();
         let class = match after {
-            NONE => *classes.entry(effect).or_insert(next),
-            _ => next,
+            NONE => *classes.entry(effect).or_insert(new_class),
+            _ => new_class,
         };
-        if class == next {
+        if class == new_class {
             if let Effect::Swap(from, _) = effect {
                 self.chains.insert(from);
             }
@@ -248,7 +249,7 @@ impl<'h> Problem<'h> {
                 after,
             });
         }
-        self.classes[class].before.push(before);
+        self.classes[class].before.push(preceding_nodes);
     }
 }
 
@@ -258,25 +259,25 @@ fn states<'h>(
     role: &impl Fn(usize) -> Role,
     is_known: impl Fn(usize) -> bool,
 ) -> States<'h> {
-    let known = operations
+    let completed_operations = operations
         .iter()
         .enumerate()
         .filter(|(index, _)| is_known(*index));
-    let maybe = operations
+    let indeterminate_operations = operations
         .iter()
         .enumerate()
         .filter(|(index, _)| role(*index) != Role::Absent && !is_known(*index));
     States::new(
         options,
-        known.map(|(_, operation)| *operation),
-        maybe.map(|(_, operation)| *operation),
+        completed_operations.map(|(_, operation)| *operation),
+        indeterminate_operations.map(|(_, operation)| *operation),
     )
 }
 
 /// The process's previous operation, if it completed exactly at this invocation's timestamp.
 ///
-/// In all other cases the event list already orders the two.
-fn previous(
+/// In all other cases, the event list already orders the two operations.
+fn tied_predecessor(
     operations: &[&Operation],
     last_of_process: &SortedMap<u32, u32>,
     operation: &Operation,

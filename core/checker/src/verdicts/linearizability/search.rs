@@ -17,18 +17,15 @@
 //!
 //! 1. An enabled read-only candidate is ordered at once and never reconsidered: in any order that
 //!    continues from here it can be moved to the front, since it changes no state and nothing must precede it.
-//! 2. An operation of unknown outcome is ordered only if it changes the state, and what follows it is something that could not have come before it.
-//!    Otherwise it could be moved behind its successor (it has no return, so it may come later) or be left out
-//!    (where a write follows, no read observes it). Read-only candidates have all been taken before (1),
-//!    and a compare-and-set that is possible only now depends on it; so the rule is: no write follows it directly.
-//! 3. The unobserved state is reached by an operation of unknown outcome only if a failed compare-and-set
-//!    needs it (see `problem`).
-//!
-//! 4. A write of an unobserved value goes before any other write, if no failed compare-and-set
-//!    needs the difference: moved there from where it stood, it is replaced at once, and no read misses it.
+//! 2. An indeterminate operation is ordered only if it changes the state and enables its successor. Otherwise it could be moved
+//!    after that successor (it has no return), or dropped if the successor is a write that hides it. Rule 1 has already taken the
+//!    enabled reads, and a newly enabled compare-and-set depends on the operation, so in practice no write may follow it directly.
+//! 3. An indeterminate operation may produce the unobserved state only if a failed compare-and-set needs that state (see `problem`).
+//! 4. A write of an unobserved value goes before any other write, unless a failed compare-and-set needs the value to differ. In that
+//!    position the value is overwritten at once, so no read is affected.
 //! 5. A configuration in which some read can no longer find its value is not entered (see `value_counts`).
 //!
-//! The search tracks the furthest first return that it reached. All operations that completed before that return can be ordered.
+//! The search records the furthest point that the list's first return ever reached. All operations that completed before that return can be ordered.
 
 use std::iter;
 
@@ -42,29 +39,29 @@ use super::value_counts::{ValueCounts, ValueUse};
 pub(super) enum SearchResult {
     /// A valid order exists.
     Ordered,
-    /// No order exists. The operations that completed before the one with this index can be ordered.
+    /// No valid order exists. Holds the index of the operation at which the search got stuck; all operations that completed earlier can be ordered.
     Stuck(usize),
     /// The step budget ran out.
     Undecided,
 }
 
-/// Searches for an order in at most `steps` steps, and subtracts those that it used.
+/// Searches for a valid order within the budget `steps`, and deducts the steps used.
 pub(super) fn search(problem: &Problem<'_>, steps: &mut u64) -> SearchResult {
     let mut search = Search::new(problem, *steps);
-    let answer = search.run();
+    let result = search.run();
     *steps = search.steps;
-    answer
+    result
 }
 
 struct Search<'p> {
     problem: &'p Problem<'p>,
-    /// A circular doubly linked list, with node 0 as its head.
+    /// `next` and `previous` link the unordered calls and returns into a circular list, with node 0 as its head.
     next: Vec<u32>,
     previous: Vec<u32>,
     state: State,
-    /// True if an operation of unknown outcome was ordered last.
+    /// True if the most recently ordered operation is indeterminate.
     follows_indeterminate: bool,
-    /// Bit set of the operations of known outcome that are ordered.
+    /// A bit set of the completed operations that have been ordered.
     ordered: Vec<u64>,
     /// Number of completed operations still to order.
     left: usize,
@@ -80,7 +77,7 @@ struct Search<'p> {
     furthest: u32,
 }
 
-/// An ordered operation, and the state to return to.
+/// A choice on the search stack, with the state to restore when backtracking.
 struct Frame {
     choice: Choice,
     state: State,
@@ -90,21 +87,24 @@ struct Frame {
 /// The operation that is ordered next.
 #[derive(Clone, Copy)]
 enum Choice {
-    /// A read-only operation, by its call node. It has no alternatives to try.
+    /// A read-only operation, identified by its call node. Backtracking tries no alternative to this choice.
     ReadOnly(u32),
-    /// An operation of known outcome, by the node of its call.
+    /// A completed operation, identified by its call node.
     Known(u32),
-    /// The next operation of a class.
+    /// The next unused operation in this class of indeterminate operations.
     Indeterminate(u32),
 }
 
 impl<'p> Search<'p> {
     fn new(problem: &'p Problem<'p>, steps: u64) -> Self {
-        let nodes = problem.nodes.len() as u32;
+        let node_count = problem.nodes.len() as u32;
         Self {
             problem,
-            next: (1..nodes).chain([0]).collect(),
-            previous: [nodes - 1].into_iter().chain(0..nodes - 1).collect(),
+            next: (1..node_count).chain([0]).collect(),
+            previous: [node_count - 1]
+                .into_iter()
+                .chain(0..node_count - 1)
+                .collect(),
             state: problem.initial,
             follows_indeterminate: false,
             ordered: vec![0; problem.known.len().div_ceil(64)],
@@ -121,30 +121,30 @@ impl<'p> Search<'p> {
     }
 
     fn run(&mut self) -> SearchResult {
-        let mut last = None;
+        let mut undone_choice = None;
         while self.left > 0 {
             if self.steps == 0 {
                 return SearchResult::Undecided;
             }
-            let choice = match last {
+            let choice = match undone_choice {
                 None => self.first_choice(),
                 Some(choice) => self.choice_after(choice),
             };
-            last = match choice {
+            undone_choice = match choice {
                 Some((choice, state)) => {
                     self.order(choice, state);
                     None
                 }
                 None => match self.undo() {
                     Some(choice) => Some(choice),
-                    None => return SearchResult::Stuck(self.stuck()),
+                    None => return SearchResult::Stuck(self.stuck_operation()),
                 },
             };
         }
         SearchResult::Ordered
     }
 
-    fn stuck(&self) -> usize {
+    fn stuck_operation(&self) -> usize {
         let node = self.problem.nodes[self.furthest as usize];
         self.problem.known[node.known as usize].operation as usize
     }
@@ -154,32 +154,33 @@ impl<'p> Search<'p> {
         let mut node = self.next[0];
         while !self.problem.nodes[node as usize].is_return {
             self.steps = self.steps.saturating_sub(1);
-            if let Some(state) = self.leads_to(node, true) {
+            if let Some(state) = self.state_after_call(node, true) {
                 return Some((Choice::ReadOnly(node), state));
             }
             node = self.next[node as usize];
         }
         self.furthest = self.furthest.max(node);
         self.is_new(node)
-            .then(|| self.known_from(self.next[0]))
+            .then(|| self.completed_from(self.next[0]))
             .flatten()
     }
 
     fn choice_after(&mut self, choice: Choice) -> Option<(Choice, State)> {
         match choice {
             Choice::ReadOnly(_) => None,
-            Choice::Known(node) => self.known_from(self.next[node as usize]),
+            Choice::Known(node) => self.completed_from(self.next[node as usize]),
             Choice::Indeterminate(class) => self.indeterminate_from(class + 1),
         }
     }
 
     /// The first enabled, state-changing completed operation at or after `node`.
-    fn known_from(&mut self, mut node: u32) -> Option<(Choice, State)> {
-        let blind = self.blind_write();
+    fn completed_from(&mut self, mut node: u32) -> Option<(Choice, State)> {
+        let priority_write = self.unobserved_write();
         while !self.problem.nodes[node as usize].is_return {
             self.steps = self.steps.saturating_sub(1);
-            let waits = blind.is_some_and(|blind| blind != node && self.is_write(node));
-            if !waits && let Some(state) = self.leads_to(node, false) {
+            let must_wait =
+                priority_write.is_some_and(|write| write != node && self.is_write(node));
+            if !must_wait && let Some(state) = self.state_after_call(node, false) {
                 return Some((Choice::Known(node), state));
             }
             node = self.next[node as usize];
@@ -187,50 +188,54 @@ impl<'p> Search<'p> {
         self.indeterminate_before_return(0, node)
     }
 
-    /// The first candidate that writes an unobserved value, if rule 4 applies.
-    fn blind_write(&self) -> Option<u32> {
+    /// The first candidate that writes an unobserved value, if pruning rule 4 in the module documentation applies.
+    fn unobserved_write(&self) -> Option<u32> {
         if self.problem.difference_matters {
             return None;
         }
         self.candidates().find(|node| {
-            let known = self.known(*node);
-            let blind = known.effect == Effect::Write(State::UNOBSERVED);
-            blind && self.may_follow(known.effect, known.after)
+            let operation = self.operation_at(*node);
+            let is_unobserved = operation.effect == Effect::Write(State::UNOBSERVED);
+            is_unobserved && self.may_follow(operation.effect, operation.after)
         })
     }
 
     fn is_write(&self, node: u32) -> bool {
-        matches!(self.known(node).effect, Effect::Write(_))
+        matches!(self.operation_at(node).effect, Effect::Write(_))
     }
 
-    /// The calls before the first return.
+    /// The call nodes that precede the list's first return. Only these operations can be ordered next.
     fn candidates(&self) -> impl Iterator<Item = u32> {
         let next = |node: &u32| Some(self.next[*node as usize]);
         iter::successors(Some(self.next[0]), next)
             .take_while(|node| !self.problem.nodes[*node as usize].is_return)
     }
 
-    fn known(&self, node: u32) -> &'p Known {
-        let number = self.problem.nodes[node as usize].known;
-        &self.problem.known[number as usize]
+    fn operation_at(&self, node: u32) -> &'p Known {
+        let index = self.problem.nodes[node as usize].known;
+        &self.problem.known[index as usize]
     }
 
     fn indeterminate_from(&mut self, class: u32) -> Option<(Choice, State)> {
-        let last = self.candidates().last().unwrap_or(0);
-        self.indeterminate_before_return(class, self.next[last as usize])
+        let last_candidate = self.candidates().last().unwrap_or(0);
+        self.indeterminate_before_return(class, self.next[last_candidate as usize])
     }
 
-    /// The first class at or after `first` whose next operation is enabled. `returns` is the first return in the list.
-    fn indeterminate_before_return(&mut self, first: u32, returns: u32) -> Option<(Choice, State)> {
+    /// Finds the first class at or after `start_class` whose next operation can be ordered now.
+    fn indeterminate_before_return(
+        &mut self,
+        start_class: u32,
+        first_return: u32,
+    ) -> Option<(Choice, State)> {
         let problem = self.problem;
-        for index in self.first_open_class.max(first as usize)..problem.classes.len() {
+        for index in self.first_open_class.max(start_class as usize)..problem.classes.len() {
             let class = &problem.classes[index];
             // Classes are sorted by their first invocation.
-            if class.before[0] >= returns {
+            if class.before[0] >= first_return {
                 break;
             }
             self.steps = self.steps.saturating_sub(1);
-            if let Some(state) = self.may_lead_to(class, self.used[index], returns) {
+            if let Some(state) = self.state_after_class(class, self.used[index], first_return) {
                 return Some((Choice::Indeterminate(index as u32), state));
             }
         }
@@ -238,50 +243,58 @@ impl<'p> Search<'p> {
     }
 
     /// The state after the operation called at `node`, if it may come next. `read_only` selects read-only operations or all others.
-    fn leads_to(&self, node: u32, read_only: bool) -> Option<State> {
-        let known = self.known(node);
-        if known.effect.is_read_only() != read_only || !self.may_follow(known.effect, known.after) {
+    fn state_after_call(&self, node: u32, read_only: bool) -> Option<State> {
+        let operation = self.operation_at(node);
+        if operation.effect.is_read_only() != read_only
+            || !self.may_follow(operation.effect, operation.after)
+        {
             return None;
         }
-        let state = self.problem.states.after(self.state, known.effect)?;
-        let loses = self
-            .value_counts
-            .loses_needed_value(known.value_use, self.state, state);
-        (!loses).then_some(state)
+        let state = self.problem.states.after(self.state, operation.effect)?;
+        let loses_value =
+            self.value_counts
+                .loses_needed_value(operation.value_use, self.state, state);
+        (!loses_value).then_some(state)
     }
 
-    fn may_lead_to(&self, class: &Class, used: u32, returns: u32) -> Option<State> {
-        let before = *class.before.get(used as usize)?;
-        if before >= returns || !self.may_follow(class.effect, class.after) {
+    fn state_after_class(
+        &self,
+        class: &Class,
+        used_count: u32,
+        first_return: u32,
+    ) -> Option<State> {
+        let call_position = *class.before.get(used_count as usize)?;
+        if call_position >= first_return || !self.may_follow(class.effect, class.after) {
             return None;
         }
         let state = self.problem.states.after(self.state, class.effect)?;
-        let matters = state != State::UNOBSERVED || self.problem.difference_matters;
-        let loses = self
+        let is_observable = state != State::UNOBSERVED || self.problem.difference_matters;
+        let loses_value = self
             .value_counts
             .loses_needed_value(class.value_use, self.state, state);
-        (state != self.state && matters && !loses && self.enables_operation(state)).then_some(state)
+        (state != self.state && is_observable && !loses_value && self.enables_operation(state))
+            .then_some(state)
     }
 
     /// True if `state` may enable another operation.
     fn enables_operation(&self, state: State) -> bool {
-        let by_known = |node| {
-            let effect = self.known(node).effect;
-            let read_only = !matches!(effect, Effect::Write(_));
-            read_only && self.problem.states.after(state, effect).is_some()
+        let is_enabled = |node| {
+            let effect = self.operation_at(node).effect;
+            let depends_on_state = !matches!(effect, Effect::Write(_));
+            depends_on_state && self.problem.states.after(state, effect).is_some()
         };
         self.problem.chains.contains(&state)
-            || self.candidates().any(by_known)
+            || self.candidates().any(is_enabled)
             || self.problem.states.has_appends()
     }
 
-    fn may_follow(&self, effect: Effect, after: u32) -> bool {
-        let useless = self.follows_indeterminate && matches!(effect, Effect::Write(_));
-        !useless && (after == NONE || self.is_ordered(after))
+    fn may_follow(&self, effect: Effect, predecessor: u32) -> bool {
+        let hides_indeterminate = self.follows_indeterminate && matches!(effect, Effect::Write(_));
+        !hides_indeterminate && (predecessor == NONE || self.is_ordered(predecessor))
     }
 
-    fn is_ordered(&self, known: u32) -> bool {
-        self.ordered[known as usize / 64] >> (known % 64) & 1 == 1
+    fn is_ordered(&self, index: u32) -> bool {
+        self.ordered[index as usize / 64] >> (index % 64) & 1 == 1
     }
 
     fn order(&mut self, choice: Choice, state: State) {
@@ -295,10 +308,10 @@ impl<'p> Search<'p> {
         self.value_counts.remove_pending(self.value_use(choice));
         match choice {
             Choice::ReadOnly(call) | Choice::Known(call) => {
-                self.toggle(call);
+                self.toggle_ordered(call);
                 self.left -= 1;
                 self.unlink(call);
-                self.unlink(self.returns(call));
+                self.unlink(self.return_node(call));
             }
             Choice::Indeterminate(class) => self.consume_from_class(class as usize),
         }
@@ -306,13 +319,17 @@ impl<'p> Search<'p> {
 
     fn consume_from_class(&mut self, class: usize) {
         self.used[class] += 1;
-        let left = &self.problem.classes[self.first_open_class..];
-        let used = &self.used[self.first_open_class..];
+        let open_classes = &self.problem.classes[self.first_open_class..];
+        let used_counts = &self.used[self.first_open_class..];
         let is_used_up = |(class, used): &(&Class, &u32)| class.before.len() == **used as usize;
-        self.first_open_class += left.iter().zip(used).take_while(is_used_up).count();
+        self.first_open_class += open_classes
+            .iter()
+            .zip(used_counts)
+            .take_while(is_used_up)
+            .count();
     }
 
-    /// Undoes choices up to and including the last one that had an alternative, and returns that one.
+    /// Backtracks to the most recent choice that has an alternative, undoes that choice too, and returns it.
     fn undo(&mut self) -> Option<Choice> {
         loop {
             let frame = self.stack.pop()?;
@@ -321,10 +338,10 @@ impl<'p> Search<'p> {
             self.value_counts.add_pending(self.value_use(frame.choice));
             match frame.choice {
                 Choice::ReadOnly(call) | Choice::Known(call) => {
-                    self.link(self.returns(call));
+                    self.link(self.return_node(call));
                     self.link(call);
                     self.left += 1;
-                    self.toggle(call);
+                    self.toggle_ordered(call);
                 }
                 Choice::Indeterminate(class) => {
                     self.used[class as usize] -= 1;
@@ -339,57 +356,57 @@ impl<'p> Search<'p> {
 
     fn value_use(&self, choice: Choice) -> ValueUse {
         match choice {
-            Choice::ReadOnly(call) | Choice::Known(call) => self.known(call).value_use,
+            Choice::ReadOnly(call) | Choice::Known(call) => self.operation_at(call).value_use,
             Choice::Indeterminate(class) => self.problem.classes[class as usize].value_use,
         }
     }
 
-    fn returns(&self, call: u32) -> u32 {
-        self.known(call).returns
+    fn return_node(&self, call: u32) -> u32 {
+        self.operation_at(call).returns
     }
 
-    fn toggle(&mut self, call: u32) {
-        let number = self.problem.nodes[call as usize].known;
-        self.ordered[number as usize / 64] ^= 1 << (number % 64);
+    fn toggle_ordered(&mut self, call: u32) {
+        let index = self.problem.nodes[call as usize].known;
+        self.ordered[index as usize / 64] ^= 1 << (index % 64);
     }
 
     fn unlink(&mut self, node: u32) {
-        let (before, behind) = (self.previous[node as usize], self.next[node as usize]);
-        self.next[before as usize] = behind;
-        self.previous[behind as usize] = before;
+        let (previous, next) = (self.previous[node as usize], self.next[node as usize]);
+        self.next[previous as usize] = next;
+        self.previous[next as usize] = previous;
     }
 
     fn link(&mut self, node: u32) {
-        let (before, behind) = (self.previous[node as usize], self.next[node as usize]);
-        self.next[before as usize] = node;
-        self.previous[behind as usize] = node;
+        let (previous, next) = (self.previous[node as usize], self.next[node as usize]);
+        self.next[previous as usize] = node;
+        self.previous[next as usize] = node;
     }
 
-    /// Memoises the current configuration, and returns false if it was already visited. `returns` is the first return in the list.
+    /// Memoises the current configuration, and returns false if it was already visited.
     ///
-    /// All operations called before the first call in the list are ordered, and none called after the first return is. So
-    /// only the words of the bitset in between are kept, and likewise of the classes: keys stay short however long the history is.
-    fn is_new(&mut self, returns: u32) -> bool {
+    /// Every operation called before the list's first call is ordered, and no operation called after `first_return` is. The memo key therefore
+    /// includes only the bit set words and classes between those two points, which keeps keys short in long histories.
+    fn is_new(&mut self, first_return: u32) -> bool {
         let nodes = &self.problem.nodes;
-        let first = nodes[self.next[0] as usize].known as usize / 64;
-        let end = (nodes[returns as usize].called as usize).div_ceil(64);
-        let window = &self.ordered[first..end];
+        let first_word = nodes[self.next[0] as usize].known as usize / 64;
+        let end_word = (nodes[first_return as usize].called as usize).div_ceil(64);
+        let window = &self.ordered[first_word..end_word];
         self.key.clear();
         self.key.extend([
             u64::from(self.follows_indeterminate),
             self.state.word(),
             self.first_open_class as u64,
-            first as u64,
+            first_word as u64,
             window.len() as u64,
         ]);
         self.key.extend_from_slice(window);
         for class in self.first_open_class..self.used.len() {
-            if self.problem.classes[class].before[0] >= returns {
+            if self.problem.classes[class].before[0] >= first_return {
                 break;
             }
             if self.used[class] > 0 {
-                let used = u64::from(self.used[class]);
-                self.key.push((class as u64) << 32 | used);
+                let used_count = u64::from(self.used[class]);
+                self.key.push((class as u64) << 32 | used_count);
             }
         }
         self.memo.insert(&self.key)

@@ -1,6 +1,6 @@
 //! The fast path for operations that do not overlap: they have only one order, so a linear scan suffices.
 //!
-//! Most keys of a store are accessed by one request at a time.
+//! This path is common, because most keys of a store are accessed by one request at a time.
 
 use super::model::{FREE, HELD};
 use super::options::{FailedCas, Model, Nil, Options};
@@ -11,14 +11,14 @@ use crate::history::{Call, Completion, Operation, Value};
 /// A false result proves nothing; the search must then decide.
 pub(super) fn fits(operations: &[&Operation], options: &Options) -> bool {
     let mut value = &options.initial;
-    let mut free = None;
+    let mut last_completion = None;
     options.model != Model::KeyValue
         && operations.iter().all(|operation| {
-            let follows = free < Some(operation.invoked);
-            free = operation.known();
-            let left = value_after(value, operation, options);
-            value = left.unwrap_or(value);
-            follows && free.is_some() && left.is_some()
+            let is_sequential = last_completion < Some(operation.invoked);
+            last_completion = operation.known();
+            let next_value = value_after(value, operation, options);
+            value = next_value.unwrap_or(value);
+            is_sequential && last_completion.is_some() && next_value.is_some()
         })
 }
 
@@ -28,19 +28,21 @@ fn value_after<'h>(
     operation: &'h Operation,
     options: &Options,
 ) -> Option<&'h Value> {
-    let if_so = |holds: bool, left| holds.then_some(left);
+    let value_if = |condition: bool, result| condition.then_some(result);
     match (&operation.call, &operation.outcome) {
         (Call::Read, Completion::Returned(Value::Nil)) if options.nil == Nil::Unknown => {
             Some(value)
         }
-        (Call::Read, Completion::Returned(returned)) => if_so(returned == value, value),
+        (Call::Read, Completion::Returned(returned)) => value_if(returned == value, value),
         (Call::Write(new), Completion::Done) => Some(new),
-        (Call::CompareAndSet { expected, new }, Completion::Done) => if_so(expected == value, new),
-        (Call::Acquire, Completion::Done) => if_so(*value == FREE, &HELD),
-        (Call::Release, Completion::Done) => if_so(*value == HELD, &FREE),
+        (Call::CompareAndSet { expected, new }, Completion::Done) => {
+            value_if(expected == value, new)
+        }
+        (Call::Acquire, Completion::Done) => value_if(*value == FREE, &HELD),
+        (Call::Release, Completion::Done) => value_if(*value == HELD, &FREE),
         (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
-            let observed = options.failed_cas == FailedCas::Observed;
-            if_so(!observed || expected != value, value)
+            let proves_mismatch = options.failed_cas == FailedCas::Observed;
+            value_if(!proves_mismatch || expected != value, value)
         }
         (_, Completion::Failed) => Some(value),
         _ => None,

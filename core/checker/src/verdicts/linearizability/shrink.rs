@@ -1,8 +1,7 @@
 //! Shrinks a violation to a minimal set of operations.
 //!
-//! To leave an operation out of the evidence is to forget its outcome: a read then says nothing, and a write may
-//! have taken effect at any time after its invocation, or never. Simply deleting operations would not do: without the write of 7,
-//! every read of 7 looks wrong.
+//! Shrinking removes an operation by treating it as indeterminate: a read then constrains nothing, and a write may have taken effect at any time after
+//! its invocation, or never. Deleting operations would create false violations: without the write of 7, every read of 7 looks wrong.
 
 use netsplit_base::sort;
 
@@ -24,7 +23,7 @@ pub(super) struct Counterexample {
 }
 
 /// The step limit of one search during shrinking: a base amount, and an amount per operation. It trades minimality for speed.
-const STEPS: (u64, u64) = (500_000, 50);
+const SEARCH_STEP_LIMIT: (u64, u64) = (500_000, 50);
 
 /// The total step budget of shrinking, as a multiple of the limit of one search.
 const BUDGET_FACTOR: u64 = 40;
@@ -35,11 +34,11 @@ pub(super) fn shrink(
     timeline: &Timeline<'_>,
     ordered_before: usize,
 ) -> Counterexample {
-    let steps = STEPS.0 + STEPS.1 * timeline.operations.len() as u64;
+    let steps = SEARCH_STEP_LIMIT.0 + SEARCH_STEP_LIMIT.1 * timeline.operations.len() as u64;
     shrink_within(steps, options, timeline, ordered_before)
 }
 
-/// False if the operations that completed before a moment can be ordered.
+/// Returns false if the operations that completed before `end` are proven linearizable.
 pub(super) fn may_be_violated_before(
     options: &Options,
     timeline: &Timeline<'_>,
@@ -51,9 +50,9 @@ pub(super) fn may_be_violated_before(
         operation if operation.known().is_some() && operation.known() < end => Role::Counts,
         _ => Role::Indeterminate,
     };
-    let mut steps = STEPS.0 + STEPS.1 * operations.len() as u64;
-    let answer = decide(options, timeline, role, &mut steps);
-    answer != SearchResult::Ordered
+    let mut steps = SEARCH_STEP_LIMIT.0 + SEARCH_STEP_LIMIT.1 * operations.len() as u64;
+    let result = decide(options, timeline, role, &mut steps);
+    result != SearchResult::Ordered
 }
 
 /// Like [`shrink`], with at most `steps` steps per search.
@@ -64,7 +63,7 @@ pub(super) fn shrink_within(
     ordered_before: usize,
 ) -> Counterexample {
     let operations = timeline.operations;
-    let mut shrink = Shrink {
+    let mut shrink = Shrinker {
         options,
         timeline,
         roles: Vec::new(),
@@ -72,26 +71,26 @@ pub(super) fn shrink_within(
         budget: steps * BUDGET_FACTOR,
         minimal: true,
     };
-    let mut completed: Vec<usize> = (0..operations.len())
+    let mut by_completion: Vec<usize> = (0..operations.len())
         .filter(|index| operations[*index].known().is_some())
         .collect();
-    sort::by_key(&mut completed, |index| operations[*index].known());
-    let start = completed
+    sort::by_key(&mut by_completion, |index| operations[*index].known());
+    let start = by_completion
         .iter()
         .position(|index| *index == ordered_before)
         .unwrap_or(0);
-    let end = shrink.first_violation(&completed, start);
-    let last = completed[end];
+    let end = shrink.first_violation(&by_completion, start);
+    let last = by_completion[end];
     shrink.roles = roles(operations, last);
     // Reads are removed first, then old writes, so that the counterexample favours writes.
-    let mut candidates = completed[..end].to_vec();
+    let mut candidates = by_completion[..end].to_vec();
     sort::by_key(&mut candidates, |index| {
         (operations[*index].call != Call::Read, *index)
     });
-    let mut needed = minimal::needed(&mut shrink, last, &candidates);
-    sort::ascending(&mut needed);
+    let mut minimal_set = minimal::needed(&mut shrink, last, &candidates);
+    sort::ascending(&mut minimal_set);
     Counterexample {
-        operations: needed,
+        operations: minimal_set,
         last,
         minimal: shrink.minimal,
     }
@@ -110,17 +109,17 @@ fn roles(operations: &[&Operation], last: usize) -> Vec<Role> {
     operations.iter().map(role).collect()
 }
 
-struct Shrink<'a> {
+struct Shrinker<'a> {
     options: &'a Options,
     timeline: &'a Timeline<'a>,
-    /// The base roles, in which no operation's outcome counts.
+    /// Each operation's default role, which is either indeterminate or excluded.
     roles: Vec<Role>,
     steps: u64,
     budget: u64,
     minimal: bool,
 }
 
-impl Shrink<'_> {
+impl Shrinker<'_> {
     /// The length of the longest linearizable prefix of `completed`, which is at least `low`.
     fn first_violation(&mut self, completed: &[usize], low: usize) -> usize {
         minimal::first(low, completed.len() - 1, |middle| {
@@ -130,23 +129,23 @@ impl Shrink<'_> {
     }
 }
 
-impl Oracle for Shrink<'_> {
+impl Oracle for Shrinker<'_> {
     fn is_violation(&mut self, needed: &[usize], rest: &[usize]) -> bool {
         let mut roles = self.roles.clone();
         for index in needed.iter().chain(rest) {
             roles[*index] = Role::Counts;
         }
         let mut steps = self.steps.min(self.budget);
-        let before = steps;
-        let answer = decide(
+        let step_limit = steps;
+        let result = decide(
             self.options,
             self.timeline,
             |index| roles[index],
             &mut steps,
         );
-        self.budget -= before - steps;
-        self.minimal &= answer != SearchResult::Undecided;
-        matches!(answer, SearchResult::Stuck(_))
+        self.budget -= step_limit - steps;
+        self.minimal &= result != SearchResult::Undecided;
+        matches!(result, SearchResult::Stuck(_))
     }
 
     fn is_exhausted(&self) -> bool {

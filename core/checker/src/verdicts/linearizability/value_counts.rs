@@ -9,7 +9,7 @@
 use super::model::{State, States};
 use super::problem::{NONE, Problem};
 
-/// The value slots that an operation writes and requires; [`NONE`] if there is none.
+/// The values that an operation writes and requires, as counter indices (slots). [`NONE`] means no such value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct ValueUse {
     /// The value written.
@@ -29,15 +29,15 @@ pub(super) struct ValueCounts<'p> {
 
 impl<'p> ValueCounts<'p> {
     pub(super) fn new(problem: &'p Problem<'p>) -> Self {
-        let slots = problem.states.slots();
+        let slot_count = problem.states.slots();
         let mut value_counts = Self {
             states: &problem.states,
-            supply: vec![0; slots],
-            demand: vec![0; slots],
+            supply: vec![0; slot_count],
+            demand: vec![0; slot_count],
             wanted: 0,
         };
-        for known in &problem.known {
-            value_counts.add_pending(known.value_use);
+        for operation in &problem.known {
+            value_counts.add_pending(operation.value_use);
         }
         for class in &problem.classes {
             for _ in &class.before {
@@ -47,7 +47,7 @@ impl<'p> ValueCounts<'p> {
         value_counts
     }
 
-    /// Counts an operation that is not ordered.
+    /// Adds an operation that has not been ordered yet to the counts.
     pub(super) fn add_pending(&mut self, value_use: ValueUse) {
         if value_use.produces != NONE {
             self.supply[value_use.produces as usize] += 1;
@@ -74,18 +74,18 @@ impl<'p> ValueCounts<'p> {
         if from == to {
             return false;
         }
-        let source = |slot: u32| {
-            let source = self.states.source(slot);
-            self.supply[source as usize] - u32::from(value_use.produces == source)
+        let remaining_supply = |slot: u32| {
+            let source_slot = self.states.source(slot);
+            self.supply[source_slot as usize] - u32::from(value_use.produces == source_slot)
         };
         // Appends can rebuild a string that a put replaced, but only another put can undo an append.
-        let may_grow_back = self.states.has_appends() && value_use.produces != NONE;
-        let left_behind = !may_grow_back
+        let can_be_rebuilt = self.states.has_appends() && value_use.produces != NONE;
+        let loses_old_value = !can_be_rebuilt
             && self.states.slot(from).is_some_and(|slot| {
-                let taken = u32::from(value_use.requires == slot);
-                self.demand[slot as usize] > taken && source(slot) == 0
+                let own_demand = u32::from(value_use.requires == slot);
+                self.demand[slot as usize] > own_demand && remaining_supply(slot) == 0
             });
-        let nowhere = self.states.has_appends() && to == State::UNOBSERVED;
-        left_behind || nowhere && self.wanted > 0 && source(0) == 0
+        let matches_no_prefix = self.states.has_appends() && to == State::UNOBSERVED;
+        loses_old_value || matches_no_prefix && self.wanted > 0 && remaining_supply(0) == 0
     }
 }

@@ -11,8 +11,8 @@
 //! overlap and no backward zone lies within a forward one. Source: Gibbons and Korach 1997, "Testing shared memories", section 4.
 //!
 //! A compare-and-set directly follows the reads of the value that it replaced, so both values form one ordered chain with one zone. Two
-//! that replaced the same value are a violation. Failed compare-and-sets are checked only against the order that writes every value as
-//! early as possible; if that fails, the search decides.
+//! compare-and-sets that replaced the same value are a violation. Failed compare-and-sets are checked against only one order, which writes every value
+//! as early as possible. If that order does not explain them, the general search decides.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
@@ -112,12 +112,12 @@ fn spans(timeline: &Timeline<'_>) -> Vec<Span> {
     ];
     for (event, position) in timeline.events.iter().zip(1..) {
         let span = &mut spans[event.operation as usize];
-        let end = if event.is_return {
+        let endpoint = if event.is_return {
             &mut span.end
         } else {
             &mut span.start
         };
-        *end = position;
+        *endpoint = position;
     }
     spans
 }
@@ -130,9 +130,9 @@ impl<'h> Values<'h> {
             (Model::KeyValue, Value::Int(_) | Value::Form(_)) => return None,
             (_, value) => value,
         };
-        let next = self.value_info.len() as u32;
-        let number = *self.numbers.entry(value).or_insert(next);
-        if number == next {
+        let next_id = self.value_info.len() as u32;
+        let value_id = *self.numbers.entry(value).or_insert(next_id);
+        if value_id == next_id {
             self.value_info.push(ValueInfo {
                 writers: 0,
                 write: NONE,
@@ -144,7 +144,7 @@ impl<'h> Values<'h> {
                 },
             });
         }
-        Some(number)
+        Some(value_id)
     }
 
     /// Adds an operation. Returns `None` for an unsupported one, such as an append or a lock operation.
@@ -173,9 +173,9 @@ impl<'h> Values<'h> {
                 self.write(value, NONE, span, is_known);
             }
             (Call::CompareAndSet { expected, new }, _) => {
-                let (after, value) = (self.intern(expected)?, self.intern(new)?);
-                if after != value {
-                    self.write(value, after, span, is_known);
+                let (old_value, value) = (self.intern(expected)?, self.intern(new)?);
+                if old_value != value {
+                    self.write(value, old_value, span, is_known);
                 } else if is_known {
                     self.add_read(value, span);
                 }
@@ -192,18 +192,18 @@ impl<'h> Values<'h> {
         value_info.reads.start = value_info.reads.start.max(span.start);
     }
 
-    fn write(&mut self, value: u32, after: u32, span: Span, is_done: bool) {
+    fn write(&mut self, value: u32, old_value: u32, span: Span, took_effect: bool) {
         let value_info = &mut self.value_info[value as usize];
         value_info.writers += 1;
         value_info.write = self.writes.len() as u32;
-        if is_done && after != NONE {
-            self.value_info[after as usize].is_observed = true;
+        if took_effect && old_value != NONE {
+            self.value_info[old_value as usize].is_observed = true;
         }
         self.writes.push(Write {
             span,
             value,
-            after,
-            is_done,
+            after: old_value,
+            is_done: took_effect,
         });
     }
 
@@ -211,10 +211,10 @@ impl<'h> Values<'h> {
     /// `None` if it has several possible writers.
     fn infer_writes(&mut self) -> Option<bool> {
         let value_ids = 0..self.value_info.len() as u32;
-        let mut observed: Vec<u32> = value_ids
+        let mut worklist: Vec<u32> = value_ids
             .filter(|value| self.value_info[*value as usize].is_observed)
             .collect();
-        while let Some(value) = observed.pop() {
+        while let Some(value) = worklist.pop() {
             let value_info = self.value_info[value as usize];
             match value_info.writers + u32::from(value == self.initial) {
                 0 => return Some(false),
@@ -228,7 +228,7 @@ impl<'h> Values<'h> {
             write.is_done = true;
             if write.after != NONE && !self.value_info[write.after as usize].is_observed {
                 self.value_info[write.after as usize].is_observed = true;
-                observed.push(write.after);
+                worklist.push(write.after);
             }
         }
         for (write, index) in self.writes.iter().zip(0..) {
@@ -249,7 +249,7 @@ impl<'h> Values<'h> {
         let roots = (0..self.writes.len()).filter(|index| is_root(&self.writes[*index]));
         let roots = [NONE].into_iter().chain(roots.map(|index| index as u32));
         let mut zones = Vec::new();
-        let mut reached = 0;
+        let mut visited_writes = 0;
         for root in roots {
             let mut zone = Zone {
                 first_end: if root == NONE { 0 } else { NONE },
@@ -257,11 +257,11 @@ impl<'h> Values<'h> {
                 write: root,
             };
             let is_ordered = self.visit_chain(root, |span, write| {
-                reached += usize::from(write.is_some());
-                let is_late = span.end >= zone.last_start;
+                visited_writes += usize::from(write.is_some());
+                let respects_real_time = span.end >= zone.last_start;
                 zone.first_end = zone.first_end.min(span.end);
                 zone.last_start = zone.last_start.max(span.start);
-                is_late
+                respects_real_time
             });
             if !is_ordered {
                 return Some(false);
@@ -269,25 +269,26 @@ impl<'h> Values<'h> {
             zones.push(zone);
         }
         // A cycle of compare-and-sets is unreachable from any write or initial value.
-        if reached < self.writes.iter().filter(|write| write.is_done).count() {
+        if visited_writes < self.writes.iter().filter(|write| write.is_done).count() {
             return Some(false);
         }
         sort::by_key(&mut zones, |zone| zone.first_end.min(zone.last_start));
-        if overlap(&zones) {
+        if has_overlap(&zones) {
             return Some(false);
         }
-        let is_certain = !timeline.has_ties && self.explains_misses(&zones);
-        is_certain.then_some(true)
+        let is_conclusive = !timeline.has_ties && self.explains_failed_cas(&zones);
+        is_conclusive.then_some(true)
     }
 
-    /// Visits a chain: each write with its value, then that value's reads as one span. Returns false as soon as `visit` does.
+    /// Calls `visit` for each write in a chain, and then once for the combined span of that write's reads. Stops and returns false if `visit` returns
+    /// false.
     fn visit_chain(&self, root: u32, mut visit: impl FnMut(Span, Option<u32>) -> bool) -> bool {
-        let mut next = root;
+        let mut write_index = root;
         loop {
-            let value = if next == NONE {
+            let value = if write_index == NONE {
                 self.initial
             } else {
-                let write = &self.writes[next as usize];
+                let write = &self.writes[write_index as usize];
                 if !visit(write.span, Some(write.value)) {
                     return false;
                 }
@@ -303,40 +304,41 @@ impl<'h> Values<'h> {
             if value_info.replaced_by == NONE {
                 return true;
             }
-            next = value_info.replaced_by;
+            write_index = value_info.replaced_by;
         }
     }
 
-    /// True if every failed compare-and-set finds another value than the expected one just before it returns, in the order of these zones.
-    fn explains_misses(&self, zones: &[Zone]) -> bool {
+    /// True if, with writes ordered as in `zones`, the key differs from each failed compare-and-set's expected value just before that operation
+    /// returns.
+    fn explains_failed_cas(&self, zones: &[Zone]) -> bool {
         if self.missed.is_empty() {
             return true;
         }
         // The earliest position at which each value can be written.
         let mut earliest_writes = vec![(0, self.initial)];
-        let mut now = 0;
+        let mut position = 0;
         for zone in zones {
             self.visit_chain(zone.write, |span, value| {
-                now = span.start.max(now);
-                earliest_writes.extend(value.map(|value| (now, value)));
+                position = span.start.max(position);
+                earliest_writes.extend(value.map(|value| (position, value)));
                 true
             });
         }
-        self.missed.iter().all(|(missed, span)| {
+        self.missed.iter().all(|(expected, span)| {
             let next_write = earliest_writes.partition_point(|(at, _)| *at <= span.end);
-            earliest_writes[next_write - 1].1 != *missed
+            earliest_writes[next_write - 1].1 != *expected
         })
     }
 }
 
 /// True if a zone overlaps an earlier forward zone. Only the earlier zone that ends last needs checking.
-fn overlap(zones: &[Zone]) -> bool {
-    let mut held_until = 0;
+fn has_overlap(zones: &[Zone]) -> bool {
+    let mut forward_zone_end = 0;
     zones.iter().any(|zone| {
-        let is_over = zone.first_end < held_until;
+        let overlaps = zone.first_end < forward_zone_end;
         if zone.first_end < zone.last_start {
-            held_until = held_until.max(zone.last_start);
+            forward_zone_end = forward_zone_end.max(zone.last_start);
         }
-        is_over
+        overlaps
     })
 }

@@ -1,7 +1,7 @@
-//! The analysis shared by `list-append` and `rw-register`: the writer of each value, the versions that were read, and the verdict.
+//! The analysis shared by `list-append` and `rw-register`. It finds each value's writer and the versions that were read, then computes the verdict.
 //!
-//! A transaction with an unknown outcome counts as committed if one of its writes was read, and as aborted otherwise. Its own reads
-//! are unknown. No other choice can satisfy a level that this one violates.
+//! A transaction with an unknown outcome counts as committed if one of its writes was read, and as aborted otherwise. Its own reads are unknown. This
+//! interpretation is the most lenient: if it violates a level, so does every other interpretation.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
@@ -19,15 +19,15 @@ use crate::verdicts::isolation::{Isolation, IsolationLevel};
 
 /// The syntax of a workload's writes.
 pub(super) struct Syntax {
-    /// The function of a write.
+    /// The name of the write micro-operation, such as `w` or `append`.
     pub(super) write: &'static str,
-    /// The allowed transactions, for error messages.
+    /// A description of valid transactions, for error messages.
     pub(super) shape: &'static str,
     /// The rule against repeated values, for error messages.
     pub(super) unique: &'static str,
 }
 
-/// The index of a write. The writes of a transaction are numbered in its order.
+/// The index of a write. A transaction's writes are numbered in program order.
 pub(super) type WriteId = u32;
 
 /// A write or an append.
@@ -42,7 +42,7 @@ pub(super) struct Write<'a> {
     pub(super) is_final: bool,
 }
 
-/// A read of an acknowledged transaction.
+/// A read performed by an acknowledged transaction.
 #[derive(Clone, Copy)]
 pub(super) struct Read<'a> {
     pub(super) value: &'a Tree,
@@ -53,7 +53,7 @@ pub(super) struct Read<'a> {
 }
 
 impl Read<'_> {
-    /// An anomaly that this read shows by itself.
+    /// Creates an anomaly that involves only the reading transaction.
     pub(super) fn anomaly(&self, kind: Kind, text: &str) -> Anomaly {
         self.anomaly_with(kind, self.reader, text)
     }
@@ -104,30 +104,30 @@ impl<'a> Analysis<'a> {
     ) -> Result<(Self, Vec<Read<'a>>), Issue> {
         let (mut keys, mut by_value) = (Keys::default(), SortedMap::new());
         let (mut writes, mut reads) = (Vec::<Write<'a>>::new(), Vec::new());
-        for (step, number) in steps.iter().zip(0..) {
-            let mut latest = SortedMap::new();
+        for (step, transaction) in steps.iter().zip(0..) {
+            let mut latest_writes = SortedMap::new();
             for (function, key, value) in parts(step)? {
                 let key = keys.number(key);
                 match value {
                     _ if function == "r" => reads.extend((step.end == End::Done).then(|| Read {
                         value,
                         key,
-                        reader: number,
-                        own_write: latest.get(&key).copied(),
+                        reader: transaction,
+                        own_write: latest_writes.get(&key).copied(),
                     })),
                     Tree::Leaf(value) if function == syntax.write => {
                         let id = writes.len() as WriteId;
                         if by_value.insert((key, value), id).is_some() {
                             return Err(invalid_value_error(step, syntax.unique));
                         }
-                        let previous = latest.insert(key, id);
+                        let previous = latest_writes.insert(key, id);
                         if let Some(previous) = previous {
                             writes[previous as usize].is_final = false;
                         }
                         writes.push(Write {
                             value,
                             key,
-                            writer: number,
+                            writer: transaction,
                             previous,
                             is_final: true,
                         });
@@ -183,7 +183,7 @@ impl<'a> Analysis<'a> {
         Ok(())
     }
 
-    /// Records the write of another transaction that a read ends with; `None` is the initial version.
+    /// Records which version a read observed. `id` is the latest write by another transaction in the result, or `None` for the initial version.
     pub(super) fn observe(&mut self, read: &Read<'_>, id: Option<WriteId>) -> Result<(), Anomaly> {
         if self.allows_dirty_reads() {
             return Ok(());
@@ -192,21 +192,21 @@ impl<'a> Analysis<'a> {
         if let Some(write) = write.filter(|write| !write.is_final) {
             return Err(read.anomaly_from(Kind::IntermediateRead, write));
         }
-        let observed = VersionRead {
+        let version_read = VersionRead {
             version: write.map(|write| write.writer),
             reader: read.reader,
         };
-        let latest = &mut self.latest_read[read.key as usize];
-        if *latest == Some(observed) {
+        let latest_read = &mut self.latest_read[read.key as usize];
+        if *latest_read == Some(version_read) {
             return Ok(());
         }
-        let is_repeated = latest.is_some_and(|latest| latest.reader == read.reader);
+        let is_repeated = latest_read.is_some_and(|latest| latest.reader == read.reader);
         if is_repeated && self.level.isolation() >= Isolation::Snapshot {
             let text = "which contradicts its earlier read of that key";
             return Err(read.anomaly(Kind::Internal, text));
         }
-        *latest = Some(observed);
-        self.versions[read.key as usize].reads.push(observed);
+        *latest_read = Some(version_read);
+        self.versions[read.key as usize].reads.push(version_read);
         Ok(())
     }
 
@@ -225,9 +225,9 @@ impl<'a> Analysis<'a> {
         } else if !has_reads {
             return inconclusive("No read succeeded.");
         }
-        let observed = self.observations();
+        let observations = self.observations();
         self.anomalies.cycle = if self.anomalies.is_empty() {
-            match polygraph::check(&observed, self.level, max_steps) {
+            match polygraph::check(&observations, self.level, max_steps) {
                 Outcome::Valid => None,
                 Outcome::Invalid(cycle) => Some(cycle),
                 Outcome::Inconclusive => {
@@ -237,9 +237,9 @@ impl<'a> Analysis<'a> {
                 }
             }
         } else {
-            polygraph::known_cycle(&observed, self.level)
+            polygraph::known_cycle(&observations, self.level)
         };
-        let (holds, not) = if self.anomalies.is_empty() {
+        let (holds, negation) = if self.anomalies.is_empty() {
             (Holds::Yes, "")
         } else {
             (Holds::No, "not ")
@@ -247,7 +247,7 @@ impl<'a> Analysis<'a> {
         let judgement = Judgement {
             holds,
             says: format!(
-                "{}: {not}{name}.",
+                "{}: {negation}{name}.",
                 crate::verdicts::counted(count, "transaction")
             ),
             evidence: self.anomalies.evidence(self.steps, &self.keys),
@@ -255,7 +255,7 @@ impl<'a> Analysis<'a> {
         (judgement, self.anomalies.codes())
     }
 
-    /// Completes the versions with the committed writes whose position no read shows.
+    /// Builds the isolation checker's input. Committed writes whose position no read reveals become unordered versions.
     fn observations(&mut self) -> Observations {
         let mut keys = std::mem::take(&mut self.versions);
         for write in self.writes.iter().filter(|write| write.is_final) {
@@ -274,9 +274,9 @@ impl<'a> Analysis<'a> {
         }
         let mut processes = SortedMap::new();
         let transactions = self.steps.iter().map(|step| {
-            let next = processes.len() as u32;
+            let next_id = processes.len() as u32;
             Interval {
-                process: *processes.entry(step.process.as_str()).or_insert(next),
+                process: *processes.entry(step.process.as_str()).or_insert(next_id),
                 invoked: step.turns.0,
                 acknowledged: (step.end == End::Done).then_some(step.turns.1),
             }
@@ -287,22 +287,23 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// Reports and removes each read by a writer of the key whose version another writer has read too.
+    /// Reports a lost update whenever two writers of `key` read the same version, and removes the second writer's read.
     fn remove_lost_updates(&mut self, key: u32, writers: &[u32], reads: &mut Vec<VersionRead>) {
-        let mut first: Option<VersionRead> = None;
+        let mut first_updater: Option<VersionRead> = None;
         reads.retain(|read| {
             if writers.binary_search(&read.reader).is_err() {
                 return true;
             }
-            let Some(first) = first.filter(|first| first.version == read.version) else {
-                first = Some(*read);
+            let Some(earlier_read) = first_updater.filter(|first| first.version == read.version)
+            else {
+                first_updater = Some(*read);
                 return true;
             };
             self.anomalies.add(Anomaly {
                 kind: Kind::LostUpdate,
                 key,
                 reader: read.reader,
-                other: first.reader,
+                other: earlier_read.reader,
                 detail: Detail::SameVersion,
             });
             false

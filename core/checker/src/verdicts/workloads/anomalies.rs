@@ -11,7 +11,7 @@ use crate::verdicts::isolation::{Dependency, Edge, Precedence};
 /// The number of examples that are kept of each kind of anomaly.
 const MAX_EXAMPLES: usize = 3;
 
-/// An anomaly that needs no search for cycles.
+/// The kinds of anomaly that can be detected without searching for dependency cycles.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     DirtyWrite,
@@ -51,7 +51,7 @@ pub(super) struct Anomaly {
     pub(super) key: u32,
     /// The transaction whose read exposes the anomaly.
     pub(super) reader: u32,
-    /// The other transaction involved, or the reader again.
+    /// The other transaction involved. Equals `reader` if there is no other transaction.
     pub(super) other: u32,
     pub(super) detail: Detail,
 }
@@ -96,29 +96,29 @@ impl Anomalies {
         codes
     }
 
-    /// The examples of each kind, then the cycle.
+    /// Formats the kept examples of each anomaly kind, followed by the dependency cycle if there is one.
     pub(super) fn evidence(&self, steps: &[Step], keys: &Keys<'_>) -> Vec<Fault> {
-        let names = Names { steps, keys };
+        let formatter = EvidenceFormatter { steps, keys };
         let mut evidence = Vec::new();
         for (kind, (count, examples)) in &self.kinds {
-            evidence.extend(examples.iter().map(|anomaly| names.anomaly(anomaly)));
+            evidence.extend(examples.iter().map(|anomaly| formatter.anomaly(anomaly)));
             if *count > examples.len() {
                 let says = format!("{} more ({})", count - examples.len(), kind.names().1);
                 evidence.push(Fault::involving(&[], says));
             }
         }
-        evidence.extend(self.cycle.iter().map(|cycle| names.cycle(cycle)));
+        evidence.extend(self.cycle.iter().map(|cycle| formatter.cycle(cycle)));
         evidence
     }
 }
 
 /// Maps transaction and key indices to the lines and keys of the history file.
-struct Names<'a> {
+struct EvidenceFormatter<'a> {
     steps: &'a [Step],
     keys: &'a Keys<'a>,
 }
 
-impl Names<'_> {
+impl EvidenceFormatter<'_> {
     fn anomaly(&self, anomaly: &Anomaly) -> Fault {
         let Anomaly {
             key, reader, other, ..
@@ -140,40 +140,40 @@ impl Names<'_> {
                 link(reader, other, Dependency::ReadBefore),
             ],
             Detail::Text(text) => {
-                let step = |number: u32| &self.steps[number as usize];
+                let step = |index: u32| &self.steps[index as usize];
                 let (line, key) = (step(reader).line, self.keys.name(key));
-                let mut shown = vec![step(reader.min(other)), step(reader.max(other))];
-                shown.dedup();
+                let mut involved_steps = vec![step(reader.min(other)), step(reader.max(other))];
+                involved_steps.dedup();
                 let says = format!(
                     "{title} ({code}): The transaction on line {line} read key {key} {text}."
                 );
-                return Fault::involving(&shown, says);
+                return Fault::involving(&involved_steps, says);
             }
         };
-        linked(&format!("{title} ({code})"), links, "")
+        describe_edges(&format!("{title} ({code})"), links, "")
     }
 
     fn cycle(&self, cycle: &Cycle) -> Fault {
         let edges = cycle.edges.iter();
         let links = edges.map(|edge| self.link(edge, cycle.precedence));
-        let omitted = match cycle.length - cycle.edges.len() {
+        let omission_note = match cycle.length - cycle.edges.len() {
             0 => String::new(),
             _ => format!(
                 " The remaining dependencies lead back to the transaction on line {}; the cycle has {} edges in total.",
                 self.steps[cycle.edges[0].from as usize].line, cycle.length
             ),
         };
-        let assumed = if cycle.assumes_order {
+        let order_note = if cycle.assumes_order {
             " The order of some writes is unknown, but every possible order creates a dependency cycle that the isolation level forbids."
         } else {
             ""
         };
         let heading = format!("{} ({})", cycle.title(), cycle.code());
-        linked(&heading, links.collect(), &(omitted + assumed))
+        describe_edges(&heading, links.collect(), &(omission_note + order_note))
     }
 
     fn link(&self, edge: &Edge, precedence: Precedence) -> Link {
-        let [earlier, later] = [edge.from, edge.to].map(|number| &self.steps[number as usize]);
+        let [earlier, later] = [edge.from, edge.to].map(|index| &self.steps[index as usize]);
         let (from, to) = (earlier.line, later.line);
         let key = match edge.dependency {
             Dependency::RealTime => String::new(),
@@ -222,15 +222,15 @@ impl Names<'_> {
 }
 
 /// Describes an anomaly with one sentence per dependency edge.
-fn linked(heading: &str, circle: Vec<Link>, remark: &str) -> Fault {
-    let sentences: Vec<&str> = circle.iter().map(|link| link.says.as_str()).collect();
-    let ends = circle.iter().flat_map(|link| [link.from, link.to]);
-    let mut turns: Vec<u32> = ends.collect();
-    sort::ascending(&mut turns);
-    turns.dedup();
+fn describe_edges(heading: &str, edges: Vec<Link>, remark: &str) -> Fault {
+    let sentences: Vec<&str> = edges.iter().map(|link| link.says.as_str()).collect();
+    let endpoints = edges.iter().flat_map(|link| [link.from, link.to]);
+    let mut event_indices: Vec<u32> = endpoints.collect();
+    sort::ascending(&mut event_indices);
+    event_indices.dedup();
     Fault {
         says: format!("{heading}: {}{remark}", sentences.join(" ")),
-        turns,
-        circle,
+        turns: event_indices,
+        circle: edges,
     }
 }

@@ -1,11 +1,11 @@
-//! Transactions that append to lists. Every element of a list is unique, so a read shows the order of all writes before it.
+//! Checks transactions that append to lists. List elements are unique, so a read reveals the order of all earlier appends.
 //!
 //! ```text
 //! T1: append x 1      T2: append x 2, read y -> []      T3: read x -> [1 2]      so T1 wrote x before T2
 //! ```
 //!
-//! Every element of every read is validated. Appends that no read shows follow the longest list, in an unknown order.
-//! Source: Kingsbury and Alvaro 2020, "Elle", section 4.
+//! Every element of every read is validated. Appends that appear in no read are placed after the longest observed list, in an unknown order. Source:
+//! Kingsbury and Alvaro 2020, "Elle", section 4.
 
 use netsplit_base::params::Issue;
 
@@ -24,14 +24,14 @@ const SYNTAX: Syntax = Syntax {
 
 /// The longest valid read of a key so far.
 #[derive(Clone, Default)]
-struct Longest {
+struct LongestRead {
     reader: u32,
     appends: Vec<WriteId>,
 }
 
-struct Lists<'a> {
+struct ListChecker<'a> {
     analysis: Analysis<'a>,
-    longest: Vec<Longest>,
+    longest: Vec<LongestRead>,
     /// For each append, the number of the latest read that contains it.
     last_seen: Vec<usize>,
 }
@@ -43,82 +43,84 @@ pub(super) fn check(
 ) -> Result<(Judgement, Vec<String>), Issue> {
     let (analysis, mut reads) = Analysis::new(steps, level, &SYNTAX)?;
     reads.retain(|read| !options.ignores(read.value.leaf()));
-    let mut lists = Lists {
-        longest: vec![Longest::default(); analysis.versions.len()],
+    let mut checker = ListChecker {
+        longest: vec![LongestRead::default(); analysis.versions.len()],
         last_seen: vec![0; analysis.writes.len()],
         analysis,
     };
-    let mut damaged_keys = Vec::new();
-    for (number, read) in (1..).zip(&reads) {
-        let step = lists.analysis.step(read.reader);
+    let mut anomalous_keys = Vec::new();
+    for (read_number, read) in (1..).zip(&reads) {
+        let step = checker.analysis.step(read.reader);
         let list = read.value.list();
         let list =
             list.ok_or_else(|| invalid_value_error(step, "a list as the value of a read"))?;
-        if let Err(anomaly) = lists.check_read(read, list, number) {
-            damaged_keys.push(read.key as usize);
-            lists.analysis.anomalies.add(anomaly);
+        if let Err(anomaly) = checker.check_read(read, list, read_number) {
+            anomalous_keys.push(read.key as usize);
+            checker.analysis.anomalies.add(anomaly);
         }
     }
-    let mut analysis = lists.analysis;
-    for (key, longest) in lists.longest.iter().enumerate() {
+    let mut analysis = checker.analysis;
+    for (key, longest) in checker.longest.iter().enumerate() {
         let appends = longest.appends.iter();
         let mut writers: Vec<u32> = appends.map(|id| analysis.write(*id).writer).collect();
         writers.dedup();
         analysis.versions[key].ordered = writers;
     }
     // A key with an invalid read has no reliable version order, and would only add misleading cycles.
-    for key in damaged_keys {
+    for key in anomalous_keys {
         analysis.versions[key].ordered.clear();
         analysis.versions[key].reads.clear();
     }
     Ok(analysis.finish(!reads.is_empty(), options.steps))
 }
 
-impl<'a> Lists<'a> {
+impl<'a> ListChecker<'a> {
     fn check_read(
         &mut self,
         read: &Read<'a>,
         list: &'a [Tree],
-        number: usize,
+        read_number: usize,
     ) -> Result<(), Anomaly> {
-        let mut appends = self.resolve(read, list, number)?;
+        let mut appends = self.resolve_appends(read, list, read_number)?;
         let analysis = &self.analysis;
         if let Some(prior_write) = read.own_write.filter(|id| appends.last() != Some(id)) {
-            let appended = analysis.write(prior_write).value;
-            let text = format!("which does not end with its own append of {appended}");
+            let own_element = analysis.write(prior_write).value;
+            let text = format!("which does not end with its own append of {own_element}");
             return Err(read.anomaly(Kind::Internal, &text));
         }
         if analysis.allows_dirty_reads() {
-            // The other elements may have been rolled back since.
+            // Keep only acknowledged appends, because the others may have been rolled back after this read.
             appends.retain(|id| analysis.step(analysis.write(*id).writer).end == End::Done);
         }
         self.check_atomic(read, &appends)?;
         let mut latest_first = appends.iter().rev().copied();
-        let foreign = latest_first.find(|id| analysis.write(*id).writer != read.reader);
+        let last_external_append =
+            latest_first.find(|id| analysis.write(*id).writer != read.reader);
         self.check_prefix(read, appends)?;
-        self.analysis.observe(read, foreign)
+        self.analysis.observe(read, last_external_append)
     }
 
-    /// The append of each element, if all are distinct and could be visible.
-    fn resolve(
+    /// Maps each list element to the append that wrote it. Fails if an element was never appended, is duplicated, or should not be visible.
+    fn resolve_appends(
         &mut self,
         read: &Read<'a>,
         list: &'a [Tree],
-        number: usize,
+        read_number: usize,
     ) -> Result<Vec<WriteId>, Anomaly> {
         let mut expected = self.longest[read.key as usize].appends.iter().copied();
         let mut appends = Vec::with_capacity(list.len());
         for element in list {
             let id = element.leaf().and_then(|value| {
-                // Most elements repeat the longest list, which saves the look-up.
-                let same = (expected.next()).filter(|id| self.analysis.write(*id).value == value);
-                same.or_else(|| self.analysis.write_of(read.key, value))
+                // Most reads share a prefix with the longest list, so try its next element before searching the index.
+                let prefix_match =
+                    (expected.next()).filter(|id| self.analysis.write(*id).value == value);
+                prefix_match.or_else(|| self.analysis.write_of(read.key, value))
             });
             let Some(id) = id else {
                 let text = format!("but no transaction appended {element}");
                 return Err(read.anomaly(Kind::GarbageRead, &text));
             };
-            if std::mem::replace(&mut self.last_seen[id as usize], number) == number {
+            if std::mem::replace(&mut self.last_seen[id as usize], read_number) == read_number {
                 let text = format!("but {element} was appended only once");
                 return Err(read.anomaly(Kind::DuplicateElements, &text));
             }
@@ -128,34 +130,34 @@ impl<'a> Lists<'a> {
         Ok(appends)
     }
 
-    /// Checks that the appends of each transaction are adjacent, in its order, and complete unless the list ends with them.
+    /// Checks that each transaction's appends are adjacent and in program order. Only the list's last transaction may be incomplete.
     fn check_atomic(&self, read: &Read<'_>, appends: &[WriteId]) -> Result<(), Anomaly> {
-        let mut before = None;
+        let mut preceding_id = None;
         for &id in appends {
             let append = self.analysis.write(id);
-            let unfinished = before.map(|before| self.analysis.write(before));
-            let unfinished =
-                unfinished.filter(|write| !write.is_final && write.writer != append.writer);
-            if let Some(unfinished) = unfinished {
-                let line = self.analysis.step(unfinished.writer).line;
+            let preceding_append = preceding_id.map(|write_id| self.analysis.write(write_id));
+            let interrupted_append =
+                preceding_append.filter(|write| !write.is_final && write.writer != append.writer);
+            if let Some(interrupted_append) = interrupted_append {
+                let line = self.analysis.step(interrupted_append.writer).line;
                 let text = format!(
                     "where {} interrupts the elements appended by the transaction on line {line}",
                     append.value
                 );
-                return Err(read.anomaly_with(Kind::DirtyWrite, unfinished.writer, &text));
+                return Err(read.anomaly_with(Kind::DirtyWrite, interrupted_append.writer, &text));
             }
-            if let Some(previous) = append.previous.filter(|id| Some(*id) != before) {
+            if let Some(previous) = append.previous.filter(|id| Some(*id) != preceding_id) {
                 let line = self.analysis.step(append.writer).line;
                 let (previous, value) = (self.analysis.write(previous).value, append.value);
                 let text = format!("but line {line} appended {previous} directly before {value}");
                 return Err(read.anomaly_with(Kind::IncompatibleOrder, append.writer, &text));
             }
-            before = Some(id);
+            preceding_id = Some(id);
         }
         Ok(())
     }
 
-    /// Checks that one of this list and the longest list is a prefix of the other, and keeps the longer.
+    /// Checks that `appends` and the key's longest list so far agree on their common prefix, and keeps the longer list.
     fn check_prefix(&mut self, read: &Read<'_>, appends: Vec<WriteId>) -> Result<(), Anomaly> {
         let longest = &mut self.longest[read.key as usize];
         let mut pairs = appends.iter().zip(&longest.appends);
@@ -169,7 +171,7 @@ impl<'a> Lists<'a> {
         }
         if appends.len() > longest.appends.len() {
             let reader = read.reader;
-            *longest = Longest { reader, appends };
+            *longest = LongestRead { reader, appends };
         }
         Ok(())
     }

@@ -10,38 +10,40 @@ use crate::history::workload::End;
 
 pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, Issue> {
     let mut total = None;
-    let (mut reads, mut accounts, mut evidence) = (0, 0, Vec::new());
+    let (mut read_count, mut account_count, mut evidence) = (0, 0, Vec::new());
     for step in steps {
         match (step.function.as_str(), step.end) {
             ("read", End::Done) => {}
             ("read" | "transfer", _) => continue,
             _ => return Err(unsupported_error(step, "read or transfer")),
         }
-        reads += 1;
+        read_count += 1;
         let balances = balances(step)?;
-        accounts = balances.len().max(accounts);
+        account_count = balances.len().max(account_count);
         let sum: i128 = balances.iter().copied().map(i128::from).sum();
         let expected = initial.map_or(sum, |balance| i128::from(balance) * balances.len() as i128);
-        let (total, first) = *total.get_or_insert((expected, step));
+        let (total, first_read) = *total.get_or_insert((expected, step));
         let line = step.line;
         if sum != total {
             let says = format!(
                 "The read on line {line} returns a total balance of {sum}; the expected total is {total}."
             );
-            let mut shown = vec![first, step];
-            shown.dedup();
-            evidence.push(Fault::involving(&shown, says));
-        } else if let Some(low) = balances.iter().find(|balance| **balance < 0) {
-            let says = format!("The read on line {line} returns a negative balance of {low}.");
+            let mut involved_steps = vec![first_read, step];
+            involved_steps.dedup();
+            evidence.push(Fault::involving(&involved_steps, says));
+        } else if let Some(negative_balance) = balances.iter().find(|balance| **balance < 0) {
+            let says = format!(
+                "The read on line {line} returns a negative balance of {negative_balance}."
+            );
             evidence.push(Fault::involving(&[step], says));
         }
     }
-    let Some((total, _)) = total.filter(|_| accounts > 0) else {
+    let Some((total, _)) = total.filter(|_| account_count > 0) else {
         return Ok(Judgement::undecided(
             "The history has no successful read of the account balances.",
         ));
     };
-    if reads == 1 && initial.is_none() && evidence.is_empty() {
+    if read_count == 1 && initial.is_none() && evidence.is_empty() {
         return Ok(Judgement::undecided(
             "The total balance cannot be checked: only one read succeeded, and no initial balance was given.",
         ));
@@ -49,10 +51,10 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
     Ok(Judgement::of(
         format!(
             "Every read returns a total balance of {total} and no negative balance ({} checked).",
-            crate::verdicts::counted(reads, "read")
+            crate::verdicts::counted(read_count, "read")
         ),
         format!(
-            "{} of {reads} reads returned a wrong total balance or a negative balance.",
+            "{} of {read_count} reads returned a wrong total balance or a negative balance.",
             evidence.len()
         ),
         evidence,

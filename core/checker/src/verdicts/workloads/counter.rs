@@ -23,33 +23,33 @@ enum CounterEvent<'a> {
 }
 
 pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
-    let mut turns = Vec::new();
+    let mut events = Vec::new();
     for step in steps {
-        let (begins, ends) = step.turns;
+        let (invoked_at, completed_at) = step.turns;
         match step.function.as_str() {
             "add" => {
-                let number = step.asked.number();
-                let number = number.ok_or_else(|| invalid_value_error(step, "an integer"))?;
+                let delta = step.asked.number();
+                let delta = delta.ok_or_else(|| invalid_value_error(step, "an integer"))?;
                 if step.end != End::Failed {
-                    turns.push((begins, CounterEvent::AddBegins(number)));
+                    events.push((invoked_at, CounterEvent::AddBegins(delta)));
                 }
                 if step.end == End::Done {
-                    turns.push((ends, CounterEvent::AddEnds(number)));
+                    events.push((completed_at, CounterEvent::AddEnds(delta)));
                 }
             }
             "read" if step.end == End::Done => {
-                turns.push((begins, CounterEvent::ReadBegins(step)));
-                turns.push((ends, CounterEvent::ReadEnds(step)));
+                events.push((invoked_at, CounterEvent::ReadBegins(step)));
+                events.push((completed_at, CounterEvent::ReadEnds(step)));
             }
             "read" => {}
             _ => return Err(unsupported_error(step, "add or read")),
         }
     }
-    turns.sort_by_key(|(turn, _)| *turn);
-    judge(turns, initial)
+    events.sort_by_key(|(position, _)| *position);
+    check_bounds(events, initial)
 }
 
-/// Sums of the subtractions, and of the additions.
+/// Separate running totals of the negative and the positive increments.
 #[derive(Clone, Copy, Default)]
 struct Sums {
     down: i128,
@@ -57,51 +57,54 @@ struct Sums {
 }
 
 impl Sums {
-    fn add(&mut self, number: i64) {
-        self.down += i128::from(number.min(0));
-        self.up += i128::from(number.max(0));
+    fn add(&mut self, delta: i64) {
+        self.down += i128::from(delta.min(0));
+        self.up += i128::from(delta.max(0));
     }
 }
 
-fn judge(turns: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Judgement, Issue> {
-    let (mut begun, mut ended) = (Sums::default(), Sums::default());
-    begun.add(initial);
-    ended.add(initial);
-    let mut open = netsplit_base::internal::SortedMap::new();
-    let (mut reads, mut evidence) = (0, Vec::new());
-    for (_, turn) in turns {
-        match turn {
-            CounterEvent::AddBegins(number) => begun.add(number),
-            CounterEvent::AddEnds(number) => ended.add(number),
+fn check_bounds(events: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Judgement, Issue> {
+    let (mut invoked_sums, mut acked_sums) = (Sums::default(), Sums::default());
+    invoked_sums.add(initial);
+    acked_sums.add(initial);
+    let mut in_flight_reads = netsplit_base::internal::SortedMap::new();
+    let (mut read_count, mut evidence) = (0, Vec::new());
+    for (_, event) in events {
+        match event {
+            CounterEvent::AddBegins(delta) => invoked_sums.add(delta),
+            CounterEvent::AddEnds(delta) => acked_sums.add(delta),
             CounterEvent::ReadBegins(step) => {
-                open.insert(step.turns, ended);
+                in_flight_reads.insert(step.turns, acked_sums);
             }
             CounterEvent::ReadEnds(step) => {
                 let value = step.told.number().map(i128::from);
                 let value = value.ok_or_else(|| invalid_value_error(step, "an integer"))?;
-                let sure = open.remove(&step.turns).unwrap_or(ended);
-                let (least, most) = (sure.up + begun.down, sure.down + begun.up);
-                reads += 1;
-                if !(least..=most).contains(&value) {
+                let acked_at_start = in_flight_reads.remove(&step.turns).unwrap_or(acked_sums);
+                let (min, max) = (
+                    acked_at_start.up + invoked_sums.down,
+                    acked_at_start.down + invoked_sums.up,
+                );
+                read_count += 1;
+                if !(min..=max).contains(&value) {
                     let line = step.line;
                     let says = format!(
-                        "The read on line {line} returns {value}, but the counter must have been between {least} and {most}."
+                        "The read on line {line} returns {value}, but the counter must have been between {min} and {max}."
                     );
                     evidence.push(Fault::involving(&[step], says));
                 }
             }
         }
     }
-    if reads == 0 {
+    if read_count == 0 {
         return Ok(Judgement::undecided("No read succeeded."));
     }
     Ok(Judgement::of(
         format!(
             "Every read of the counter is within the lower and upper bounds implied by the increments ({} checked).",
-            crate::verdicts::counted(reads, "read")
+            crate::verdicts::counted(read_count, "read")
         ),
         format!(
-            "{} of {reads} reads of the counter are outside the bounds set by the increments.",
+            "{} of {read_count} reads of the counter are outside the bounds set by the increments.",
             evidence.len()
         ),
         evidence,

@@ -1,4 +1,4 @@
-//! Long forks: each key is written once, and no two reads see two writes in opposite orders.
+//! Detects long forks: two reads that see two writes in opposite orders. The workload writes each key once.
 //!
 //! ```text
 //! read x -> 1, y -> nil        x was written before y
@@ -27,12 +27,12 @@ struct Read<'a> {
 
 /// True if the history is not empty and has only read-only transactions.
 pub(super) fn only_reads(steps: &[Step]) -> bool {
-    let reads = |step| {
+    let is_read_only = |step| {
         parts(step).is_ok_and(|micro_ops| {
-            !micro_ops.is_empty() && micro_ops.iter().all(|(word, ..)| *word == "r")
+            !micro_ops.is_empty() && micro_ops.iter().all(|(function, ..)| *function == "r")
         })
     };
-    !steps.is_empty() && steps.iter().all(reads)
+    !steps.is_empty() && steps.iter().all(is_read_only)
 }
 
 pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
@@ -44,21 +44,21 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     if reads.is_empty() {
         return Ok(Judgement::undecided("No read succeeded."));
     }
-    // Without a fork, each read of a group then sees a superset of the previous read's writes.
+    // In this sort order, each read of a key group sees a superset of the previous read's writes, unless there is a fork.
     sort::by_key(&mut reads, |read| (&read.keys, read.seen.len()));
     let mut pairs = reads.windows(2).filter(|pair| pair[0].keys == pair[1].keys);
-    let mut faults: Vec<_> = pairs
+    let mut anomalies: Vec<_> = pairs
         .clone()
-        .filter_map(|pair| fork(pair[0], pair[1]))
+        .filter_map(|pair| find_fork(pair[0], pair[1]))
         .collect();
-    faults.extend(
+    anomalies.extend(
         reads
             .iter()
             .filter_map(|read| internal_inconsistency(read.step)),
     );
-    faults.extend(aborted_reads(steps, &reads));
-    if faults.is_empty() {
-        if let Some(says) = overlap(&reads) {
+    anomalies.extend(aborted_reads(steps, &reads));
+    if anomalies.is_empty() {
+        if let Some(says) = describe_overlap(&reads) {
             return Ok(Judgement::undecided(&says));
         }
         if !pairs.any(|pair| pair[0].keys.len() > 1) {
@@ -77,11 +77,11 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             reads.len()
         ),
         "Two reads observed the same writes in conflicting orders.".to_owned(),
-        faults,
+        anomalies,
     ))
 }
 
-/// Reads of keys whose writes have all failed.
+/// Finds reads that saw a value for a key even though every write to that key failed.
 fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
     let mut writers: SortedMap<&Value, &Step> = SortedMap::new();
     for step in steps {
@@ -93,20 +93,20 @@ fn aborted_reads(steps: &[Step], reads: &[&Read<'_>]) -> Vec<Fault> {
             }
         }
     }
-    let aborted = reads.iter().filter_map(|read| {
-        let mut seen = (read.seen.iter()).filter_map(|key| writers.get_key_value(key));
-        let (key, writer) = seen.find(|(_, writer)| writer.end == End::Failed)?;
+    let anomalies = reads.iter().filter_map(|read| {
+        let mut observed_writes = (read.seen.iter()).filter_map(|key| writers.get_key_value(key));
+        let (key, writer) = observed_writes.find(|(_, writer)| writer.end == End::Failed)?;
         let says = format!(
             "An aborted read (G1a): the read on line {} sees key {key}, whose write on line {} failed.",
             read.step.line, writer.line
         );
         Some(Fault::involving(&[writer, read.step], says))
     });
-    aborted.collect()
+    anomalies.collect()
 }
 
 /// Describes two key groups that overlap, since a fork between them would be missed. `reads` must be sorted by group.
-fn overlap(reads: &[&Read<'_>]) -> Option<String> {
+fn describe_overlap(reads: &[&Read<'_>]) -> Option<String> {
     let groups = reads.chunk_by(|read, next| read.keys == next.keys);
     let groups = groups
         .map(|group| group[0])
@@ -121,21 +121,21 @@ fn overlap(reads: &[&Read<'_>]) -> Option<String> {
 }
 
 impl<'a> Read<'a> {
-    /// The reads of a transaction. `values` has the value of each key so far.
+    /// Collects a transaction's reads. `values` tracks each key's value, so that a second value for a key can be rejected.
     fn of(step: &'a Step, values: &mut SortedMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
         let (mut keys, mut seen) = (Vec::new(), Vec::new());
-        for (word, key, value) in parts(step)? {
-            let is_there = *value != Tree::Leaf(Value::Nil);
-            let differs = is_there && *values.entry(key).or_insert(value) != value;
-            if differs || !["r", "w"].contains(&word) {
+        for (function, key, value) in parts(step)? {
+            let has_value = *value != Tree::Leaf(Value::Nil);
+            let is_second_value = has_value && *values.entry(key).or_insert(value) != value;
+            if is_second_value || !["r", "w"].contains(&function) {
                 return Err(invalid_value_error(
                     step,
                     "[:r key nil] or [:w key value], with one value per key",
                 ));
             }
-            if word == "r" {
+            if function == "r" {
                 keys.push(key);
-                seen.extend(is_there.then_some(key));
+                seen.extend(has_value.then_some(key));
             }
         }
         for list in [&mut keys, &mut seen] {
@@ -147,15 +147,15 @@ impl<'a> Read<'a> {
 
     /// A key whose write this read saw and `other` missed.
     fn key_missed_by(&self, other: &Self) -> Option<&'a Value> {
-        let mut seen = self.seen.iter().copied();
-        seen.find(|key| other.seen.binary_search(key).is_err())
+        let mut present_keys = self.seen.iter().copied();
+        present_keys.find(|key| other.seen.binary_search(key).is_err())
     }
 }
 
-fn fork<'a>(left: &Read<'a>, right: &Read<'a>) -> Option<Fault> {
-    let (first, second) = (left.key_missed_by(right)?, right.key_missed_by(left)?);
+fn find_fork<'a>(left: &Read<'a>, right: &Read<'a>) -> Option<Fault> {
+    let (left_only_key, right_only_key) = (left.key_missed_by(right)?, right.key_missed_by(left)?);
     let says = format!(
-        "Long fork: the read on line {} sees the write to key {first} but not to key {second}, while the read on line {} sees the write to key {second} but not to key {first}.",
+        "Long fork: the read on line {} sees the write to key {left_only_key} but not to key {right_only_key}, while the read on line {} sees the write to key {right_only_key} but not to key {left_only_key}.",
         left.step.line, right.step.line
     );
     Some(Fault::involving(&[left.step, right.step], says))

@@ -1,7 +1,7 @@
 //! Checkers for Jepsen workloads other than registers: sets, counters, banks, queues and transactions.
 //!
-//! Each checks the operations parsed by [`workload::read`](crate::history::workload::read) and describes the anomalies that it finds.
-//! Where a history is open to interpretation they follow Jepsen and Elle, as noted in each file.
+//! Each checker takes the operations parsed by [`workload::read`](crate::history::workload::read) and describes the anomalies that it finds. Where a
+//! history is ambiguous, the checkers follow Jepsen and Elle, as noted in each file.
 
 mod analysis;
 mod anomalies;
@@ -82,10 +82,10 @@ impl Workload {
 
     /// Distinguishes a counter from a set by the values that reads return.
     fn counter_or_set(steps: &[Step]) -> Self {
-        let has_number = |step: &Step| {
+        let is_numeric_read = |step: &Step| {
             step.function == "read" && step.end == End::Done && step.told.number().is_some()
         };
-        if steps.iter().any(has_number) {
+        if steps.iter().any(is_numeric_read) {
             Self::Counter
         } else {
             Self::Set
@@ -167,10 +167,10 @@ const MAX_ANOMALIES: usize = 8;
 impl Judgement {
     /// A pass with the message `pass_message` if `evidence` is empty, and otherwise a failure with the message `fail_message`.
     fn of(pass_message: String, fail_message: String, mut evidence: Vec<Fault>) -> Self {
-        let more = evidence.len().saturating_sub(MAX_ANOMALIES);
+        let omitted_count = evidence.len().saturating_sub(MAX_ANOMALIES);
         evidence.truncate(MAX_ANOMALIES);
-        if more > 0 {
-            evidence.push(Fault::involving(&[], format!("{more} more")));
+        if omitted_count > 0 {
+            evidence.push(Fault::involving(&[], format!("{omitted_count} more")));
         }
         let (holds, says) = if evidence.is_empty() {
             (Holds::Yes, pass_message)
@@ -205,11 +205,11 @@ pub fn check(
     level: Level,
     options: &Options,
 ) -> Result<Judgement, Issue> {
-    let checked = check_with_anomalies(workload, steps, level.into(), options);
-    checked.map(|(judgement, _)| judgement)
+    let result = check_with_anomalies(workload, steps, level.into(), options);
+    result.map(|(judgement, _)| judgement)
 }
 
-/// [`check`] at any isolation level, with Elle's names of the anomalies found in `list-append` and `rw-register`.
+/// Like [`check`], but accepts any isolation level and also returns Elle's names for `list-append` and `rw-register` anomalies.
 pub(super) fn check_with_anomalies(
     workload: Workload,
     steps: &[Step],
@@ -234,27 +234,27 @@ pub(super) fn check_with_anomalies(
 }
 
 /// The error for an unsupported operation.
-fn unsupported_error(step: &Step, allowed: &str) -> Issue {
+fn unsupported_error(step: &Step, expected: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
-        problem: format!("expected {allowed}, found operation {}", step.function),
+        problem: format!("expected {expected}, found operation {}", step.function),
     }
 }
 
 /// The error for an operation with an invalid value.
-fn invalid_value_error(step: &Step, allowed: &str) -> Issue {
+fn invalid_value_error(step: &Step, expected: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!(
-            "expected {allowed}, found something else as the value of this {} operation",
+            "expected {expected}, found something else as the value of this {} operation",
             step.function
         ),
     }
 }
 
 /// The items of the list that an operation returned.
-fn result_list<'a>(step: &'a Step, allowed: &str) -> Result<&'a [Tree], Issue> {
+fn result_list<'a>(step: &'a Step, expected: &str) -> Result<&'a [Tree], Issue> {
     step.told
         .list()
-        .ok_or_else(|| invalid_value_error(step, allowed))
+        .ok_or_else(|| invalid_value_error(step, expected))
 }

@@ -1,11 +1,11 @@
-//! Linearizability of transactions on several registers: each reads and writes its keys at one moment between its invocation and its completion.
+//! Checks that multi-register transactions are linearizable: each transaction must take effect atomically between its invocation and its completion.
 //!
 //! ```text
 //! |-- write x 1, write y 1 --|
 //!        |-- read x 1, read y nil --|       each key alone is linearizable, both together are not
 //! ```
 //!
-//! The search goes from completion to completion, and orders a transaction no sooner than it must. Values may repeat.
+//! The search processes completions in time order, and orders each transaction as late as possible. Written values need not be unique.
 //!
 //! Sources: the model `multi-register` of Knossos; Lowe 2017, "Testing for linearizability", section 4 (just-in-time linearization).
 
@@ -63,14 +63,14 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
     if accesses.all(|access| access.writes) {
         return Ok(Judgement::undecided("No read succeeded."));
     }
-    let Some(explained) = search.furthest(options.steps) else {
+    let Some(explained_count) = search.furthest(options.steps) else {
         let says = format!(
             "The checker reached its limit of {} steps before it found a valid order of the transactions.",
             options.steps
         );
         return Ok(Judgement::undecided(&says));
     };
-    let stuck = search.completions.get(explained);
+    let first_unexplained = search.completions.get(explained_count);
     let count = steps.len();
     Ok(Judgement::of(
         format!(
@@ -81,15 +81,15 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
             "{}: not linearizable.",
             crate::verdicts::counted(count, "transaction")
         ),
-        Vec::from_iter(stuck.map(|stuck| search.fault(&search.all[*stuck as usize]))),
+        Vec::from_iter(first_unexplained.map(|index| search.fault(&search.all[*index as usize]))),
     ))
 }
 
 impl<'a> Transaction<'a> {
     fn read(step: &'a Step, [keys, values]: &mut [Keys<'a>; 2], nil: Nil) -> Result<Self, Issue> {
         let mut accesses = Vec::new();
-        for (word, key, value) in parts(step)? {
-            let (writes, value) = match (word, value.leaf()) {
+        for (function, key, value) in parts(step)? {
+            let (is_write, value) = match (function, value.leaf()) {
                 ("write" | "w", Some(value)) => (true, value),
                 ("read" | "r", Some(value)) => (false, value),
                 _ => {
@@ -99,10 +99,15 @@ impl<'a> Transaction<'a> {
                     ));
                 }
             };
-            let tells = step.end == End::Done && (nil == Nil::Absent || *value != Value::Nil);
-            if writes || tells {
+            let has_known_result =
+                step.end == End::Done && (nil == Nil::Absent || *value != Value::Nil);
+            if is_write || has_known_result {
                 let (key, value) = (keys.number(key) as usize, values.number(value));
-                accesses.push(Access { writes, key, value });
+                accesses.push(Access {
+                    writes: is_write,
+                    key,
+                    value,
+                });
             }
         }
         Ok(Self { step, accesses })
@@ -132,35 +137,43 @@ impl<'a> Transaction<'a> {
 
 impl<'a> Search<'a> {
     fn new(steps: &'a [Step], options: &'a Options) -> Result<Self, Issue> {
-        let mut numbers = [Keys::default(), Keys::default()];
-        numbers[1].number(&options.initial);
-        let read = |step| Transaction::read(step, &mut numbers, options.nil);
-        let mut all = steps.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-        all.retain(|transaction| {
+        let mut interners = [Keys::default(), Keys::default()];
+        interners[1].number(&options.initial);
+        let parse_step = |step| Transaction::read(step, &mut interners, options.nil);
+        let mut transactions = steps
+            .iter()
+            .map(parse_step)
+            .collect::<Result<Vec<_>, _>>()?;
+        transactions.retain(|transaction| {
             transaction.step.end != End::Failed && !transaction.accesses.is_empty()
         });
-        let step = |index: &u32| all[*index as usize].step;
-        let done = (0..all.len() as u32).filter(|index| step(index).end == End::Done);
-        let mut completions: Vec<_> = done.collect();
+        let step = |index: &u32| transactions[*index as usize].step;
+        let committed_indices =
+            (0..transactions.len() as u32).filter(|index| step(index).end == End::Done);
+        let mut completions: Vec<_> = committed_indices.collect();
         sort::by_key(&mut completions, |index| step(index).turns.1);
-        Ok(Self { all, completions })
+        Ok(Self {
+            all: transactions,
+            completions,
+        })
     }
 
     /// The largest number of completions that any order explains; `None` if the step budget runs out.
     fn furthest(&self, mut steps: u64) -> Option<usize> {
-        let (mut next, mut seen, mut furthest) = (vec![self.start()], SortedSet::new(), 0);
-        while let Some(state) = next.pop() {
+        let (mut stack, mut visited_states, mut furthest) =
+            (vec![self.start()], SortedSet::new(), 0);
+        while let Some(state) = stack.pop() {
             furthest = state.explained.max(furthest);
             if furthest == self.completions.len() {
                 break;
             }
-            if seen.contains(&state) {
+            if visited_states.contains(&state) {
                 continue;
             }
             let step_cost = 1 + (state.open.len() + state.values.len()) / WORDS_PER_STEP;
             steps = steps.checked_sub(step_cost as u64 * state.open.len() as u64)?;
-            next.extend(self.successors(&state));
-            seen.insert(state);
+            stack.extend(self.successors(&state));
+            visited_states.insert(state);
         }
         Some(furthest)
     }
@@ -170,21 +183,23 @@ impl<'a> Search<'a> {
             .all
             .iter()
             .flat_map(|transaction| &transaction.accesses);
-        let keys = accesses.map(|access| access.key + 1).max().unwrap_or(0);
-        self.advanced(State {
+        let key_count = accesses.map(|access| access.key + 1).max().unwrap_or(0);
+        self.advance(State {
             explained: 0,
             invoked: 0,
             open: Vec::new(),
-            values: vec![0; keys],
+            values: vec![0; key_count],
         })
     }
 
-    /// The states that order one more transaction, with the earliest-completing transaction last.
+    /// The states reachable by ordering one more transaction. The earliest-completing transaction comes last, so the search tries it first.
     fn successors(&self, state: &State) -> Vec<State> {
         let mut successors = Vec::new();
-        let mut open = state.open.clone();
-        sort::by_key(&mut open, |index| self.all[*index as usize].step.turns.1);
-        for index in open.into_iter().rev() {
+        let mut candidates = state.open.clone();
+        sort::by_key(&mut candidates, |index| {
+            self.all[*index as usize].step.turns.1
+        });
+        for index in candidates.into_iter().rev() {
             let transaction = &self.all[index as usize];
             let Some(values) = transaction.after(&state.values) else {
                 continue;
@@ -195,27 +210,27 @@ impl<'a> Search<'a> {
                 .copied()
                 .filter(|other| *other != index)
                 .collect();
-            let next = self.advanced(State {
+            let successor = self.advance(State {
                 open,
                 values,
                 ..*state
             });
-            // A read-only transaction disables no other, so no alternative needs trying.
+            // A read-only transaction cannot block another transaction, so there is no need to try alternatives.
             if transaction.keys(true).next().is_none() {
-                return vec![next];
+                return vec![successor];
             }
-            successors.push(next);
+            successors.push(successor);
         }
         successors
     }
 
     /// Advances to the first completion of an unordered transaction.
-    fn advanced(&self, mut state: State) -> State {
+    fn advance(&self, mut state: State) -> State {
         while let Some(next) = self.completions.get(state.explained) {
-            let turn = self.all[*next as usize].step.turns.1;
+            let completed_at = self.all[*next as usize].step.turns.1;
             let invoked = self
                 .all
-                .partition_point(|transaction| transaction.step.turns.0 < turn);
+                .partition_point(|transaction| transaction.step.turns.0 < completed_at);
             state.open.extend(state.invoked as u32..invoked as u32);
             state.invoked = invoked;
             if state.open.binary_search(next).is_ok() {
@@ -226,16 +241,16 @@ impl<'a> Search<'a> {
         state
     }
 
-    /// The first transaction that no order explains, with the writes that it may have read.
-    fn fault(&self, stuck: &Transaction<'_>) -> Fault {
-        let keys: SortedSet<usize> = stuck.keys(false).collect();
+    /// Describes the first transaction that no order explains, and lists the writes that it may have read.
+    fn fault(&self, transaction: &Transaction<'_>) -> Fault {
+        let keys: SortedSet<usize> = transaction.keys(false).collect();
         let writers = keys
             .into_iter()
-            .flat_map(|key| self.writers(key, stuck.step));
-        let mut shown: Vec<&Step> = writers.collect();
-        sort::by_key(&mut shown, |step| step.turns.0);
-        shown.dedup();
-        let lines: Vec<_> = shown
+            .flat_map(|key| self.writers(key, transaction.step));
+        let mut involved_steps: Vec<&Step> = writers.collect();
+        sort::by_key(&mut involved_steps, |step| step.turns.0);
+        involved_steps.dedup();
+        let lines: Vec<_> = involved_steps
             .iter()
             .map(|step| format!("line {}", step.line))
             .collect();
@@ -247,28 +262,31 @@ impl<'a> Search<'a> {
                 listed(lines.iter().map(String::as_str))
             )
         };
-        let Step { line, told, .. } = stuck.step;
-        shown.push(stuck.step);
+        let Step { line, told, .. } = transaction.step;
+        involved_steps.push(transaction.step);
         Fault::involving(
-            &shown,
+            &involved_steps,
             format!(
                 "The transaction on line {line}, {told}, read values that are impossible in any valid order of the transactions. {sources}."
             ),
         )
     }
 
-    /// Writers of a key that began before a reader ended, and were not surely overwritten before it began.
+    /// The writers of `key` that `reader` could have observed: they began before `reader` ended, and were not definitely overwritten before it began.
     fn writers(&self, key: usize, reader: &Step) -> Vec<&'a Step> {
         let (from, to) = reader.turns;
         let writers = self
             .all
             .iter()
-            .filter(|transaction| transaction.keys(true).any(|written| written == key));
+            .filter(|transaction| transaction.keys(true).any(|written_key| written_key == key));
         let writers = writers
             .map(|transaction| transaction.step)
             .filter(|step| step.turns.0 < to && step.turns.0 != from);
-        let before = writers.clone().filter(|step| step.turns.1 < from);
-        let last = before.map(|step| step.turns.0).max().unwrap_or(0);
-        writers.filter(|step| step.turns.1 > last).collect()
+        let completed_writers = writers.clone().filter(|step| step.turns.1 < from);
+        let latest_start = completed_writers
+            .map(|step| step.turns.0)
+            .max()
+            .unwrap_or(0);
+        writers.filter(|step| step.turns.1 > latest_start).collect()
     }
 }

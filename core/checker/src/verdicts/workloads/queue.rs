@@ -11,7 +11,7 @@ use crate::history::Value;
 use crate::history::workload::End;
 
 /// An element's acknowledged enqueues, possible enqueues and dequeues.
-struct Count<'a> {
+struct ElementCounts<'a> {
     /// The first enqueue or dequeue of the element.
     first: &'a Step,
     acknowledged: u32,
@@ -23,8 +23,8 @@ struct Count<'a> {
     first_dequeued: u32,
 }
 
-impl Count<'_> {
-    fn take(&mut self, step: &Step) {
+impl ElementCounts<'_> {
+    fn record_dequeue(&mut self, step: &Step) {
         self.dequeued += 1;
         self.first_dequeued = self.first_dequeued.min(step.turns.1);
     }
@@ -36,18 +36,18 @@ impl Count<'_> {
 }
 
 /// The counts of each element.
-type Counts<'a> = SortedMap<&'a Value, Count<'a>>;
+type Counts<'a> = SortedMap<&'a Value, ElementCounts<'a>>;
 
 /// The counts of an element, created on first use.
 fn counts_of<'c, 'a>(
     counts: &'c mut Counts<'a>,
     step: &'a Step,
     tree: &'a Tree,
-) -> Result<&'c mut Count<'a>, Issue> {
+) -> Result<&'c mut ElementCounts<'a>, Issue> {
     let element = tree
         .leaf()
         .ok_or_else(|| invalid_value_error(step, "one element"))?;
-    Ok(counts.entry(element).or_insert(Count {
+    Ok(counts.entry(element).or_insert(ElementCounts {
         first: step,
         acknowledged: 0,
         attempted: 0,
@@ -70,24 +70,24 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
                 count.acknowledged += u32::from(step.end == End::Done);
             }
             "dequeue" if step.end == End::Done => {
-                counts_of(&mut counts, step, &step.told)?.take(step);
+                counts_of(&mut counts, step, &step.told)?.record_dequeue(step);
             }
             "drain" if step.end == End::Done => {
                 for element in result_list(step, "a list of elements")? {
-                    counts_of(&mut counts, step, element)?.take(step);
+                    counts_of(&mut counts, step, element)?.record_dequeue(step);
                 }
             }
             "dequeue" | "drain" => {}
             _ => return Err(unsupported_error(step, "enqueue, dequeue or drain")),
         }
     }
-    let judgement = judge(&counts);
-    Ok(inconclusive(steps, &counts).map_or(judgement, Judgement::undecided))
+    let judgement = check_counts(&counts);
+    Ok(inconclusive_reason(steps, &counts).map_or(judgement, Judgement::undecided))
 }
 
-/// The reason why the history shows neither that the queue keeps its elements nor that it loses them.
-fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
-    if counts.values().any(Count::is_phantom) {
+/// Returns a reason if the history cannot show whether the queue loses elements.
+fn inconclusive_reason(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
+    if counts.values().any(ElementCounts::is_phantom) {
         return None;
     }
     if counts
@@ -104,17 +104,18 @@ fn inconclusive(steps: &[Step], counts: &Counts<'_>) -> Option<&'static str> {
             "The queue cannot be checked, because the history has no dequeue or drain operation.",
         );
     }
-    let missing = (counts.values()).map(|count| count.acknowledged.saturating_sub(count.dequeued));
-    let missing = missing.sum::<u32>() as usize;
-    let mut unknown = removals().filter(|step| step.end == End::Unknown);
-    let may_have_taken =
-        unknown.clone().count() >= missing || unknown.any(|step| step.function == "drain");
-    (missing > 0 && may_have_taken).then_some(
+    let shortfalls =
+        (counts.values()).map(|count| count.acknowledged.saturating_sub(count.dequeued));
+    let missing_count = shortfalls.sum::<u32>() as usize;
+    let mut indeterminate_removals = removals().filter(|step| step.end == End::Unknown);
+    let may_have_been_removed = indeterminate_removals.clone().count() >= missing_count
+        || indeterminate_removals.any(|step| step.function == "drain");
+    (missing_count > 0 && may_have_been_removed).then_some(
         "Some enqueued elements are missing, but they may not be lost: a dequeue or drain with an unknown outcome may have removed them.",
     )
 }
 
-fn judge(counts: &Counts<'_>) -> Judgement {
+fn check_counts(counts: &Counts<'_>) -> Judgement {
     let mut evidence = Vec::new();
     for (element, count) in counts {
         if count.dequeued < count.acknowledged {
@@ -126,10 +127,10 @@ fn judge(counts: &Counts<'_>) -> Judgement {
         }
     }
     let acknowledged: u32 = counts.values().map(|count| count.acknowledged).sum();
-    let again = counts
+    let duplicates = counts
         .values()
         .filter(|count| count.dequeued > count.attempted && count.attempted > 0);
-    let again = match again.count() {
+    let duplicate_note = match duplicates.count() {
         0 => String::new(),
         count => format!(
             " Duplicate deliveries affected {}.",
@@ -138,10 +139,10 @@ fn judge(counts: &Counts<'_>) -> Judgement {
     };
     Judgement::of(
         format!(
-            "Every successfully enqueued element was dequeued ({acknowledged} in total).{again}"
+            "Every successfully enqueued element was dequeued ({acknowledged} in total).{duplicate_note}"
         ),
         format!(
-            "Elements that were lost (enqueued but never dequeued) or unexpected (dequeued but never enqueued): {}.{again}",
+            "Elements that were lost (enqueued but never dequeued) or unexpected (dequeued but never enqueued): {}.{duplicate_note}",
             evidence.len()
         ),
         evidence,

@@ -1,4 +1,4 @@
-//! Transactions that write and read registers. Every write of a key has a unique value, so each read names its writer.
+//! Checks transactions that write and read registers. Every write to a key has a unique value, so each read identifies its writer.
 //!
 //! ```text
 //! T1: write x 1       T2: read x -> 1, write x 2        T2 wrote x after T1
@@ -44,9 +44,9 @@ pub(super) fn check(
             && analysis.step(writer).end != End::Failed
         {
             let line = analysis.step(read.reader).line;
-            let allowed =
+            let expected =
                 format!("a value other than the initial {value}, which line {line} reads");
-            return Err(invalid_value_error(analysis.step(writer), &allowed));
+            return Err(invalid_value_error(analysis.step(writer), &expected));
         }
         if let Err(anomaly) = check_read(&mut analysis, read, value, &options.initial) {
             analysis.anomalies.add(anomaly);
@@ -61,11 +61,11 @@ fn check_read<'a>(
     value: &'a Value,
     initial: &Value,
 ) -> Result<(), Anomaly> {
-    if let Some(written) = read.own_write.map(|id| analysis.write(id).value) {
-        return if written == value {
+    if let Some(own_value) = read.own_write.map(|id| analysis.write(id).value) {
+        return if own_value == value {
             Ok(())
         } else {
-            Err(read.anomaly(Kind::Internal, &format!("after writing {written}")))
+            Err(read.anomaly(Kind::Internal, &format!("after writing {own_value}")))
         };
     }
     if value == initial {

@@ -16,7 +16,7 @@ use crate::history::workload::End;
 struct Set<'a> {
     /// The elements whose add did not fail, each with the event index of its first invocation.
     attempted: SortedMap<&'a Value, u32>,
-    /// Elements known to have been present, each with the first operation that showed it.
+    /// The elements known to have been present, each with the earliest operation that proves its presence.
     known: SortedMap<&'a Value, &'a Step>,
     /// The final read and its result.
     last: Option<(&'a Step, &'a [Tree])>,
@@ -28,30 +28,32 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     if sets.values().all(|set| set.last.is_none()) {
         return Ok(Judgement::undecided("No read succeeded."));
     }
-    let unread = |set: &Set<'_>| set.last.is_none() && !set.known.is_empty();
-    if let Some((key, _)) = sets.iter().find(|(_, set)| unread(set))
+    let lacks_read = |set: &Set<'_>| set.last.is_none() && !set.known.is_empty();
+    if let Some((key, _)) = sets.iter().find(|(_, set)| lacks_read(set))
         && evidence.is_empty()
     {
         let says = format!("No read of the set at key {key} succeeded.");
         return Ok(Judgement::undecided(&says));
     }
-    let known: usize = sets.values().map(|set| set.known.len()).sum();
-    if known == 0 {
+    let known_count: usize = sets.values().map(|set| set.known.len()).sum();
+    if known_count == 0 {
         return Ok(Judgement::undecided(
             "There is nothing to check, because no add was acknowledged and no element was read from the set.",
         ));
     }
     let pass_message = match sets.values().flat_map(Set::missing).count() {
         0 => {
-            format!("The set contains every element whose add was acknowledged ({known} in total).")
+            format!(
+                "The set contains every element whose add was acknowledged ({known_count} in total)."
+            )
         }
-        late if late == known && evidence.is_empty() => {
+        unchecked_count if unchecked_count == known_count && evidence.is_empty() => {
             return Ok(Judgement::undecided(
                 "The set cannot be checked for lost elements, because no read started after an add was acknowledged.",
             ));
         }
-        late => format!(
-            "No element is lost, but {late} of {known} elements could not be checked, because their adds were not acknowledged before the final read started."
+        unchecked_count => format!(
+            "No element is lost, but {unchecked_count} of {known_count} elements could not be checked, because their adds were not acknowledged before the final read started."
         ),
     };
     let fail_message = format!(
@@ -63,8 +65,8 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
 
 /// True if additions are tuples `[key element]`.
 pub(in crate::verdicts) fn is_keyed(steps: &[Step]) -> bool {
-    let first = steps.iter().find(|step| step.function == "add");
-    first.is_some_and(|step| tuple(&step.asked).is_some())
+    let first_add = steps.iter().find(|step| step.function == "add");
+    first_add.is_some_and(|step| split_tuple(&step.asked).is_some())
 }
 
 /// The sets by key. A history without keys has one set, under nil.
@@ -72,15 +74,15 @@ fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
     let is_keyed = is_keyed(steps);
     let mut sets: SortedMap<_, Set<'_>> = SortedMap::new();
     for step in steps {
-        let (key, asked) = if is_keyed {
-            let allowed = "a tuple [key value], as in the first add";
-            tuple(&step.asked).ok_or_else(|| invalid_value_error(step, allowed))?
+        let (key, argument) = if is_keyed {
+            let expected = "a tuple [key value], as in the first add";
+            split_tuple(&step.asked).ok_or_else(|| invalid_value_error(step, expected))?
         } else {
             (&Value::Nil, &step.asked)
         };
         let set = sets.entry(key).or_default();
         match step.function.as_str() {
-            "add" => set.add(step, asked)?,
+            "add" => set.add(step, argument)?,
             "read" if step.end == End::Done => set.read(step, key)?,
             "read" => {}
             _ => return Err(unsupported_error(step, "add or read")),
@@ -89,7 +91,7 @@ fn sets(steps: &[Step]) -> Result<SortedMap<&Value, Set<'_>>, Issue> {
     Ok(sets)
 }
 
-fn tuple(value: &Tree) -> Option<(&Value, &Tree)> {
+fn split_tuple(value: &Tree) -> Option<(&Value, &Tree)> {
     match value.list()? {
         [Tree::Leaf(key), value] => Some((key, value)),
         _ => None,
@@ -112,16 +114,16 @@ impl<'a> Set<'a> {
 
     /// Records a read, whose result is either `[key elements]` or just the elements.
     fn read(&mut self, step: &'a Step, key: &Value) -> Result<(), Issue> {
-        const ALLOWED: &str = "a set of elements";
-        let keyed = tuple(&step.told).filter(|(read_key, _)| *read_key == key);
-        let keyed = keyed.and_then(|(_, elements)| elements.list());
-        let elements = keyed.map_or_else(|| result_list(step, ALLOWED), Ok)?;
+        const EXPECTED: &str = "a set of elements";
+        let keyed_result = split_tuple(&step.told).filter(|(read_key, _)| *read_key == key);
+        let keyed_elements = keyed_result.and_then(|(_, elements)| elements.list());
+        let elements = keyed_elements.map_or_else(|| result_list(step, EXPECTED), Ok)?;
         for element in elements {
             self.mark_present(
                 step,
                 element
                     .leaf()
-                    .ok_or_else(|| invalid_value_error(step, ALLOWED))?,
+                    .ok_or_else(|| invalid_value_error(step, EXPECTED))?,
             );
         }
         self.last = Some((step, elements));
@@ -129,9 +131,9 @@ impl<'a> Set<'a> {
     }
 
     fn mark_present(&mut self, step: &'a Step, element: &'a Value) {
-        let first = self.known.entry(element).or_insert(step);
-        if step.turns.1 < first.turns.1 {
-            *first = step;
+        let witness = self.known.entry(element).or_insert(step);
+        if step.turns.1 < witness.turns.1 {
+            *witness = step;
         }
     }
 
@@ -145,18 +147,18 @@ impl<'a> Set<'a> {
     }
 
     fn faults(&self) -> impl Iterator<Item = Fault> {
-        let added = self
+        let missing_elements = self
             .missing()
             .filter(|(element, _)| self.attempted.contains_key(*element));
-        let lost = added.filter_map(|(element, witness)| {
-            let (last, _) = self.last.filter(|(last, _)| witness.turns.1 < last.turns.0)?;
+        let lost_elements = missing_elements.filter_map(|(element, witness)| {
+            let (final_read, _) = self.last.filter(|(last, _)| witness.turns.1 < last.turns.0)?;
             let line = witness.line;
             let says =
                 format!("Element {element} was successfully added on line {line} but later lost from the set.");
-            Some(Fault::involving(&[witness, last], says))
+            Some(Fault::involving(&[witness, final_read], says))
         });
-        let known = self.known.iter();
-        lost.chain(known.filter_map(|(element, read)| {
+        let known_elements = self.known.iter();
+        lost_elements.chain(known_elements.filter_map(|(element, read)| {
             let says = match self.attempted.get(*element) {
                 None => format!("Element {element} was read from the set but never added."),
                 Some(invoked) if *invoked > read.turns.1 => {

@@ -6,17 +6,19 @@ use crate::verdicts::linearizability::Nil;
 
 /// A history of consecutive operations, each `(function, argument, type, result)` in EDN.
 fn steps(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
-    let events = operations.iter().map(|(function, asked, end, result)| {
-        format!(
-            "{{:process 0, :type :invoke, :f :{function}, :value {asked}}}\n\
-             {{:process 0, :type :{end}, :f :{function}, :value {result}}}\n"
-        )
-    });
+    let events = operations
+        .iter()
+        .map(|(function, argument, outcome, result)| {
+            format!(
+                "{{:process 0, :type :invoke, :f :{function}, :value {argument}}}\n\
+             {{:process 0, :type :{outcome}, :f :{function}, :value {result}}}\n"
+            )
+        });
     let text: String = events.collect();
     workload::read(text.as_bytes()).unwrap()
 }
 
-fn judged(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgement {
+fn run_checker(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgement {
     check(
         workload,
         &steps(operations),
@@ -35,7 +37,7 @@ fn transactions(results: &[&str]) -> Vec<Step> {
     steps(&operations)
 }
 
-fn level(workload: Workload, results: &[&str]) -> Option<Level> {
+fn strongest_level(workload: Workload, results: &[&str]) -> Option<Level> {
     let steps = transactions(results);
     let holds = |level| {
         check(workload, &steps, level, &Options::default())
@@ -50,43 +52,43 @@ fn level(workload: Workload, results: &[&str]) -> Option<Level> {
 
 #[test]
 fn list_append_anomalies_fail_the_expected_levels() {
-    let list = |results| level(Workload::ListAppend, results);
+    let list_level = |results| strongest_level(Workload::ListAppend, results);
     assert_eq!(
-        list(&[
+        list_level(&[
             "[[:append x 1]]",
             "[[:r x [1]] [:append x 2]]",
             "[[:r x [1 2]]]"
         ]),
         Some(Level::Serializable)
     );
-    // Write skew: each reads what the other writes.
-    let skew = [
+    // Write skew: each transaction reads the key that the other writes.
+    let write_skew = [
         "[[:r x []] [:append y 1]]",
         "[[:r y []] [:append x 2]]",
         "[[:r x [2]] [:r y [1]]]",
     ];
-    assert_eq!(list(&skew), Some(Level::Snapshot));
-    // Lost update: both read nothing and wrote.
-    let lost = [
+    assert_eq!(list_level(&write_skew), Some(Level::Snapshot));
+    // Lost update: both transactions read the empty list and then append to it.
+    let lost_update = [
         "[[:r x []] [:append x 1]]",
         "[[:r x []] [:append x 2]]",
         "[[:r x [1 2]]]",
     ];
-    assert_eq!(list(&lost), Some(Level::ReadCommitted));
+    assert_eq!(list_level(&lost_update), Some(Level::ReadCommitted));
     // Dirty write: the orders of two keys contradict each other.
-    let dirty = [
+    let dirty_write = [
         "[[:append x 1] [:append y 1]]",
         "[[:append x 2] [:append y 2]]",
         "[[:r x [1 2]] [:r y [2 1]]]",
     ];
-    assert_eq!(list(&dirty), None);
+    assert_eq!(list_level(&dirty_write), None);
     assert_eq!(
-        list(&["[[:append x 1] [:append x 2]]", "[[:r x [1]]]"]),
+        list_level(&["[[:append x 1] [:append x 2]]", "[[:r x [1]]]"]),
         None,
         "in the middle of a transaction"
     );
     assert_eq!(
-        list(&[
+        list_level(&[
             "[[:append x 1]]",
             "[[:append x 2]]",
             "[[:r x [1 2]]]",
@@ -95,73 +97,91 @@ fn list_append_anomalies_fail_the_expected_levels() {
         None,
         "two orders"
     );
-    assert_eq!(list(&["[[:append x 1] [:r x []]]"]), None, "its own append");
-    assert_eq!(list(&["[[:r x [7]]]"]), None, "nobody appended it");
+    assert_eq!(
+        list_level(&["[[:append x 1] [:r x []]]"]),
+        None,
+        "its own append"
+    );
+    assert_eq!(list_level(&["[[:r x [7]]]"]), None, "nobody appended it");
 }
 
 #[test]
 fn an_aborted_append_must_not_be_read() {
-    let failed = ("txn", "[[:append x 1]]", "fail", "[[:append x 1]]");
+    let failed_append = ("txn", "[[:append x 1]]", "fail", "[[:append x 1]]");
     let read = ("txn", "[[:r x nil]]", "ok", "[[:r x [1]]]");
-    let judgement = judged(Workload::ListAppend, &[failed, read]);
+    let judgement = run_checker(Workload::ListAppend, &[failed_append, read]);
     assert!(
         judgement.evidence[0]
             .says
             .contains("(G1a): The transaction on line 3 read the value of key x written by the transaction on line 1"),
         "{judgement:?}"
     );
-    let unknown = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");
+    let indeterminate_append = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");
     assert_eq!(
-        judged(Workload::ListAppend, &[unknown, read]).holds,
+        run_checker(Workload::ListAppend, &[indeterminate_append, read]).holds,
         Holds::Yes
     );
 }
 
 #[test]
 fn unobserved_appends_follow_all_reads() {
-    let skewed = [
+    let write_skew = [
         "[[:r x []] [:append y 1]]",
         "[[:r y []] [:append x 1]]",
         "[[:append x 2] [:append y 2]]",
     ];
-    assert_eq!(level(Workload::ListAppend, &skewed), Some(Level::Snapshot));
     assert_eq!(
-        level(Workload::ListAppend, &skewed[1..]),
+        strongest_level(Workload::ListAppend, &write_skew),
+        Some(Level::Snapshot)
+    );
+    assert_eq!(
+        strongest_level(Workload::ListAppend, &write_skew[1..]),
         Some(Level::Serializable)
     );
 }
 
 #[test]
 fn a_long_fork_violates_snapshot_isolation() {
-    let seen = |last| {
-        level(
+    let level_with = |last_transaction| {
+        strongest_level(
             Workload::RwRegister,
-            &["[[:w x 1]]", "[[:w y 1]]", "[[:r x 1] [:r y nil]]", last],
+            &[
+                "[[:w x 1]]",
+                "[[:w y 1]]",
+                "[[:r x 1] [:r y nil]]",
+                last_transaction,
+            ],
         )
     };
-    assert_eq!(seen("[[:r x nil] [:r y 1]]"), Some(Level::ReadCommitted));
-    assert_eq!(seen("[[:r x 1] [:r y 1]]"), Some(Level::Serializable));
-    assert_eq!(seen("[[:r x nil] [:w x 2]]"), Some(Level::Serializable));
+    assert_eq!(
+        level_with("[[:r x nil] [:r y 1]]"),
+        Some(Level::ReadCommitted)
+    );
+    assert_eq!(level_with("[[:r x 1] [:r y 1]]"), Some(Level::Serializable));
+    assert_eq!(
+        level_with("[[:r x nil] [:w x 2]]"),
+        Some(Level::Serializable)
+    );
 }
 
 #[test]
 fn rw_register_anomalies_fail_the_expected_levels() {
-    let registers = |results| level(Workload::RwRegister, results);
+    let register_level = |results| strongest_level(Workload::RwRegister, results);
     assert_eq!(
-        registers(&["[[:w x 1]]", "[[:r x 1] [:w x 2]]", "[[:r x 2]]"]),
+        register_level(&["[[:w x 1]]", "[[:r x 1] [:w x 2]]", "[[:r x 2]]"]),
         Some(Level::Serializable)
     );
     assert_eq!(
-        registers(&["[[:w x 1]]", "[[:r x 1] [:w x 2]]", "[[:r x 1] [:w x 3]]"]),
+        register_level(&["[[:w x 1]]", "[[:r x 1] [:w x 2]]", "[[:r x 1] [:w x 3]]"]),
         Some(Level::ReadCommitted)
     );
     assert_eq!(
-        registers(&["[[:w x 1] [:w x 2]]", "[[:r x 1]]"]),
+        register_level(&["[[:w x 1] [:w x 2]]", "[[:r x 1]]"]),
         None,
         "in the middle of a transaction"
     );
     assert_eq!(
-        registers(&["[[:w x 1] [:r y 2]]", "[[:w y 2] [:r x 1]]"]),
+        register_level(&["[[:w x 1] [:r y 2]]", "[[:w y 2] [:r x 1]]"]),
         None,
         "a circle of reads"
     );
@@ -176,33 +196,36 @@ fn bank_reads_must_preserve_the_total() {
         "{:from 0, :to 1, :amount 5}",
     );
     let read = |result| ("read", "nil", "ok", result);
-    let good = judged(
+    let judgement = run_checker(
         Workload::Bank,
         &[read("{0 10, 1 10}"), transfer, read("{0 5, 1 15}")],
     );
     assert_eq!(
-        (good.holds, good.says.as_str()),
+        (judgement.holds, judgement.says.as_str()),
         (
             Holds::Yes,
             "Every read returns a total balance of 20 and no negative balance (2 reads checked)."
         )
     );
     assert_eq!(
-        judged(Workload::Bank, &[read("{0 10, 1 10}"), read("{0 5, 1 10}")]).holds,
+        run_checker(Workload::Bank, &[read("{0 10, 1 10}"), read("{0 5, 1 10}")]).holds,
         Holds::No
     );
     assert_eq!(
-        judged(Workload::Bank, &[read("{0 -1, 1 21}")]).holds,
+        run_checker(Workload::Bank, &[read("{0 -1, 1 21}")]).holds,
         Holds::No
     );
-    assert_eq!(judged(Workload::Bank, &[transfer]).holds, Holds::Undecided);
+    assert_eq!(
+        run_checker(Workload::Bank, &[transfer]).holds,
+        Holds::Undecided
+    );
 }
 
 #[test]
 fn counter_reads_must_be_within_bounds() {
-    let add = |end| ("add", "2", end, "2");
+    let add = |outcome| ("add", "2", outcome, "2");
     let read = |result| ("read", "nil", "ok", result);
-    let holds = |operations: &[_]| judged(Workload::Counter, operations).holds;
+    let holds = |operations: &[_]| run_checker(Workload::Counter, operations).holds;
     assert_eq!(holds(&[add("ok"), read("2")]), Holds::Yes);
     assert_eq!(holds(&[add("ok"), read("0")]), Holds::No);
     assert_eq!(holds(&[add("info"), read("0"), read("2")]), Holds::Yes);
@@ -211,8 +234,8 @@ fn counter_reads_must_be_within_bounds() {
 
 #[test]
 fn lost_set_and_queue_elements_are_detected() {
-    let add = |function, end| (function, "1", end, "1");
-    let holds = |workload, operations: &[_]| judged(workload, operations).holds;
+    let add = |function, outcome| (function, "1", outcome, "1");
+    let holds = |workload, operations: &[_]| run_checker(workload, operations).holds;
     assert_eq!(
         holds(
             Workload::Set,
@@ -234,22 +257,22 @@ fn lost_set_and_queue_elements_are_detected() {
         ),
         Holds::No
     );
-    let out = ("dequeue", "nil", "ok", "1");
+    let dequeue = ("dequeue", "nil", "ok", "1");
     assert_eq!(
-        holds(Workload::Queue, &[add("enqueue", "ok"), out]),
+        holds(Workload::Queue, &[add("enqueue", "ok"), dequeue]),
         Holds::Yes
     );
     assert_eq!(
-        holds(Workload::Queue, &[add("enqueue", "ok"), out, out]),
+        holds(Workload::Queue, &[add("enqueue", "ok"), dequeue, dequeue]),
         Holds::Yes,
         "at least once"
     );
-    let empty = ("drain", "nil", "ok", "[]");
+    let empty_drain = ("drain", "nil", "ok", "[]");
     assert_eq!(
-        holds(Workload::Queue, &[add("enqueue", "ok"), empty]),
+        holds(Workload::Queue, &[add("enqueue", "ok"), empty_drain]),
         Holds::No
     );
-    assert_eq!(holds(Workload::Queue, &[out]), Holds::No);
+    assert_eq!(holds(Workload::Queue, &[dequeue]), Holds::No);
     assert_eq!(
         holds(
             Workload::Queue,
@@ -262,13 +285,13 @@ fn lost_set_and_queue_elements_are_detected() {
 #[test]
 fn operations_of_another_workload_are_refused() {
     for workload in WORKLOADS.map(|(workload, _)| workload) {
-        let refused = check(
+        let result = check(
             workload,
             &steps(&[("fly", "1", "ok", "1")]),
             Level::Serializable,
             &Options::default(),
         );
-        let problem = refused.unwrap_err().to_string();
+        let problem = result.unwrap_err().to_string();
         assert!(problem.starts_with("line 1: expected "), "{problem}");
     }
 }
@@ -276,30 +299,31 @@ fn operations_of_another_workload_are_refused() {
 #[test]
 fn multi_register_writes_must_be_atomic() {
     let write = "[[:write x 1] [:write y 1]]";
-    let check_read = |end, read| {
-        judged(
+    let check_read = |outcome, read| {
+        run_checker(
             Workload::MultiRegister,
-            &[("txn", write, end, write), ("txn", read, "ok", read)],
+            &[("txn", write, outcome, write), ("txn", read, "ok", read)],
         )
     };
-    let [complete, half, none] = [
+    let [sees_both, sees_one, sees_neither] = [
         "[[:read x 1] [:read y 1]]",
         "[[:read x 1] [:read y nil]]",
         "[[:read x nil] [:read y nil]]",
     ];
-    for (end, allowed) in [
+    for (outcome, expected) in [
         ("ok", [true, false, false]),
         ("info", [true, false, true]),
         ("fail", [false, false, true]),
     ] {
         assert_eq!(
-            [complete, half, none].map(|read| check_read(end, read).holds == Holds::Yes),
-            allowed,
-            "{end}"
+            [sees_both, sees_one, sees_neither]
+                .map(|read| check_read(outcome, read).holds == Holds::Yes),
+            expected,
+            "{outcome}"
         );
     }
     assert_eq!(
-        check_read("ok", half).evidence[0].says,
+        check_read("ok", sees_one).evidence[0].says,
         "The transaction on line 3, [[read x 1] [read y nil]], read values that are impossible in any valid order of the transactions. The most recent writes to the keys read by this transaction are on line 1."
     );
 }
@@ -325,14 +349,14 @@ fn multi_register_honours_initial_value_and_step_limit() {
 
 #[test]
 fn keyed_sets_are_checked_independently() {
-    let holds = |end, result| {
+    let holds = |outcome, result| {
         let operations = [
             ("add", "[0 5]", "ok", "[0 5]"),
             ("add", "[1 6]", "ok", "[1 6]"),
             ("read", "[0 nil]", "ok", "[0 #{5}]"),
-            ("read", "[1 nil]", end, result),
+            ("read", "[1 nil]", outcome, result),
         ];
-        judged(Workload::Set, &operations).holds
+        run_checker(Workload::Set, &operations).holds
     };
     assert_eq!(holds("ok", "[1 #{6}]"), Holds::Yes);
     assert_eq!(holds("ok", "[6]"), Holds::Yes);
@@ -343,21 +367,31 @@ fn keyed_sets_are_checked_independently() {
 
 #[test]
 fn final_set_read_must_contain_all_known_elements() {
-    let holds = |operations: &[_]| judged(Workload::Set, operations).holds;
-    let [added, unsure] = ["ok", "info"].map(|end| ("add", "1", end, "1"));
-    let [full, empty] = ["#{1}", "#{}"].map(|result| ("read", "nil", "ok", result));
-    assert_eq!(holds(&[unsure, empty]), Holds::Undecided);
-    assert_eq!(holds(&[unsure, full, empty]), Holds::No);
-    assert_eq!(holds(&[added, empty, full]), Holds::Yes);
-    assert_eq!(holds(&[empty, added]), Holds::Undecided);
-    assert_eq!(holds(&[added, full, ("add", "2", "ok", "2")]), Holds::Yes);
-    assert_eq!(holds(&[full, empty]), Holds::No);
+    let holds = |operations: &[_]| run_checker(Workload::Set, operations).holds;
+    let [acked_add, indeterminate_add] = ["ok", "info"].map(|outcome| ("add", "1", outcome, "1"));
+    let [full_read, empty_read] = ["#{1}", "#{}"].map(|result| ("read", "nil", "ok", result));
+    assert_eq!(holds(&[indeterminate_add, empty_read]), Holds::Undecided);
+    assert_eq!(
+        holds(&[indeterminate_add, full_read, empty_read]),
+        Holds::No
+    );
+    assert_eq!(holds(&[acked_add, empty_read, full_read]), Holds::Yes);
+    assert_eq!(holds(&[empty_read, acked_add]), Holds::Undecided);
+    assert_eq!(
+        holds(&[acked_add, full_read, ("add", "2", "ok", "2")]),
+        Holds::Yes
+    );
+    assert_eq!(holds(&[full_read, empty_read]), Holds::No);
 }
 
 #[test]
 fn reads_alone_show_a_long_fork() {
-    let holds = |last| {
-        let steps = transactions(&["[[:r 0 1] [:r 1 nil]]", "[[:r 0 1] [:r 1 1]]", last]);
+    let holds = |last_transaction| {
+        let steps = transactions(&[
+            "[[:r 0 1] [:r 1 nil]]",
+            "[[:r 0 1] [:r 1 1]]",
+            last_transaction,
+        ]);
         long_fork::check(&steps)
             .ok()
             .map(|judgement| judgement.holds)
@@ -374,13 +408,20 @@ fn reads_alone_show_a_long_fork() {
 
 #[test]
 fn only_operations_that_overlap_need_a_process() {
-    let (begins, ends) = ("{:type :invoke, :f :read}\n", "{:type :ok, :f :read}\n");
+    let (invocation, completion) = ("{:type :invoke, :f :read}\n", "{:type :ok, :f :read}\n");
     let read = |events: [&str; 4]| workload::read(events.concat().as_bytes());
-    assert_eq!(read([begins, ends, begins, ends]).unwrap().len(), 2);
-    let refused = read([begins, begins, ends, ends]).unwrap_err().to_string();
+    assert_eq!(
+        read([invocation, completion, invocation, completion])
+            .unwrap()
+            .len(),
+        2
+    );
+    let error = read([invocation, invocation, completion, completion])
+        .unwrap_err()
+        .to_string();
     assert!(
-        refused.starts_with("line 2: this operation overlaps another, so it needs a process field"),
-        "{refused}"
+        error.starts_with("line 2: this operation overlaps another, so it needs a process field"),
+        "{error}"
     );
 }
 
@@ -401,15 +442,19 @@ fn internally_inconsistent_reads_are_detected() {
 
 #[test]
 fn non_repeatable_reads_pass_only_below_snapshot_isolation() {
-    let level = |last| level(Workload::RwRegister, &["[[:w a 5]]", "[[:w a 6]]", last]);
-    assert_eq!(level("[[:r a 5] [:r a 6]]"), Some(Level::ReadCommitted));
-    assert_eq!(level("[[:r a 5] [:r a 5]]"), Some(Level::Serializable));
+    let level_with =
+        |last| strongest_level(Workload::RwRegister, &["[[:w a 5]]", "[[:w a 6]]", last]);
+    assert_eq!(
+        level_with("[[:r a 5] [:r a 6]]"),
+        Some(Level::ReadCommitted)
+    );
+    assert_eq!(level_with("[[:r a 5] [:r a 5]]"), Some(Level::Serializable));
 }
 
 #[test]
 fn unwritten_values_fail_every_level() {
     assert_eq!(
-        level(Workload::RwRegister, &["[[:w a 5]]", "[[:r a 9]]"]),
+        strongest_level(Workload::RwRegister, &["[[:w a 5]]", "[[:r a 9]]"]),
         None
     );
 }
@@ -417,16 +462,20 @@ fn unwritten_values_fail_every_level() {
 #[test]
 fn adds_without_reads_are_inconclusive() {
     for workload in [Workload::Counter, Workload::Set] {
-        let judgement = judged(workload, &[("add", "5", "ok", "5")]);
+        let judgement = run_checker(workload, &[("add", "5", "ok", "5")]);
         assert_eq!(judgement, Judgement::undecided("No read succeeded."));
     }
 }
 
 #[test]
 fn a_slow_counter_read_may_return_a_transient_value() {
-    let holds = |first, second, value| {
+    let holds = |first_delta, second_delta, value| {
         let add = |number| ("add", number, "ok", number);
-        let mut steps = steps(&[("read", "nil", "ok", value), add(first), add(second)]);
+        let mut steps = steps(&[
+            ("read", "nil", "ok", value),
+            add(first_delta),
+            add(second_delta),
+        ]);
         steps[0].turns.1 = 9;
         counter::check(&steps, 0).unwrap().holds
     };

@@ -12,7 +12,7 @@ pub(super) type MicroOp<'a> = (&'a str, &'a Value, &'a Tree);
 
 /// A transaction's micro-operations: from its completion if it succeeded, otherwise from its invocation.
 pub(super) fn parts(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
-    const ALLOWED: &str = "a list of micro-operations such as [:r 3 nil]";
+    const EXPECTED: &str = "a list of micro-operations such as [:r 3 nil]";
     // Jepsen's long-fork test names its transactions `read` and `write`.
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
         return Err(unsupported_error(step, "txn"));
@@ -24,38 +24,52 @@ pub(super) fn parts(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
     };
     let parts = micro_ops
         .list()
-        .ok_or_else(|| invalid_value_error(step, ALLOWED))?;
-    if parts.is_empty() && step.asked.list().is_some_and(|asked| !asked.is_empty()) {
+        .ok_or_else(|| invalid_value_error(step, EXPECTED))?;
+    if parts.is_empty()
+        && step
+            .asked
+            .list()
+            .is_some_and(|invoked_ops| !invoked_ops.is_empty())
+    {
         return Err(invalid_value_error(
             step,
             "a completion with the same micro-operations as its invocation",
         ));
     }
-    let read = parts.iter().map(|micro_op| match micro_op.list() {
-        Some([Tree::Leaf(Value::Text(word)), Tree::Leaf(key), value]) => {
-            Ok((word.as_str(), key, value))
+    let parsed_ops = parts.iter().map(|micro_op| match micro_op.list() {
+        Some([Tree::Leaf(Value::Text(function)), Tree::Leaf(key), value]) => {
+            Ok((function.as_str(), key, value))
         }
-        _ => Err(invalid_value_error(step, ALLOWED)),
+        _ => Err(invalid_value_error(step, EXPECTED)),
     });
-    read.collect()
+    parsed_ops.collect()
 }
 
 /// Detects the workload from a transaction's micro-operations.
 pub(super) fn workload(step: &Step) -> Option<Workload> {
-    parts(step).ok()?.iter().find_map(|part| match part {
-        ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
-        ("w", ..) => Some(Workload::RwRegister),
-        ("read" | "write", ..) => Some(Workload::MultiRegister),
-        _ => None,
-    })
+    parts(step)
+        .ok()?
+        .iter()
+        .find_map(|micro_op| match micro_op {
+            ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
+            ("w", ..) => Some(Workload::RwRegister),
+            ("read" | "write", ..) => Some(Workload::MultiRegister),
+            _ => None,
+        })
 }
 
 /// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
 pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
-    let mut known = SortedMap::new();
-    let (_, key, _) = parts(step).ok()?.into_iter().find(|&(word, key, value)| {
-        known.insert(key, value).is_some_and(|last| last != value) && word == "r"
-    })?;
+    let mut last_values = SortedMap::new();
+    let (_, key, _) = parts(step)
+        .ok()?
+        .into_iter()
+        .find(|&(function, key, value)| {
+            last_values
+                .insert(key, value)
+                .is_some_and(|previous_value| previous_value != value)
+                && function == "r"
+        })?;
     let says = format!(
         "Internal inconsistency: the transaction on line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line
@@ -69,8 +83,8 @@ pub(super) struct Keys<'a>(SortedMap<&'a Value, u32>);
 
 impl<'a> Keys<'a> {
     pub(super) fn number(&mut self, key: &'a Value) -> u32 {
-        let next = self.0.len() as u32;
-        *self.0.entry(key).or_insert(next)
+        let next_id = self.0.len() as u32;
+        *self.0.entry(key).or_insert(next_id)
     }
 
     pub(super) fn count(&self) -> usize {

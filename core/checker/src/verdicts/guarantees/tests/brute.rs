@@ -18,7 +18,7 @@ impl Rng {
     }
 }
 
-/// Two to eight operations of three clients on two keys. Written values are unique, and a read returns any of them or nil.
+/// Generates two to eight operations by three clients on two keys. Written values are unique, and a read returns a written value or nil.
 fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
     let count = 2 + rng.below(7);
     let kinds: Vec<(usize, u32)> = (0..count)
@@ -26,13 +26,13 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
         .collect();
     let value = |index: usize| Value::Int((index as u64).cast_signed() + 1);
     // Picks a read's result: a value written to its key, usually by an earlier operation.
-    let find = |rng: &mut Rng, key: u32, index: usize| {
+    let pick_read_value = |rng: &mut Rng, key: u32, index: usize| {
         let end = if rng.below(5) == 0 { count } else { index };
-        let written = (0..end).filter(|writer| kinds[*writer].0 < 4 && kinds[*writer].1 == key);
-        let written: Vec<usize> = written.filter(|writer| *writer != index).collect();
-        match rng.below(written.len() + 1) {
+        let writers = (0..end).filter(|writer| kinds[*writer].0 < 4 && kinds[*writer].1 == key);
+        let writers: Vec<usize> = writers.filter(|writer| *writer != index).collect();
+        match rng.below(writers.len() + 1) {
             0 => Value::Nil,
-            chosen => value(written[chosen - 1]),
+            chosen => value(writers[chosen - 1]),
         }
     };
     let mut operations = Vec::new();
@@ -40,10 +40,13 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
         let (call, outcome) = match kind {
             0..3 => (Call::Write(value(index)), Completion::Done),
             3 => {
-                let (expected, new) = (find(rng, key, index), value(index));
+                let (expected, new) = (pick_read_value(rng, key, index), value(index));
                 (Call::CompareAndSet { expected, new }, Completion::Done)
             }
-            _ => (Call::Read, Completion::Returned(find(rng, key, index))),
+            _ => (
+                Call::Read,
+                Completion::Returned(pick_read_value(rng, key, index)),
+            ),
         };
         let is_unknown = has_unknown && rng.below(4) == 0;
         let at = 2 * index as u64;
@@ -79,8 +82,8 @@ fn state_after(
     let value = &mut next[operation.key as usize];
     match &operation.call {
         Call::Read => {
-            let is_told = checks_result && operation.known().is_some();
-            if is_told && operation.outcome != Completion::Returned(value.clone()) {
+            let must_match = checks_result && operation.known().is_some();
+            if must_match && operation.outcome != Completion::Returned(value.clone()) {
                 return None;
             }
         }
@@ -99,15 +102,16 @@ fn state_after(
 /// True if the remaining operations have a valid order that respects `is_before`. `checks_result` selects the results to check.
 fn has_valid_order(
     operations: &[Operation],
-    left: &[usize],
+    remaining_indices: &[usize],
     values: &[Value; 2],
     is_before: &impl Fn(usize, usize) -> bool,
     checks_result: &impl Fn(usize) -> bool,
 ) -> bool {
-    left.iter()
+    remaining_indices
+        .iter()
         .all(|index| operations[*index].known().is_none())
-        || left.iter().any(|index| {
-            let rest: Vec<usize> = left
+        || remaining_indices.iter().any(|index| {
+            let rest: Vec<usize> = remaining_indices
                 .iter()
                 .copied()
                 .filter(|other| other != index)
@@ -119,7 +123,7 @@ fn has_valid_order(
         })
 }
 
-const EMPTY: [Value; 2] = [Value::Nil, Value::Nil];
+const INITIAL_VALUES: [Value; 2] = [Value::Nil, Value::Nil];
 
 /// True if `earlier` completed before `later` in the same session.
 fn precedes_in_session(operations: &[Operation], earlier: usize, later: usize) -> bool {
@@ -131,17 +135,17 @@ fn precedes_in_session(operations: &[Operation], earlier: usize, later: usize) -
 }
 
 fn is_sequential(operations: &[Operation]) -> bool {
-    let left: Vec<usize> = (0..operations.len()).collect();
+    let indices: Vec<usize> = (0..operations.len()).collect();
     has_valid_order(
         operations,
-        &left,
-        &EMPTY,
+        &indices,
+        &INITIAL_VALUES,
         &|earlier, later| precedes_in_session(operations, earlier, later),
         &|_| true,
     )
 }
 
-fn written(operation: &Operation) -> Option<&Value> {
+fn value_written(operation: &Operation) -> Option<&Value> {
     match &operation.call {
         Call::Write(value) | Call::CompareAndSet { new: value, .. } => Some(value),
         _ => None,
@@ -157,25 +161,25 @@ fn value_read(operation: &Operation) -> Option<&Value> {
 }
 
 fn is_source(operations: &[Operation], write: usize, read: usize) -> bool {
-    written(&operations[write]).is_some()
-        && written(&operations[write]) == value_read(&operations[read])
+    value_written(&operations[write]).is_some()
+        && value_written(&operations[write]) == value_read(&operations[read])
 }
 
 type Relation = BTreeSet<(usize, usize)>;
 
 /// The transitive closure of a relation.
-fn closure(count: usize, relates: impl Fn(usize, usize) -> bool) -> Relation {
+fn transitive_closure(count: usize, relates: impl Fn(usize, usize) -> bool) -> Relation {
     let pairs = || (0..count).flat_map(|earlier| (0..count).map(move |later| (earlier, later)));
-    let causes = pairs().filter(|(earlier, later)| relates(*earlier, *later));
-    let mut before: BTreeSet<(usize, usize)> = causes.collect();
+    let direct_pairs = pairs().filter(|(earlier, later)| relates(*earlier, *later));
+    let mut relation: BTreeSet<(usize, usize)> = direct_pairs.collect();
     for middle in 0..count {
-        let through = pairs().filter(|(earlier, later)| {
-            before.contains(&(*earlier, middle)) && before.contains(&(middle, *later))
+        let transitive_pairs = pairs().filter(|(earlier, later)| {
+            relation.contains(&(*earlier, middle)) && relation.contains(&(middle, *later))
         });
-        let through: Vec<_> = through.collect();
-        before.extend(through);
+        let transitive_pairs: Vec<_> = transitive_pairs.collect();
+        relation.extend(transitive_pairs);
     }
-    before
+    relation
 }
 
 fn is_acyclic(order: &Relation) -> bool {
@@ -183,103 +187,108 @@ fn is_acyclic(order: &Relation) -> bool {
 }
 
 fn causal_order(operations: &[Operation]) -> Relation {
-    closure(operations.len(), |earlier, later| {
+    transitive_closure(operations.len(), |earlier, later| {
         precedes_in_session(operations, earlier, later) || is_source(operations, earlier, later)
     })
 }
 
-/// Causal convergence: in one order that extends the causal order, each read returns the last write of its key in its causal past.
+/// True if the history satisfies causal convergence: in some order that extends the causal order, each read returns the last write to its key in its
+/// causal past.
 fn is_convergent(operations: &[Operation]) -> bool {
-    let (before, any) = (causal_order(operations), |test: &dyn Fn(usize) -> bool| {
-        (0..operations.len()).any(test)
-    });
+    let (happens_before, any_operation) =
+        (causal_order(operations), |test: &dyn Fn(usize) -> bool| {
+            (0..operations.len()).any(test)
+        });
     let sees = |read: usize, write: usize| {
-        written(&operations[write]).is_some()
+        value_written(&operations[write]).is_some()
             && operations[write].key == operations[read].key
-            && before.contains(&(write, read))
+            && happens_before.contains(&(write, read))
     };
-    let order = closure(operations.len(), |earlier, later| {
-        before.contains(&(earlier, later))
+    let order = transitive_closure(operations.len(), |earlier, later| {
+        happens_before.contains(&(earlier, later))
             || earlier != later
-                && any(&|read| sees(read, earlier) && is_source(operations, later, read))
+                && any_operation(&|read| sees(read, earlier) && is_source(operations, later, read))
     });
     is_acyclic(&order)
-        && !any(&|read| {
-            value_read(&operations[read]) == Some(&Value::Nil) && any(&|write| sees(read, write))
+        && !any_operation(&|read| {
+            value_read(&operations[read]) == Some(&Value::Nil)
+                && any_operation(&|write| sees(read, write))
         })
 }
 
-/// A session guarantee, by its definition.
+/// Checks a session guarantee directly from its definition.
 fn satisfies_session_guarantee(
     operations: &[Operation],
     guarantee: Guarantee,
     order: WriteOrder,
 ) -> bool {
-    let (before, any) = (causal_order(operations), |test: &dyn Fn(usize) -> bool| {
+    let (happens_before, exists) = (causal_order(operations), |test: &dyn Fn(usize) -> bool| {
         (0..operations.len()).any(test)
     });
     let had_read = |write, later| {
-        any(&|read| {
+        exists(&|read| {
             is_source(operations, write, read) && precedes_in_session(operations, read, later)
         })
     };
-    let needs = closure(operations.len(), |cause, write| match guarantee {
+    let dependencies = transitive_closure(operations.len(), |cause, write| match guarantee {
         Guarantee::MonotonicWrites => precedes_in_session(operations, cause, write),
         Guarantee::WritesFollowReads => {
             had_read(cause, write) || is_source(operations, cause, write)
         }
         _ => false,
     });
-    let misses = |read: usize, write: usize| {
+    let misses_write = |read: usize, write: usize| {
         let precedes = |order: &Relation| {
-            any(&|source| is_source(operations, source, read) && order.contains(&(source, write)))
+            exists(&|source| {
+                is_source(operations, source, read) && order.contains(&(source, write))
+            })
         };
         let is_required = match guarantee {
             Guarantee::ReadYourWrites => precedes_in_session(operations, write, read),
             Guarantee::MonotonicReads => had_read(write, read),
-            _ => any(&|seen| had_read(seen, read) && needs.contains(&(write, seen))),
+            _ => exists(&|seen| had_read(seen, read) && dependencies.contains(&(write, seen))),
         };
         let is_replaced = |source| {
             is_source(operations, source, read)
                 && operations[source].completed <= Some(operations[write].invoked)
         };
         let is_older = value_read(&operations[read]) == Some(&Value::Nil)
-            || precedes(&before)
-            || order == WriteOrder::RealTime && any(&is_replaced);
-        written(&operations[write]).is_some()
-            && (is_required && is_older || had_read(write, read) && precedes(&needs))
+            || precedes(&happens_before)
+            || order == WriteOrder::RealTime && exists(&is_replaced);
+        value_written(&operations[write]).is_some()
+            && (is_required && is_older || had_read(write, read) && precedes(&dependencies))
     };
-    let returns = |read: usize, between: usize| {
+    let reverts_value = |read: usize, between: usize| {
         guarantee == Guarantee::MonotonicReads
             && precedes_in_session(operations, between, read)
             && value_read(&operations[between])
                 .is_some_and(|value| Some(value) != value_read(&operations[read]))
-            && any(&|source| is_source(operations, source, read) && had_read(source, between))
+            && exists(&|source| is_source(operations, source, read) && had_read(source, between))
     };
-    is_acyclic(&before)
-        && !any(&|read| {
-            any(&|other| {
+    is_acyclic(&happens_before)
+        && !exists(&|read| {
+            exists(&|other| {
                 operations[other].key == operations[read].key
-                    && (misses(read, other) || returns(read, other))
+                    && (misses_write(read, other) || reverts_value(read, other))
             })
         })
 }
 
 /// Causal memory by its definition: for each client, all writes and that client's reads have a valid order that respects causality.
 fn is_causal_memory(operations: &[Operation]) -> bool {
-    let (count, before) = (operations.len(), causal_order(operations));
-    is_acyclic(&before)
+    let (count, happens_before) = (operations.len(), causal_order(operations));
+    is_acyclic(&happens_before)
         && (0..3).all(|client| {
-            let is_seen = |index: &usize| {
-                written(&operations[*index]).is_some() || operations[*index].process == client
+            let is_in_view = |index: &usize| {
+                value_written(&operations[*index]).is_some() || operations[*index].process == client
             };
-            let left: Vec<usize> = (0..count).filter(is_seen).collect();
+            let indices: Vec<usize> = (0..count).filter(is_in_view).collect();
             let checks_result = |index: usize| operations[index].process == client;
             has_valid_order(
                 operations,
-                &left,
-                &EMPTY,
-                &|earlier, later| before.contains(&(earlier, later)),
+                &indices,
+                &INITIAL_VALUES,
+                &|earlier, later| happens_before.contains(&(earlier, later)),
                 &checks_result,
             )
         })
@@ -294,28 +303,34 @@ fn holds(history: &History, guarantee: Guarantee) -> bool {
 
 #[test]
 fn sequential_consistency_matches_brute_force() {
-    let mut answers = [0, 0];
+    let mut outcome_counts = [0, 0];
     for seed in 0..3000 {
         let history = random_history(&mut Rng(seed), seed % 2 == 0);
         let expected = is_sequential(&history.operations);
         let actual = holds(&history, Guarantee::Sequential);
         assert_eq!(actual, expected, "seed {seed}: {history:#?}");
-        answers[usize::from(expected)] += 1;
+        outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(answers.iter().all(|count| *count > 300), "{answers:?}");
+    assert!(
+        outcome_counts.iter().all(|count| *count > 300),
+        "{outcome_counts:?}"
+    );
 }
 
 #[test]
 fn causal_consistency_is_causal_memory_or_convergence() {
-    let mut answers = [0, 0];
+    let mut outcome_counts = [0, 0];
     for seed in 0..3000 {
         let history = random_history(&mut Rng(seed), false);
         let expected = is_causal_memory(&history.operations) || is_convergent(&history.operations);
         let actual = holds(&history, Guarantee::Causal);
         assert_eq!(actual, expected, "seed {seed}: {history:#?}");
-        answers[usize::from(expected)] += 1;
+        outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(answers.iter().all(|count| *count > 300), "{answers:?}");
+    assert!(
+        outcome_counts.iter().all(|count| *count > 300),
+        "{outcome_counts:?}"
+    );
 }
 
 fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
@@ -358,12 +373,12 @@ property_test!(sessions_with_overlapping_operations_match_the_definitions);
 fn stronger_guarantees_imply_weaker_guarantees() {
     for seed in 0..2000 {
         let history = random_history(&mut Rng(seed), seed % 2 == 0);
-        let kept = GUARANTEES.map(|(guarantee, _)| holds(&history, guarantee));
-        let [linearizable, sequential, causal, sessions @ ..] = kept;
+        let results = GUARANTEES.map(|(guarantee, _)| holds(&history, guarantee));
+        let [linearizable, sequential, causal, sessions @ ..] = results;
         let implies = |premise: bool, conclusion: bool| !premise || conclusion;
-        let is_right = implies(linearizable, sequential)
+        let respects_hierarchy = implies(linearizable, sequential)
             && implies(sequential, causal)
             && sessions.iter().all(|session| implies(causal, *session));
-        assert!(is_right, "seed {seed}: {kept:?} {history:#?}");
+        assert!(respects_hierarchy, "seed {seed}: {results:?} {history:#?}");
     }
 }

@@ -6,11 +6,11 @@ use super::*;
 use crate::history::{Call, Completion, Moment, Operation, Value};
 
 /// An operation: the client, the function, the key, and the value written or read.
-type Done = (u32, &'static str, &'static str, &'static str);
+type TestOperation = (u32, &'static str, &'static str, &'static str);
 
 /// A history of operations that follow one another in time.
-fn history(done: &[Done]) -> History {
-    let event = |(process, function, key, value): &Done, kind: &str| {
+fn history(operations: &[TestOperation]) -> History {
+    let event = |(process, function, key, value): &TestOperation, kind: &str| {
         let value = if kind == "invoke" && *function == "read" {
             "nil"
         } else {
@@ -20,41 +20,41 @@ fn history(done: &[Done]) -> History {
             "{{:process {process}, :type :{kind}, :f :{function}, :key {key}, :value {value}}}\n"
         )
     };
-    let both = done
+    let event_pairs = operations
         .iter()
-        .map(|done| event(done, "invoke") + &event(done, "ok"));
-    crate::history::read(both.collect::<String>().as_bytes()).unwrap()
+        .map(|operation| event(operation, "invoke") + &event(operation, "ok"));
+    crate::history::read(event_pairs.collect::<String>().as_bytes()).unwrap()
 }
 
 /// The names of the guarantees that a history violates.
-fn violated_guarantees(done: &[Done]) -> Vec<&'static str> {
-    let history = history(done);
-    let is_broken = |guarantee: &Guarantee| {
+fn violated_guarantees(operations: &[TestOperation]) -> Vec<&'static str> {
+    let history = history(operations);
+    let is_violated = |guarantee: &Guarantee| {
         let finding = check(&history, &Options::default(), *guarantee).unwrap();
         finding.holds == Holds::No
     };
     let guarantees = GUARANTEES.iter().map(|(guarantee, _)| guarantee);
     guarantees
-        .filter(|guarantee| is_broken(guarantee))
+        .filter(|guarantee| is_violated(guarantee))
         .map(|guarantee| guarantee.name())
         .collect()
 }
 
-fn verdict_message(done: &[Done], guarantee: Guarantee) -> String {
-    let finding = check(&history(done), &Options::default(), guarantee);
+fn verdict_message(operations: &[TestOperation], guarantee: Guarantee) -> String {
+    let finding = check(&history(operations), &Options::default(), guarantee);
     finding.unwrap().says
 }
 
-const MISSED_OWN_WRITE: [Done; 2] = [(0, "write", ":x", "1"), (0, "read", ":x", "nil")];
+const MISSED_OWN_WRITE: [TestOperation; 2] = [(0, "write", ":x", "1"), (0, "read", ":x", "nil")];
 
-const NON_MONOTONIC_READS: [Done; 4] = [
+const NON_MONOTONIC_READS: [TestOperation; 4] = [
     (0, "write", ":x", "1"),
     (0, "write", ":x", "2"),
     (1, "read", ":x", "2"),
     (1, "read", ":x", "1"),
 ];
 
-const REPLY_WITHOUT_QUESTION: [Done; 5] = [
+const REPLY_WITHOUT_QUESTION: [TestOperation; 5] = [
     (0, "write", ":x", "1"),
     (1, "read", ":x", "1"),
     (1, "write", ":y", "1"),
@@ -63,7 +63,7 @@ const REPLY_WITHOUT_QUESTION: [Done; 5] = [
 ];
 
 /// The store-buffering litmus test: each of two clients misses the other's write.
-const STORE_BUFFERING: [Done; 4] = [
+const STORE_BUFFERING: [TestOperation; 4] = [
     (0, "write", ":x", "1"),
     (1, "write", ":y", "1"),
     (0, "read", ":y", "nil"),
@@ -72,25 +72,31 @@ const STORE_BUFFERING: [Done; 4] = [
 
 #[test]
 fn each_guarantee_detects_its_anomaly() {
-    let strong = ["linearizable", "sequential", "causal"];
-    let with = |more: &[&'static str]| [&strong[..], more].concat();
+    let strong_models = ["linearizable", "sequential", "causal"];
+    let strong_models_and = |others: &[&'static str]| [&strong_models[..], others].concat();
     assert_eq!(
         violated_guarantees(&MISSED_OWN_WRITE),
-        with(&["read-your-writes"])
+        strong_models_and(&["read-your-writes"])
     );
-    let both = ["monotonic-reads", "monotonic-writes"];
-    assert_eq!(violated_guarantees(&NON_MONOTONIC_READS), with(&both));
+    let monotonic_guarantees = ["monotonic-reads", "monotonic-writes"];
+    assert_eq!(
+        violated_guarantees(&NON_MONOTONIC_READS),
+        strong_models_and(&monotonic_guarantees)
+    );
     let two_keys = [
         (0, "write", ":x", "1"),
         (0, "write", ":y", "1"),
         (1, "read", ":y", "1"),
         (1, "read", ":x", "nil"),
     ];
-    assert_eq!(violated_guarantees(&two_keys), with(&["monotonic-writes"]));
-    let reply = violated_guarantees(&REPLY_WITHOUT_QUESTION);
-    assert_eq!(reply, with(&["writes-follow-reads"]));
-    let invented = [(0, "read", ":x", "7")];
-    assert_eq!(violated_guarantees(&invented).len(), GUARANTEES.len());
+    assert_eq!(
+        violated_guarantees(&two_keys),
+        strong_models_and(&["monotonic-writes"])
+    );
+    let violations = violated_guarantees(&REPLY_WITHOUT_QUESTION);
+    assert_eq!(violations, strong_models_and(&["writes-follow-reads"]));
+    let unwritten_read = [(0, "read", ":x", "7")];
+    assert_eq!(violated_guarantees(&unwritten_read).len(), GUARANTEES.len());
 }
 
 #[test]
@@ -99,28 +105,28 @@ fn weaker_guarantees_accept_more_histories() {
         violated_guarantees(&STORE_BUFFERING),
         ["linearizable", "sequential"]
     );
-    let late = [(0, "write", ":x", "1"), (1, "read", ":x", "nil")];
-    assert_eq!(violated_guarantees(&late), ["linearizable"]);
+    let stale_read = [(0, "write", ":x", "1"), (1, "read", ":x", "nil")];
+    assert_eq!(violated_guarantees(&stale_read), ["linearizable"]);
     // The writes are concurrent, so clients may see them in different orders, but no client may see both orders.
     let writes = [(0, "write", ":x", "1"), (1, "write", ":x", "2")];
     let read = |client, value| (client, "read", ":x", value);
-    let disagree = [read(2, "1"), read(2, "2"), read(3, "2"), read(3, "1")];
-    let disagree = [&writes[..], &disagree].concat();
+    let opposite_orders = [read(2, "1"), read(2, "2"), read(3, "2"), read(3, "1")];
+    let opposite_orders = [&writes[..], &opposite_orders].concat();
     assert_eq!(
-        violated_guarantees(&disagree),
+        violated_guarantees(&opposite_orders),
         ["linearizable", "sequential"]
     );
-    let wavers = [&writes[..], &[read(2, "1"), read(2, "2"), read(2, "1")]].concat();
+    let flip_flop = [&writes[..], &[read(2, "1"), read(2, "2"), read(2, "1")]].concat();
     let expected = ["linearizable", "sequential", "causal", "monotonic-reads"];
-    assert_eq!(violated_guarantees(&wavers), expected);
-    let right = [&writes[..], &[read(2, "2"), read(3, "2")]].concat();
-    assert!(violated_guarantees(&right).is_empty());
+    assert_eq!(violated_guarantees(&flip_flop), expected);
+    let fresh_reads = [&writes[..], &[read(2, "2"), read(3, "2")]].concat();
+    assert!(violated_guarantees(&fresh_reads).is_empty());
 }
 
-/// Client 1's write of x wins the conflict, although it could only come last after z was written.
+/// Client 1's write to x wins the conflict. No total order explains this: that write would have to follow the write to z, which client 1 then misses.
 #[test]
 fn last_writer_wins_is_causally_consistent() {
-    let converges = [
+    let operations = [
         (0, "write", ":z", "1"),
         (0, "write", ":x", "1"),
         (0, "write", ":y", "1"),
@@ -130,7 +136,7 @@ fn last_writer_wins_is_causally_consistent() {
         (1, "read", ":x", "2"),
     ];
     assert_eq!(
-        violated_guarantees(&converges),
+        violated_guarantees(&operations),
         ["linearizable", "sequential"]
     );
 }
@@ -173,15 +179,18 @@ fn a_session_continues_in_another_process() {
 
 #[test]
 fn compare_and_set_counts_as_a_read_and_a_write() {
-    let swap = |client, pair| (client, "cas", ":x", pair);
-    let both = [(0, "write", ":x", "1"), swap(1, "[1 2]"), swap(2, "[1 3]")];
-    assert_eq!(violated_guarantees(&both), ["linearizable", "sequential"]);
-    let reply = [
-        &both[..2],
+    let cas = |client, pair| (client, "cas", ":x", pair);
+    let competing_cas = [(0, "write", ":x", "1"), cas(1, "[1 2]"), cas(2, "[1 3]")];
+    assert_eq!(
+        violated_guarantees(&competing_cas),
+        ["linearizable", "sequential"]
+    );
+    let reversed_reads = [
+        &competing_cas[..2],
         &[(2, "read", ":x", "2"), (2, "read", ":x", "1")],
     ]
     .concat();
-    let violations = violated_guarantees(&reply);
+    let violations = violated_guarantees(&reversed_reads);
     assert!(
         violations.contains(&"writes-follow-reads"),
         "{violations:?}"
@@ -212,13 +221,13 @@ fn violation_messages_list_operations_by_client() {
 fn counterexamples_are_minimal() {
     let noise = ["20", "21", "22", "23", "24"].map(|value| (3, "write", ":z", value));
     let pairs = noise.iter().zip(&REPLY_WITHOUT_QUESTION);
-    let done: Vec<Done> = pairs.flat_map(|(noise, done)| [*noise, *done]).collect();
+    let operations: Vec<TestOperation> = pairs.flat_map(|(noise, done)| [*noise, *done]).collect();
     for guarantee in [
         Guarantee::Sequential,
         Guarantee::Causal,
         Guarantee::WritesFollowReads,
     ] {
-        let finding = check(&history(&done), &Options::default(), guarantee).unwrap();
+        let finding = check(&history(&operations), &Options::default(), guarantee).unwrap();
         let violation = finding.violation.expect("it is broken");
         // The read of the first value proves that it was written, so the write is redundant.
         assert_eq!(violation.operations, [3, 5, 7, 9], "{guarantee:?}");
@@ -228,26 +237,31 @@ fn counterexamples_are_minimal() {
 
 #[test]
 fn duplicate_writes_are_rejected_if_reads_need_a_unique_source() {
-    let twice = [
+    let duplicate_writes = [
         (0, "write", ":x", "1"),
         (1, "write", ":x", "1"),
         (2, "read", ":x", "1"),
     ];
-    let judge = |done: &[Done], guarantee| check(&history(done), &Options::default(), guarantee);
-    let refused = judge(&twice, Guarantee::Causal).unwrap_err();
+    let check_operations = |operations: &[TestOperation], guarantee| {
+        check(&history(operations), &Options::default(), guarantee)
+    };
+    let error = check_operations(&duplicate_writes, Guarantee::Causal).unwrap_err();
     assert_eq!(
-        refused.to_string(),
+        error.to_string(),
         "line 3: expected a unique value for each write to a key for the causal check, found another write of 1, which repeats the write on line 1, and an operation observed that value; check sequential or linearizable consistency instead"
     );
     assert_eq!(
-        judge(&twice, Guarantee::Sequential).unwrap().holds,
+        check_operations(&duplicate_writes, Guarantee::Sequential)
+            .unwrap()
+            .holds,
         Holds::Yes
     );
-    let unseen = judge(&twice[..2], Guarantee::Causal).unwrap();
-    assert_eq!(unseen.holds, Holds::Yes);
-    let append = judge(&[(0, "append", ":x", "1")], Guarantee::Causal).unwrap_err();
-    let append = append.to_string();
-    assert!(append.contains("found append of 1"), "{append}");
+    let without_read = check_operations(&duplicate_writes[..2], Guarantee::Causal).unwrap();
+    assert_eq!(without_read.holds, Holds::Yes);
+    let append_error =
+        check_operations(&[(0, "append", ":x", "1")], Guarantee::Causal).unwrap_err();
+    let append_error = append_error.to_string();
+    assert!(append_error.contains("found append of 1"), "{append_error}");
 }
 
 #[test]
@@ -272,40 +286,40 @@ fn an_exhausted_search_is_inconclusive() {
         steps: 0,
         ..Options::default()
     };
-    let read = [(0, "write", ":x", "1"), (0, "read", ":x", "1")];
-    let finding = check(&history(&read), &options, Guarantee::Sequential).unwrap();
+    let write_then_read = [(0, "write", ":x", "1"), (0, "read", ":x", "1")];
+    let finding = check(&history(&write_then_read), &options, Guarantee::Sequential).unwrap();
     assert_eq!(finding.holds, Holds::Undecided);
     assert!(finding.violation.is_none());
 }
 
-/// Cost must not grow with the number of interleavings.
+/// The checker's running time must not grow with the number of interleavings.
 #[test]
 fn long_histories_of_many_clients_are_decided() {
-    let operation = |(process, turn, call, outcome): (u32, u64, Call, Completion)| Operation {
+    let operation = |(process, index, call, outcome): (u32, u64, Call, Completion)| Operation {
         process,
         key: 0,
         call,
-        invoked: Moment::nanos(2 * turn),
-        completed: Some(Moment::nanos(2 * turn + 1)),
+        invoked: Moment::nanos(2 * index),
+        completed: Some(Moment::nanos(2 * index + 1)),
         outcome,
-        source: turn as u32,
+        source: index as u32,
     };
     // Every client reads stale values, so the history is sequentially consistent but not linearizable.
     let mut operations = Vec::new();
-    for turn in 0..600_u64 {
-        let value = |turn: u64| Value::Int(turn.cast_signed());
-        let (call, outcome) = if turn % 2 == 0 {
-            (Call::Write(value(turn)), Completion::Done)
+    for index in 0..600_u64 {
+        let value = |number: u64| Value::Int(number.cast_signed());
+        let (call, outcome) = if index % 2 == 0 {
+            (Call::Write(value(index)), Completion::Done)
         } else {
-            let seen = (turn / 24 * 12).saturating_sub(12) / 2 * 2;
-            (Call::Read, Completion::Returned(value(seen)))
+            let stale_value = (index / 24 * 12).saturating_sub(12) / 2 * 2;
+            (Call::Read, Completion::Returned(value(stale_value)))
         };
-        let process = if turn % 2 == 0 {
+        let process = if index % 2 == 0 {
             0
         } else {
-            1 + (turn / 2 % 6) as u32
+            1 + (index / 2 % 6) as u32
         };
-        operations.push(operation((process, turn, call, outcome)));
+        operations.push(operation((process, index, call, outcome)));
     }
     let history = History {
         processes: (0..7).map(|process| process.to_string()).collect(),

@@ -4,7 +4,8 @@
 //! other edge from a commit to a start, so the cycles of the graph are the dependency cycles without two adjacent rw edges (Cerone and
 //! Gotsman 2016, "Analysing Snapshot Isolation"). At the other levels a transaction is one node.
 //!
-//! Where each of many transactions precedes each of many others, the edges pass through a junction node.
+//! When every transaction in one set precedes every transaction in another, the edges pass through an auxiliary junction node. This avoids a quadratic
+//! number of edges.
 
 use netsplit_base::internal::SortedMap;
 
@@ -13,7 +14,8 @@ use super::{Interval, KeyVersions, Observations, VersionRead};
 use crate::verdicts::isolation::model::{Isolation, Precedence};
 use crate::verdicts::isolation::{Dependency, Edge};
 
-/// The numbering of nodes: commits by the number of their transaction, then starts if they are separate, then junctions.
+/// The numbering of graph nodes. Commit nodes come first and use their transaction's index. Start nodes, if separate, come next, and junctions come
+/// last.
 #[derive(Clone, Copy)]
 pub(super) struct Layout {
     transactions: u32,
@@ -29,12 +31,12 @@ impl Layout {
         self.transactions + self.start_offset
     }
 
-    /// The dependencies between transactions that a cycle of nodes stands for.
+    /// Converts a cycle of graph nodes into dependencies between transactions.
     pub(super) fn dependencies(self, cycle: &[Edge]) -> Vec<Edge> {
         let is_transaction = |node| node < self.first_junction();
-        let leaving = cycle.iter().filter(|edge| is_transaction(edge.from));
-        let next = leaving.clone().cycle().skip(1);
-        let edges = leaving.zip(next).map(|(edge, next)| Edge {
+        let outgoing_edges = cycle.iter().filter(|edge| is_transaction(edge.from));
+        let next_edges = outgoing_edges.clone().cycle().skip(1);
+        let edges = outgoing_edges.zip(next_edges).map(|(edge, next)| Edge {
             from: edge.from % self.transactions,
             to: next.from % self.transactions,
             ..*edge
@@ -43,13 +45,13 @@ impl Layout {
     }
 }
 
-/// Consecutive versions of a key: each writer but the first read the previous version, so no other version can come between them.
+/// A run of consecutive versions of a key. Each writer after the first read the previous version, so no other version can come between them.
 #[derive(Clone, Copy)]
 pub(super) struct Chain {
     pub(super) key: u32,
     pub(super) first: u32,
     pub(super) last: u32,
-    /// The junction that follows the readers of the last version, if it has any.
+    /// The junction node that comes after all readers of the chain's last version; `None` if that version has no readers.
     pub(super) readers: Option<u32>,
 }
 
@@ -63,7 +65,7 @@ impl Chain {
     }
 }
 
-/// Known dependencies, and the chains whose order is still open.
+/// The known dependencies, and the version chains whose relative order is still undecided.
 pub(super) struct Polygraph {
     pub(super) graph: Digraph,
     pub(super) layout: Layout,
@@ -87,7 +89,7 @@ impl KeyVersions {
         &self.reads[start..end]
     }
 
-    /// The unordered writer that read a version.
+    /// Finds a transaction that read `version` and also wrote one of the key's unordered versions.
     fn updater(&self, version: Option<u32>) -> Option<u32> {
         let mut readers = self.reads_of(version).iter().map(|read| read.reader);
         readers.find(|reader| self.unordered.binary_search(reader).is_ok())
@@ -96,11 +98,11 @@ impl KeyVersions {
 
 impl Polygraph {
     pub(super) fn new(
-        observed: &Observations,
+        observations: &Observations,
         isolation: Isolation,
         precedence: Precedence,
     ) -> Self {
-        let transactions = observed.transactions.len() as u32;
+        let transactions = observations.transactions.len() as u32;
         let layout = Layout {
             transactions,
             start_offset: transactions * u32::from(isolation == Isolation::Snapshot),
@@ -116,7 +118,7 @@ impl Polygraph {
             let start_to_commit = edge(layout.start(commit), commit, Dependency::Overwritten, 0);
             polygraph.graph.push(start_to_commit);
         }
-        for (key, versions) in (0..).zip(&observed.keys) {
+        for (key, versions) in (0..).zip(&observations.keys) {
             polygraph.add_writes(key, versions);
             if isolation >= Isolation::Committed {
                 polygraph.add_reads(key, versions);
@@ -124,27 +126,27 @@ impl Polygraph {
             if isolation >= Isolation::Snapshot {
                 let chains = polygraph.add_chains(key, versions);
                 polygraph.add_anti_dependencies(key, versions, &chains);
-                // Any serial order of the transactions also orders single versions that have no readers.
-                let constrains = |chain: &Chain| {
+                // A serial order of the transactions already orders any single-version chains without readers, so such chains need no search.
+                let needs_ordering = |chain: &Chain| {
                     isolation == Isolation::Snapshot
                         || chain.readers.is_some()
                         || chain.first != chain.last
                 };
-                if chains.len() > 1 && chains.iter().any(constrains) {
+                if chains.len() > 1 && chains.iter().any(needs_ordering) {
                     polygraph.chains.extend(chains);
                 }
             }
         }
         match precedence {
             Precedence::None => {}
-            Precedence::Process => polygraph.add_process_order(&observed.transactions),
-            Precedence::RealTime => polygraph.add_real_time_order(&observed.transactions),
+            Precedence::Process => polygraph.add_process_order(&observations.transactions),
+            Precedence::RealTime => polygraph.add_real_time_order(&observations.transactions),
         }
         polygraph
     }
 
     /// Adds an edge to the start of a transaction.
-    fn add_before(&mut self, node: u32, transaction: u32, dependency: Dependency, key: u32) {
+    fn add_edge_to_start(&mut self, node: u32, transaction: u32, dependency: Dependency, key: u32) {
         let start = self.layout.start(transaction);
         self.graph.push(edge(node, start, dependency, key));
     }
@@ -158,7 +160,7 @@ impl Polygraph {
         }
     }
 
-    /// A new junction that follows some readers, if there are any.
+    /// Adds a junction node that comes after all the readers in `reads`. Returns `None` if `reads` is empty.
     fn add_junction(&mut self, reads: &[VersionRead], key: u32) -> Option<u32> {
         let junction = (!reads.is_empty()).then(|| self.graph.add_node())?;
         self.add_rw(reads, junction, key);
@@ -167,11 +169,11 @@ impl Polygraph {
 
     fn add_writes(&mut self, key: u32, versions: &KeyVersions) {
         for pair in versions.ordered.windows(2) {
-            self.add_before(pair[0], pair[1], Dependency::Overwritten, key);
+            self.add_edge_to_start(pair[0], pair[1], Dependency::Overwritten, key);
         }
         if let Some(&last) = versions.ordered.last() {
             for &writer in &versions.unordered {
-                self.add_before(last, writer, Dependency::Overwritten, key);
+                self.add_edge_to_start(last, writer, Dependency::Overwritten, key);
             }
         }
     }
@@ -179,7 +181,7 @@ impl Polygraph {
     fn add_reads(&mut self, key: u32, versions: &KeyVersions) {
         for read in &versions.reads {
             if let Some(writer) = read.version {
-                self.add_before(writer, read.reader, Dependency::Read, key);
+                self.add_edge_to_start(writer, read.reader, Dependency::Read, key);
             }
         }
     }
@@ -192,8 +194,8 @@ impl Polygraph {
             .filter_map(|writer| versions.updater(Some(writer)));
         let mut updaters: Vec<u32> = updaters.collect();
         updaters.sort_unstable();
-        let firsts = writers.filter(|writer| updaters.binary_search(writer).is_err());
-        let chains = firsts.map(|first| {
+        let chain_heads = writers.filter(|writer| updaters.binary_search(writer).is_err());
+        let chains = chain_heads.map(|first| {
             let mut last = first;
             while let Some(next) = versions.updater(Some(last)) {
                 self.add_rw(versions.reads_of(Some(last)), next, key);
@@ -221,7 +223,7 @@ impl Polygraph {
             return;
         };
         for chain in chains {
-            // Through the junction, a writer that is also a reader would precede itself.
+            // Bypass the junction if the writer is also one of the readers, because the writer would otherwise precede itself.
             if Some(chain.first) == updater {
                 self.add_rw(reads, chain.first, key);
             } else {
@@ -232,26 +234,27 @@ impl Polygraph {
     }
 
     fn add_process_order(&mut self, transactions: &[Interval]) {
-        let mut latest = SortedMap::new();
-        for (number, transaction) in (0..).zip(transactions) {
-            if let Some(&previous) = latest.get(&transaction.process) {
-                self.add_before(previous, number, Dependency::RealTime, 0);
+        let mut latest_by_process = SortedMap::new();
+        for (index, transaction) in (0..).zip(transactions) {
+            if let Some(&previous) = latest_by_process.get(&transaction.process) {
+                self.add_edge_to_start(previous, index, Dependency::RealTime, 0);
             }
             if transaction.acknowledged.is_some() {
-                latest.insert(transaction.process, number);
+                latest_by_process.insert(transaction.process, index);
             }
         }
     }
 
-    /// Invocations form a path of junctions, and a commit leads to the first invocation after its acknowledgement.
+    /// Adds real-time edges. Each invocation gets a junction, and the junctions form a path. Each commit points to the first invocation after its
+    /// acknowledgement.
     fn add_real_time_order(&mut self, transactions: &[Interval]) {
         let invocations: Vec<u32> = transactions.iter().map(|_| self.graph.add_node()).collect();
-        for (number, transaction) in (0..).zip(transactions) {
-            let invocation = invocations[number as usize];
-            self.add_before(invocation, number, Dependency::RealTime, 0);
-            let end = transaction.acknowledged.unwrap_or(u32::MAX);
-            let later = transactions.partition_point(|other| other.invoked <= end);
-            for (from, next) in [(invocation, number as usize + 1), (number, later)] {
+        for (index, transaction) in (0..).zip(transactions) {
+            let invocation = invocations[index as usize];
+            self.add_edge_to_start(invocation, index, Dependency::RealTime, 0);
+            let ack_time = transaction.acknowledged.unwrap_or(u32::MAX);
+            let first_after_ack = transactions.partition_point(|other| other.invoked <= ack_time);
+            for (from, next) in [(invocation, index as usize + 1), (index, first_after_ack)] {
                 if let Some(&to) = invocations.get(next) {
                     self.graph.push(edge(from, to, Dependency::RealTime, 0));
                 }

@@ -10,7 +10,7 @@ const MAX_EDGES: usize = 8;
 
 /// Adya's classes of cycles, most severe first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Class {
+enum CycleClass {
     G0,
     G1c,
     GSingle,
@@ -20,52 +20,54 @@ enum Class {
 
 /// A forbidden dependency cycle.
 pub(crate) struct Cycle {
-    /// The first edges of the cycle.
+    /// The cycle's edges, truncated to [`MAX_EDGES`].
     pub(crate) edges: Vec<Edge>,
     /// The number of edges of the whole cycle.
     pub(crate) length: usize,
-    /// The meaning of its [`Dependency::RealTime`] edges; [`Precedence::None`] if it has none.
+    /// Whether the cycle's [`Dependency::RealTime`] edges mean session order or real-time order; [`Precedence::None`] if there are no such edges.
     pub(crate) precedence: Precedence,
-    /// True if the cycle is in some version orders only, and the search found other cycles in the rest.
+    /// True if this cycle occurs only under some version orders. The search found different cycles under all other orders.
     pub(crate) assumes_order: bool,
-    class: Class,
+    class: CycleClass,
 }
 
-/// Orders the cycles of a refutation. The greatest is reported, because the history does not prove a more severe anomaly.
+/// Ranks the cycles that together rule out every version order. The highest-ranked (least severe) cycle is reported, because the history does not
+/// prove a more severe anomaly.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Rank(bool, Precedence, Class, Reverse<usize>);
+pub(super) struct Rank(bool, Precedence, CycleClass, Reverse<usize>);
 
 impl Cycle {
     pub(super) fn new(mut edges: Vec<Edge>, precedence: Precedence) -> Self {
         let has_type = |dependency| move |edge: &Edge| edge.dependency == dependency;
-        let (is_rw, is_order) = (
+        let (is_rw, is_order_edge) = (
             has_type(Dependency::ReadBefore),
             has_type(Dependency::RealTime),
         );
-        let first = edges.iter().position(is_rw);
-        let first = first.or_else(|| edges.iter().position(|edge| !is_order(edge)));
-        edges.rotate_left(first.unwrap_or_default());
+        let start_index = edges.iter().position(is_rw);
+        let start_index =
+            start_index.or_else(|| edges.iter().position(|edge| !is_order_edge(edge)));
+        edges.rotate_left(start_index.unwrap_or_default());
         // Session order and real-time order are transitive, so consecutive edges of that type merge.
         edges.dedup_by(|next, previous| {
-            let merges = is_order(next) && is_order(previous);
-            if merges {
+            let should_merge = is_order_edge(next) && is_order_edge(previous);
+            if should_merge {
                 previous.to = next.to;
             }
-            merges
+            should_merge
         });
         let mut pairs = edges.iter().zip(edges.iter().cycle().skip(1));
         let class = match edges.iter().filter(|edge| is_rw(edge)).count() {
-            0 if edges.iter().any(has_type(Dependency::Read)) => Class::G1c,
-            0 => Class::G0,
-            1 => Class::GSingle,
-            _ if pairs.any(|(edge, next)| is_rw(edge) && is_rw(next)) => Class::G2Item,
-            _ => Class::GNonadjacent,
+            0 if edges.iter().any(has_type(Dependency::Read)) => CycleClass::G1c,
+            0 => CycleClass::G0,
+            1 => CycleClass::GSingle,
+            _ if pairs.any(|(edge, next)| is_rw(edge) && is_rw(next)) => CycleClass::G2Item,
+            _ => CycleClass::GNonadjacent,
         };
-        let is_ordered = edges.iter().any(is_order);
+        let has_order_edge = edges.iter().any(is_order_edge);
         Self {
             edges: edges[..edges.len().min(MAX_EDGES)].to_vec(),
             length: edges.len(),
-            precedence: if is_ordered {
+            precedence: if has_order_edge {
                 precedence
             } else {
                 Precedence::None
@@ -76,18 +78,18 @@ impl Cycle {
     }
 
     pub(super) fn rank(&self) -> Rank {
-        let has_rw = self.class >= Class::GSingle;
+        let has_rw = self.class >= CycleClass::GSingle;
         Rank(has_rw, self.precedence, self.class, Reverse(self.length))
     }
 
     /// Elle's name of the anomaly, such as `G-single-realtime`.
     pub(crate) fn code(&self) -> String {
         let class = match self.class {
-            Class::G0 => "G0",
-            Class::G1c => "G1c",
-            Class::GSingle => "G-single",
-            Class::GNonadjacent => "G-nonadjacent",
-            Class::G2Item => "G2-item",
+            CycleClass::G0 => "G0",
+            CycleClass::G1c => "G1c",
+            CycleClass::GSingle => "G-single",
+            CycleClass::GNonadjacent => "G-nonadjacent",
+            CycleClass::G2Item => "G2-item",
         };
         let suffix = match self.precedence {
             Precedence::None => "",
@@ -103,15 +105,15 @@ impl Cycle {
             && (self.edges.iter())
                 .all(|edge| edge.item == self.edges[0].item && edge.dependency != Dependency::Read);
         match (self.class, self.precedence) {
-            (Class::G0, Precedence::None) => "A dirty write",
-            (Class::G0, _) => "An out-of-order write",
-            (Class::G1c, Precedence::None) => "Cyclic information flow",
-            (Class::G1c, _) => "A read from the future",
-            (Class::GSingle, Precedence::None) if overwrites_own_read => "A lost update",
-            (Class::GSingle, Precedence::None) => "Read skew",
-            (Class::GSingle, _) => "A stale read",
-            (Class::G2Item, Precedence::None) if self.length == 2 => "Write skew",
-            (Class::GNonadjacent | Class::G2Item, _) => "An anti-dependency cycle",
+            (CycleClass::G0, Precedence::None) => "A dirty write",
+            (CycleClass::G0, _) => "An out-of-order write",
+            (CycleClass::G1c, Precedence::None) => "Cyclic information flow",
+            (CycleClass::G1c, _) => "A read from the future",
+            (CycleClass::GSingle, Precedence::None) if overwrites_own_read => "A lost update",
+            (CycleClass::GSingle, Precedence::None) => "Read skew",
+            (CycleClass::GSingle, _) => "A stale read",
+            (CycleClass::G2Item, Precedence::None) if self.length == 2 => "Write skew",
+            (CycleClass::GNonadjacent | CycleClass::G2Item, _) => "An anti-dependency cycle",
         }
     }
 }

@@ -13,21 +13,21 @@ pub(super) enum Direction {
     Backward,
 }
 
-/// The end of an adjacency list.
-const END: u32 = u32::MAX;
+/// The sentinel index that ends an adjacency list.
+const END_OF_LIST: u32 = u32::MAX;
 
-/// Adjacency lists, linked through the edges. Arrays of two are indexed by [`Direction`].
+/// A graph whose adjacency lists are linked lists threaded through `edges`. The two-element arrays are indexed by [`Direction`].
 pub(super) struct Digraph {
-    /// For each node, its latest edges.
+    /// The list heads: each node's most recently added outgoing and incoming edge.
     latest: Vec<[u32; 2]>,
-    /// Each edge, with the previous edges of its two nodes.
+    /// Each edge, with links to its source's previous outgoing edge and its target's previous incoming edge.
     edges: Vec<(Edge, [u32; 2])>,
 }
 
 impl Digraph {
     pub(super) fn new(nodes: u32) -> Self {
         Self {
-            latest: vec![[END; 2]; nodes as usize],
+            latest: vec![[END_OF_LIST; 2]; nodes as usize],
             edges: Vec::new(),
         }
     }
@@ -37,7 +37,7 @@ impl Digraph {
     }
 
     pub(super) fn add_node(&mut self) -> u32 {
-        self.latest.push([END; 2]);
+        self.latest.push([END_OF_LIST; 2]);
         self.nodes() - 1
     }
 
@@ -77,10 +77,10 @@ impl Digraph {
         direction: Direction,
     ) -> impl Iterator<Item = (u32, u32)> {
         let side = direction as usize;
-        let present = |index: u32| (index != END).then_some(index);
-        let first = present(self.latest[node as usize][side]);
-        let indices = successors(first, move |index| {
-            present(self.edges[*index as usize].1[side])
+        let valid_index = |index: u32| (index != END_OF_LIST).then_some(index);
+        let head = valid_index(self.latest[node as usize][side]);
+        let indices = successors(head, move |index| {
+            valid_index(self.edges[*index as usize].1[side])
         });
         indices.map(move |index| match direction {
             Direction::Forward => (index, self.edge(index).to),
@@ -95,23 +95,23 @@ impl Digraph {
 
     /// The topological order that always takes an available node of the lowest rank (Kahn's algorithm).
     pub(super) fn topological_order_by(&self, rank: impl Fn(u32) -> u32) -> Option<Vec<u32>> {
-        let mut waiting = vec![0_u32; self.latest.len()];
+        let mut in_degrees = vec![0_u32; self.latest.len()];
         for edge in self.edges() {
-            waiting[edge.to as usize] += 1;
+            in_degrees[edge.to as usize] += 1;
         }
-        let sources = (0..self.nodes()).filter(|node| waiting[*node as usize] == 0);
-        let mut available: BinaryHeap<_> =
+        let sources = (0..self.nodes()).filter(|node| in_degrees[*node as usize] == 0);
+        let mut ready_nodes: BinaryHeap<_> =
             sources.map(|node| Reverse((rank(node), node))).collect();
-        let mut order = Vec::with_capacity(waiting.len());
-        while let Some(Reverse((_, node))) = available.pop() {
+        let mut order = Vec::with_capacity(in_degrees.len());
+        while let Some(Reverse((_, node))) = ready_nodes.pop() {
             order.push(node);
             for (_, next) in self.neighbours(node, Direction::Forward) {
-                waiting[next as usize] -= 1;
-                if waiting[next as usize] == 0 {
-                    available.push(Reverse((rank(next), next)));
+                in_degrees[next as usize] -= 1;
+                if in_degrees[next as usize] == 0 {
+                    ready_nodes.push(Reverse((rank(next), next)));
                 }
             }
         }
-        (order.len() == waiting.len()).then_some(order)
+        (order.len() == in_degrees.len()).then_some(order)
     }
 }

@@ -1,8 +1,8 @@
 //! Checks transactions whose version orders are only partly known.
 //!
-//! A history satisfies a level if some version order leaves its dependency graph without a forbidden cycle. `build` makes a graph of
-//! the dependencies that hold in every version order, in which every cycle is forbidden. If that graph is acyclic, `search` orders the
-//! remaining versions. The problem is NP-complete, so the search has a step budget.
+//! A history satisfies a level if some version order leaves its dependency graph without a forbidden cycle. The `build` module encodes the
+//! dependencies common to all version orders as a graph in which any cycle is a violation. If that graph is acyclic, `search` orders the remaining
+//! versions. The problem is NP-complete, so the search has a step budget.
 //!
 //! Sources: Papadimitriou 1979, "The Serializability of Concurrent Database Updates" (polygraphs); Tan et al. 2020, "Cobra" (write
 //! chains, pruning); Huang et al. 2023, "Efficient Black-box Checking of Snapshot Isolation in Databases".
@@ -35,12 +35,12 @@ pub(crate) struct Interval {
     pub(crate) acknowledged: Option<u32>,
 }
 
-/// The committed versions of a key, each named by its writer, and the reads of them.
+/// The committed versions of a key and their reads. A version is identified by the transaction that wrote it.
 #[derive(Clone, Default)]
 pub(crate) struct KeyVersions {
-    /// The first versions, in their known order.
+    /// The earliest versions, whose order is known.
     pub(crate) ordered: Vec<u32>,
-    /// The later versions, whose order is unknown; sorted by number.
+    /// The later versions, whose order is unknown. They are sorted by transaction index.
     pub(crate) unordered: Vec<u32>,
     /// The reads, sorted. At snapshot isolation and above, at most one reader of a version also writes the key.
     pub(crate) reads: Vec<VersionRead>,
@@ -65,10 +65,10 @@ pub(crate) enum Outcome {
 }
 
 /// Decides whether the observations satisfy a level, in at most `steps` search steps.
-pub(crate) fn check(observed: &Observations, level: IsolationLevel, mut steps: u64) -> Outcome {
-    let polygraph = Polygraph::new(observed, level.isolation(), level.precedence());
+pub(crate) fn check(observations: &Observations, level: IsolationLevel, mut steps: u64) -> Outcome {
+    let polygraph = Polygraph::new(observations, level.isolation(), level.precedence());
     if polygraph.graph.topological_order().is_none() {
-        return known_cycle(observed, level).map_or(Outcome::Inconclusive, Outcome::Invalid);
+        return known_cycle(observations, level).map_or(Outcome::Inconclusive, Outcome::Invalid);
     }
     if polygraph.chains.is_empty() {
         return Outcome::Valid;
@@ -76,27 +76,28 @@ pub(crate) fn check(observed: &Observations, level: IsolationLevel, mut steps: u
     // Most databases respect real time even where they do not guarantee it. Real-time edges leave far fewer version orders to try, and
     // an order that satisfies them also satisfies the level. This attempt gets half of the steps.
     if level.precedence() < Precedence::RealTime {
-        let mut share = steps / 2;
-        steps -= share;
-        let restricted = Polygraph::new(observed, level.isolation(), Precedence::RealTime);
-        if let Outcome::Valid = search::run(restricted, observed, &mut share) {
+        let mut real_time_steps = steps / 2;
+        steps -= real_time_steps;
+        let real_time_graph = Polygraph::new(observations, level.isolation(), Precedence::RealTime);
+        if let Outcome::Valid = search::run(real_time_graph, observations, &mut real_time_steps) {
             return Outcome::Valid;
         }
-        steps += share;
+        steps += real_time_steps;
     }
-    search::run(polygraph, observed, &mut steps)
+    search::run(polygraph, observations, &mut steps)
 }
 
-/// A short forbidden cycle that every version order has, of the most severe class.
-pub(crate) fn known_cycle(observed: &Observations, level: IsolationLevel) -> Option<Cycle> {
+/// Finds a short forbidden cycle that exists under every version order, preferring the most severe class.
+pub(crate) fn known_cycle(observations: &Observations, level: IsolationLevel) -> Option<Cycle> {
     use Isolation::{Committed, Serial, Snapshot, Uncommitted};
     let mut precedences = vec![Precedence::None, level.precedence()];
     precedences.dedup();
     precedences.into_iter().find_map(|precedence| {
-        let weaker = [Uncommitted, Committed, Snapshot, Serial].into_iter();
-        let mut weaker = weaker.filter(|isolation| *isolation <= level.isolation());
-        weaker.find_map(|isolation| {
-            let Polygraph { graph, layout, .. } = Polygraph::new(observed, isolation, precedence);
+        let isolations = [Uncommitted, Committed, Snapshot, Serial].into_iter();
+        let mut isolations = isolations.filter(|isolation| *isolation <= level.isolation());
+        isolations.find_map(|isolation| {
+            let Polygraph { graph, layout, .. } =
+                Polygraph::new(observations, isolation, precedence);
             if graph.topological_order().is_some() {
                 return None;
             }

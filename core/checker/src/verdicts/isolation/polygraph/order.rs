@@ -43,34 +43,39 @@ impl OrderedGraph {
     /// Adds an edge and returns the nodes that may have moved.
     ///
     /// # Errors
-    /// If the edge would close a cycle: the indices of the edges on a path from its target to its source.
+    /// If the edge would close a cycle, returns the indices of the edges on a path from its target to its source.
     pub(super) fn insert(&mut self, edge: Edge, steps: &mut u64) -> Result<Vec<u32>, Vec<u32>> {
-        let mut moved = Vec::new();
+        let mut moved_nodes = Vec::new();
         if !self.agrees(&edge) {
-            let descendants = self.reach(edge.to, edge.from, Direction::Forward, steps)?;
-            moved = self.reach(edge.from, edge.to, Direction::Backward, steps)?;
-            moved.extend(descendants);
-            let mut positions: Vec<u32> = moved.iter().map(|node| self.position(*node)).collect();
+            let descendants =
+                self.reachable_between(edge.to, edge.from, Direction::Forward, steps)?;
+            moved_nodes = self.reachable_between(edge.from, edge.to, Direction::Backward, steps)?;
+            moved_nodes.extend(descendants);
+            let mut positions: Vec<u32> = moved_nodes
+                .iter()
+                .map(|node| self.position(*node))
+                .collect();
             positions.sort_unstable();
-            for (node, position) in moved.iter().zip(positions) {
+            for (node, position) in moved_nodes.iter().zip(positions) {
                 self.position[*node as usize] = position;
             }
         }
         self.graph.push(edge);
-        Ok(moved)
+        Ok(moved_nodes)
     }
 
-    /// The nodes between `start` and `goal` that `start` reaches, in the current order. An error is a path to `goal`.
-    fn reach(
+    /// Returns the nodes reachable from `start` that lie between `start` and `goal`, sorted by position. If `goal` is reachable, returns the path to
+    /// it as the error.
+    fn reachable_between(
         &mut self,
         start: u32,
         goal: u32,
         direction: Direction,
         steps: &mut u64,
     ) -> Result<Vec<u32>, Vec<u32>> {
-        let ends = (self.position(start), self.position(goal));
-        let window = ends.0.min(ends.1)..=ends.0.max(ends.1);
-        let (mut reached, mut queue) = (vec![start], VecDeque::from([start]));
+        let bounds = (self.position(start), self.position(goal));
+        let window = bounds.0.min(bounds.1)..=bounds.0.max(bounds.1);
+        let (mut reached_nodes, mut queue) = (vec![start], VecDeque::from([start]));
         while let Some(node) = queue.pop_front()
             && self.reached_by[goal as usize].is_none()
         {
@@ -79,8 +84,8 @@ impl OrderedGraph {
                 let is_new = self.reached_by[next as usize].is_none();
                 if is_new && window.contains(&self.position[next as usize]) {
                     self.reached_by[next as usize] = Some(index);
-                    reached.push(next);
-                    // A path of fixed edges depends on fewer decisions, so it prunes more.
+                    reached_nodes.push(next);
+                    // Prefer fixed edges: a cycle through them depends on fewer decisions, so it prunes more of the search.
                     if (index as usize) < self.fixed_edges {
                         queue.push_front(next);
                     } else {
@@ -90,17 +95,17 @@ impl OrderedGraph {
             }
         }
         let path = self.path_to(goal);
-        for node in &reached {
+        for node in &reached_nodes {
             self.reached_by[*node as usize] = None;
         }
         if !path.is_empty() {
             return Err(path);
         }
-        reached.sort_unstable_by_key(|node| self.position(*node));
-        Ok(reached)
+        reached_nodes.sort_unstable_by_key(|node| self.position(*node));
+        Ok(reached_nodes)
     }
 
-    /// The edges by which a forward traversal reached a node; empty if it did not.
+    /// The path of edges by which a forward traversal reached `node`; empty if the node was not reached.
     fn path_to(&self, mut node: u32) -> Vec<u32> {
         let mut path = Vec::new();
         while let Some(index) = self.reached_by[node as usize] {

@@ -1,14 +1,14 @@
 //! Backtracking with conflict-driven clause learning, over variables that the caller creates on demand.
 //!
-//! Clauses are kept as nogoods: sets of literals that cannot all be true. Each has a tag, and a derived nogood gets the greatest tag
-//! of its premises, so a refutation ends with the greatest tag that it depends on.
+//! Clauses are stored as nogoods: sets of literals that cannot all be true. The caller gives each nogood an ordered tag, and a derived nogood inherits
+//! the greatest tag of its premises. A proof of unsatisfiability therefore yields the greatest tag that the proof used.
 //!
 //! Source: Eén and Sörensson 2003, "An Extensible SAT-solver" (watched literals, first unique implication point).
 
 use netsplit_base::internal::SortedSet;
 use std::ops::Not;
 
-/// A variable with a value.
+/// A boolean variable or its negation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Literal(u32);
 
@@ -44,7 +44,7 @@ struct Assignment<T> {
     level: usize,
     /// The nogood that implied the assignment; `None` for a decision.
     reason: Option<usize>,
-    /// At level 0, the greatest tag that it depends on.
+    /// The greatest tag that this assignment depends on. Set only at decision level 0.
     tag: Option<T>,
 }
 
@@ -81,10 +81,10 @@ impl<T: Copy + Ord> Solver<T> {
     }
 
     pub(super) fn is_true(&self, literal: Literal) -> bool {
-        self.assignments[literal.variable()].is_some_and(|assigned| assigned.literal == literal)
+        self.assignments[literal.variable()].is_some_and(|assignment| assignment.literal == literal)
     }
 
-    /// Assumes an unassigned literal.
+    /// Starts a new decision level by assuming that an unassigned literal is true.
     pub(super) fn decide(&mut self, literal: Literal) {
         self.decisions.push(self.trail.len());
         self.assign(literal, None);
@@ -102,7 +102,7 @@ impl<T: Copy + Ord> Solver<T> {
         self.trail.push(literal);
     }
 
-    /// The greatest tag of a nogood and of its final assignments.
+    /// The greatest tag among a nogood and the level-0 assignments of its literals.
     fn tag(&self, nogood: &Nogood<T>) -> T {
         let literals = nogood.literals.iter();
         let tags = literals.filter_map(|literal| self.assignments[literal.variable()]?.tag);
@@ -110,20 +110,20 @@ impl<T: Copy + Ord> Solver<T> {
     }
 
     fn level(&self, literal: Literal) -> usize {
-        self.assignments[literal.variable()].map_or(0, |assigned| assigned.level)
+        self.assignments[literal.variable()].map_or(0, |assignment| assignment.level)
     }
 
     /// Propagates the next true literal and returns it; `None` if all have been propagated.
     ///
     /// # Errors
-    /// A nogood whose literals are all true.
+    /// Returns the violated nogood if propagation finds a conflict.
     pub(super) fn propagate(&mut self, steps: &mut u64) -> Result<Option<Literal>, Nogood<T>> {
         let Some(&literal) = self.trail.get(self.propagated) else {
             return Ok(None);
         };
         self.propagated += 1;
-        let mut next = 0;
-        while let Some(&index) = self.watches[literal.0 as usize].get(next) {
+        let mut watch_index = 0;
+        while let Some(&index) = self.watches[literal.0 as usize].get(watch_index) {
             if self.nogoods[index].literals[0] == literal {
                 self.nogoods[index].literals.swap(0, 1);
             }
@@ -131,11 +131,13 @@ impl<T: Copy + Ord> Solver<T> {
             let other_watch = literals[0];
             *steps = steps.saturating_sub(1);
             if self.is_true(!other_watch) {
-                next += 1;
-            } else if let Some(open) = (2..literals.len()).find(|at| !self.is_true(literals[*at])) {
-                self.watches[literals[open].0 as usize].push(index);
-                self.watches[literal.0 as usize].swap_remove(next);
-                self.nogoods[index].literals.swap(1, open);
+                watch_index += 1;
+            } else if let Some(new_watch) =
+                (2..literals.len()).find(|position| !self.is_true(literals[*position]))
+            {
+                self.watches[literals[new_watch].0 as usize].push(index);
+                self.watches[literal.0 as usize].swap_remove(watch_index);
+                self.nogoods[index].literals.swap(1, new_watch);
             } else if self.is_true(other_watch) {
                 return Err(self.nogoods[index].clone());
             } else {
@@ -148,56 +150,61 @@ impl<T: Copy + Ord> Solver<T> {
     /// Learns from a violated nogood that has a literal of the latest decision level, and backjumps.
     ///
     /// # Errors
-    /// The tag of the refutation, if no decision is left to undo.
+    /// If no decision is left to undo, the problem is unsatisfiable. The error is the greatest tag that the proof used.
     pub(super) fn learn(&mut self, conflict: &Nogood<T>, steps: &mut u64) -> Result<(), T> {
         if self.decisions.is_empty() {
             return Err(self.tag(conflict));
         }
-        let learned = self.analyze(conflict, steps);
-        let (index, first) = (self.nogoods.len(), learned.literals[0]);
-        let mut level = 0;
-        if let Some(&second) = learned.literals.get(1) {
-            level = self.level(second);
-            self.watches[first.0 as usize].push(index);
-            self.watches[second.0 as usize].push(index);
+        let nogood = self.analyze(conflict, steps);
+        let (index, asserting_literal) = (self.nogoods.len(), nogood.literals[0]);
+        let mut backjump_level = 0;
+        if let Some(&second_watch) = nogood.literals.get(1) {
+            backjump_level = self.level(second_watch);
+            self.watches[asserting_literal.0 as usize].push(index);
+            self.watches[second_watch.0 as usize].push(index);
         }
-        self.nogoods.push(learned);
-        self.propagated = self.decisions[level];
-        self.decisions.truncate(level);
+        self.nogoods.push(nogood);
+        self.propagated = self.decisions[backjump_level];
+        self.decisions.truncate(backjump_level);
         for literal in self.trail.drain(self.propagated..) {
             self.assignments[literal.variable()] = None;
         }
-        self.assign(!first, Some(index));
+        self.assign(!asserting_literal, Some(index));
         Ok(())
     }
 
     /// Resolves a conflict until one literal of the latest level is left. The result is sorted by descending level.
     fn analyze(&self, conflict: &Nogood<T>, steps: &mut u64) -> Nogood<T> {
-        let is_latest = |literal: &Literal| self.level(*literal) == self.decisions.len();
-        let is_open = |literal: &Literal| self.level(*literal) > 0;
+        let is_current_level = |literal: &Literal| self.level(*literal) == self.decisions.len();
+        let is_undoable = |literal: &Literal| self.level(*literal) > 0;
         let mut tag = self.tag(conflict);
-        let mut set: SortedSet<_> = conflict.literals.iter().copied().filter(is_open).collect();
-        let mut latest = set.iter().copied().filter(is_latest).count();
+        let mut literal_set: SortedSet<_> = conflict
+            .literals
+            .iter()
+            .copied()
+            .filter(is_undoable)
+            .collect();
+        let mut current_level_count = literal_set.iter().copied().filter(is_current_level).count();
         for literal in self.trail.iter().rev() {
-            if latest == 1 {
+            if current_level_count == 1 {
                 break;
             }
             *steps = steps.saturating_sub(1);
             let reason =
                 self.assignments[literal.variable()].and_then(|assignment| assignment.reason);
             if let Some(reason) = reason.map(|index| &self.nogoods[index])
-                && set.remove(literal)
+                && literal_set.remove(literal)
             {
-                latest -= 1;
+                current_level_count -= 1;
                 tag = tag.max(self.tag(reason));
                 *steps = steps.saturating_sub(reason.literals.len() as u64);
-                for premise in reason.literals.iter().copied().filter(is_open) {
-                    let is_new = premise != !*literal && set.insert(premise);
-                    latest += usize::from(is_new && is_latest(&premise));
+                for premise in reason.literals.iter().copied().filter(is_undoable) {
+                    let is_new = premise != !*literal && literal_set.insert(premise);
+                    current_level_count += usize::from(is_new && is_current_level(&premise));
                 }
             }
         }
-        let mut literals: Vec<_> = set.into_iter().collect();
+        let mut literals: Vec<_> = literal_set.into_iter().collect();
         literals.sort_by_key(|literal| std::cmp::Reverse(self.level(*literal)));
         Nogood { literals, tag }
     }

@@ -1,8 +1,8 @@
 //! Searches for an order of each key's chains that keeps the graph acyclic.
 //!
-//! A topological order in which no two chains of a key overlap is a witness. The search starts from the order that completion times
-//! suggest, and decides the order of a pair of chains only when they overlap, so the quadratic set of all pairs is never built. A
-//! decision that closes a cycle with known edges is pruned for good; other cycles lead to backtracking.
+//! A topological order in which no two chains of a key overlap proves the history valid. The search starts from the order that completion times
+//! suggest. It decides the order of two chains only when they overlap, so it never builds the quadratic set of all pairs. A decision that closes a
+//! cycle with known edges is ruled out permanently; other cycles cause backtracking.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
@@ -20,14 +20,14 @@ const DECISION_STEPS: u64 = 20;
 const CONFLICT_STEPS: u64 = 100;
 
 /// The rank of a cycle and its index in [`Search::cycles`].
-type Tag = (Rank, usize);
+type CycleTag = (Rank, usize);
 
-/// Two chains by their indices, the earlier one first.
-type Pair = (usize, usize);
+/// The indices of two chains, as `(earlier, later)`.
+type ChainPair = (usize, usize);
 
 /// Searches within a step budget, and leaves the unused steps in `steps`.
-pub(super) fn run(polygraph: Polygraph, observed: &Observations, steps: &mut u64) -> Outcome {
-    let Some(order) = suggested_order(&polygraph, observed) else {
+pub(super) fn run(polygraph: Polygraph, observations: &Observations, steps: &mut u64) -> Outcome {
+    let Some(order) = suggested_order(&polygraph, observations) else {
         return Outcome::Inconclusive;
     };
     let graph = OrderedGraph::new(polygraph.graph, &order);
@@ -44,12 +44,12 @@ pub(super) fn run(polygraph: Polygraph, observed: &Observations, steps: &mut u64
     search.solve(steps)
 }
 
-/// A topological order with writers by completion time and everything else as early as possible; `None` if the graph has a cycle.
-fn suggested_order(polygraph: &Polygraph, observed: &Observations) -> Option<Vec<u32>> {
+/// A topological order that sorts writers by completion time and places all other nodes as early as possible; `None` if the graph has a cycle.
+fn suggested_order(polygraph: &Polygraph, observations: &Observations) -> Option<Vec<u32>> {
     let Polygraph { graph, layout, .. } = polygraph;
     let nodes_of = |transaction| [transaction, layout.start(transaction)].map(|node| node as usize);
     let mut deadline = vec![u32::MAX; graph.nodes() as usize];
-    for (number, transaction) in (0..).zip(&observed.transactions) {
+    for (number, transaction) in (0..).zip(&observations.transactions) {
         deadline[number] = transaction.acknowledged.unwrap_or(u32::MAX);
     }
     // A transaction took effect before any transaction that depends on it completed.
@@ -59,7 +59,7 @@ fn suggested_order(polygraph: &Polygraph, observed: &Observations) -> Option<Vec
         }
     }
     let mut rank = vec![0; deadline.len()];
-    let keys = observed.keys.iter();
+    let keys = observations.keys.iter();
     for writer in keys.flat_map(|key| key.ordered.iter().chain(&key.unordered)) {
         for node in nodes_of(*writer) {
             rank[node] = deadline[node];
@@ -73,11 +73,11 @@ struct ChainOrder {
     /// All chains, in the suggested order.
     chains: Vec<Chain>,
     layout: Layout,
-    /// The key, the position of the first commit, and the index of each chain.
+    /// A `(key, position of the first commit, chain index)` entry for each chain.
     sorted: SortedSet<(u32, u32, usize)>,
-    /// The position under which each chain is in `sorted`.
+    /// The position stored in each chain's entry in `sorted`.
     positions: Vec<u32>,
-    /// Each node at an end of a chain with the index of that chain, sorted.
+    /// Sorted `(node, chain index)` pairs for the nodes at either end of each chain.
     ends: Vec<(u32, usize)>,
     /// A stack of the chains to compare with their neighbours.
     unchecked: Vec<usize>,
@@ -124,44 +124,45 @@ impl ChainOrder {
         (*key == self.chains[index].key).then_some(*next)
     }
 
-    fn edges(&self, (earlier, later): Pair) -> impl Iterator<Item = Edge> {
+    fn edges(&self, (earlier, later): ChainPair) -> impl Iterator<Item = Edge> {
         self.chains[earlier].edges_to(&self.chains[later], self.layout)
     }
 
-    fn mark(&mut self, index: usize) {
+    fn mark_unchecked(&mut self, index: usize) {
         if !std::mem::replace(&mut self.is_unchecked[index], true) {
             self.unchecked.push(index);
         }
     }
 
-    /// Updates the chains that end at a node which may have moved.
+    /// Updates the chains that start or end at `node`, whose position may have changed.
     fn update(&mut self, node: u32, graph: &OrderedGraph, steps: &mut u64) {
-        let mut at = self.ends.partition_point(|(end, _)| *end < node);
-        while let Some(&(_, index)) = self.ends.get(at).filter(|(end, _)| *end == node) {
+        let mut cursor = self.ends.partition_point(|(end, _)| *end < node);
+        while let Some(&(_, index)) = self.ends.get(cursor).filter(|(end, _)| *end == node) {
             *steps = steps.saturating_sub(1);
             let position = graph.position(self.chains[index].first);
             if position != self.positions[index] {
                 if let Some(previous) = self.previous(index) {
-                    self.mark(previous);
+                    self.mark_unchecked(previous);
                 }
                 self.sorted.remove(&self.entry(index));
                 self.positions[index] = position;
                 self.sorted.insert(self.entry(index));
             }
-            self.mark(index);
-            at += 1;
+            self.mark_unchecked(index);
+            cursor += 1;
         }
     }
 
-    /// Two neighbouring chains that overlap; `None` if the order is a witness.
-    fn overlap(&mut self, graph: &OrderedGraph) -> Option<Pair> {
+    /// Finds two neighbouring chains that overlap. `None` means that the current order proves the history valid.
+    fn overlap(&mut self, graph: &OrderedGraph) -> Option<ChainPair> {
         while let Some(&index) = self.unchecked.last() {
-            let before = self.previous(index).map(|previous| (previous, index));
-            let after = self.next(index).map(|next| (index, next));
-            let mut pairs = before.into_iter().chain(after);
-            let overlapping = pairs.find(|pair| !self.edges(*pair).all(|edge| graph.agrees(&edge)));
-            if overlapping.is_some() {
-                return overlapping;
+            let previous_pair = self.previous(index).map(|previous| (previous, index));
+            let next_pair = self.next(index).map(|next| (index, next));
+            let mut pairs = previous_pair.into_iter().chain(next_pair);
+            let overlapping_pair =
+                pairs.find(|pair| !self.edges(*pair).all(|edge| graph.agrees(&edge)));
+            if overlapping_pair.is_some() {
+                return overlapping_pair;
             }
             self.is_unchecked[index] = false;
             self.unchecked.pop();
@@ -174,12 +175,12 @@ struct Search {
     graph: OrderedGraph,
     chains: ChainOrder,
     precedence: Precedence,
-    solver: Solver<Tag>,
+    solver: Solver<CycleTag>,
     /// The positive literal of each pair in `pairs`.
-    variables: SortedMap<Pair, Literal>,
+    variables: SortedMap<ChainPair, Literal>,
     /// For each variable, the order that its positive literal stands for.
-    pairs: Vec<Pair>,
-    /// For each edge after the fixed ones, the literal that added it.
+    pairs: Vec<ChainPair>,
+    /// The literal that added each removable edge, in edge order.
     edge_literals: Vec<Literal>,
     /// The cycles that caused conflicts.
     cycles: Vec<Cycle>,
@@ -217,8 +218,9 @@ impl Search {
         }
     }
 
-    /// The literal that puts two chains in the suggested order. Following the current order instead would spread each wrong decision.
-    fn suggested_literal(&mut self, (left, right): Pair) -> Literal {
+    /// The literal that orders two chains as [`suggested_order`] did. Using the current order instead would let one wrong decision bias later
+    /// decisions.
+    fn suggested_literal(&mut self, (left, right): ChainPair) -> Literal {
         let pair = (left.min(right), left.max(right));
         *self.variables.entry(pair).or_insert_with(|| {
             self.pairs.push(pair);
@@ -226,7 +228,7 @@ impl Search {
         })
     }
 
-    fn pair(&self, literal: Literal) -> Pair {
+    fn pair(&self, literal: Literal) -> ChainPair {
         let (earlier, later) = self.pairs[literal.variable()];
         if literal.is_positive() {
             (earlier, later)
@@ -235,13 +237,13 @@ impl Search {
         }
     }
 
-    /// Adds the edges of a true literal. An error holds the literals of a cycle.
-    fn add_edges(&mut self, literal: Literal, steps: &mut u64) -> Result<(), Nogood<Tag>> {
+    /// Adds the edges that a true literal implies. If an edge would close a cycle, returns that cycle's literals as the error.
+    fn add_edges(&mut self, literal: Literal, steps: &mut u64) -> Result<(), Nogood<CycleTag>> {
         let edges: Vec<Edge> = self.chains.edges(self.pair(literal)).collect();
         for edge in edges {
             *steps = steps.saturating_sub(1);
-            let inserted = self.graph.insert(edge, steps);
-            for node in inserted.map_err(|path| self.conflict(edge, literal, &path))? {
+            let insertion = self.graph.insert(edge, steps);
+            for node in insertion.map_err(|path| self.conflict(edge, literal, &path))? {
                 self.chains.update(node, &self.graph, steps);
             }
             self.edge_literals.push(literal);
@@ -249,23 +251,23 @@ impl Search {
         Ok(())
     }
 
-    /// Records the cycle that an edge would close with a path.
-    fn conflict(&mut self, closing: Edge, literal: Literal, path: &[u32]) -> Nogood<Tag> {
+    /// Records the cycle formed by `path` and `closing_edge`, and returns its literals as a nogood.
+    fn conflict(&mut self, closing_edge: Edge, literal: Literal, path: &[u32]) -> Nogood<CycleTag> {
         let path = path.iter().map(|index| {
-            let added = (*index as usize).checked_sub(self.graph.fixed_edges);
-            let literal = added.map(|added| self.edge_literals[added]);
+            let literal_index = (*index as usize).checked_sub(self.graph.fixed_edges);
+            let literal = literal_index.map(|position| self.edge_literals[position]);
             (self.graph.graph.edge(*index), literal)
         });
         let (mut edges, literals): (Vec<_>, Vec<_>) =
-            path.chain([(closing, Some(literal))]).unzip();
-        // A write that comes inside a chain is an anomaly only because the chain's next writer missed it. Show that read.
+            path.chain([(closing_edge, Some(literal))]).unzip();
+        // A write in the middle of a chain is an anomaly only because the chain's next writer did not read it. Report that stale read as an rw edge.
         if !(edges.iter()).any(|edge| edge.dependency == Dependency::ReadBefore) {
-            let earlier = |literal| self.chains.chains[self.pair(literal).0];
-            let mut chains = literals.iter().map(|literal| literal.map(earlier));
-            if let Some(at) =
+            let earlier_chain = |literal| self.chains.chains[self.pair(literal).0];
+            let mut chains = literals.iter().map(|literal| literal.map(earlier_chain));
+            if let Some(edge_index) =
                 chains.position(|chain| chain.is_some_and(|chain| chain.first != chain.last))
             {
-                edges[at].dependency = Dependency::ReadBefore;
+                edges[edge_index].dependency = Dependency::ReadBefore;
             }
         }
         let mut cycle = Cycle::new(self.chains.layout.dependencies(&edges), self.precedence);

@@ -28,20 +28,21 @@ fn text(value: &Value) -> String {
 
 /// True if some order explains all operations.
 pub(super) fn is_linearizable(operations: &[Operation], options: &Options) -> bool {
-    let left: Vec<usize> = (0..operations.len()).collect();
-    has_valid_order(operations, options, &left, &options.initial)
+    let indices: Vec<usize> = (0..operations.len()).collect();
+    has_valid_order(operations, options, &indices, &options.initial)
 }
 
 fn has_valid_order(
     operations: &[Operation],
     options: &Options,
-    left: &[usize],
+    remaining_indices: &[usize],
     state: &Value,
 ) -> bool {
-    left.iter()
+    remaining_indices
+        .iter()
         .all(|index| operations[*index].known().is_none())
-        || left.iter().any(|index| {
-            let rest: Vec<usize> = left
+        || remaining_indices.iter().any(|index| {
+            let rest: Vec<usize> = remaining_indices
                 .iter()
                 .copied()
                 .filter(|other| other != index)
@@ -63,22 +64,22 @@ fn precedes(operations: &[Operation], first: usize, second: usize) -> bool {
 
 /// The value after an operation; `None` if its recorded outcome is impossible in `state`.
 fn state_after(options: &Options, state: &Value, operation: &Operation) -> Option<Value> {
-    let (next, answer) = apply(state, &operation.call);
-    let same = match options.model {
+    let (next, computed_outcome) = apply(state, &operation.call);
+    let values_equal = match options.model {
         Model::KeyValue => |a: &Value, b: &Value| text(a) == text(b),
         _ => |a: &Value, b: &Value| a == b,
     };
-    let right = match (&operation.outcome, &answer) {
+    let outcome_matches = match (&operation.outcome, &computed_outcome) {
         (Completion::Unknown, _) => return Some(next),
         (Completion::Failed, _) => return Some(state.clone()),
         (Completion::Returned(Value::Nil), _) if options.nil == Nil::Unknown => true,
         (Completion::Returned(recorded), Completion::Returned(computed)) => {
-            same(recorded, computed)
+            values_equal(recorded, computed)
         }
         (Completion::Mismatch, _) if options.failed_cas == FailedCas::NoEffect => {
             return Some(state.clone());
         }
-        (recorded, answer) => recorded == answer,
+        (recorded, computed) => recorded == computed,
     };
-    right.then_some(next)
+    outcome_matches.then_some(next)
 }

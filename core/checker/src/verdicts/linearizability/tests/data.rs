@@ -1,4 +1,4 @@
-//! Histories with known verdicts, from the shared data.
+//! Tests the checker on Porcupine and Knossos histories with known verdicts.
 
 use std::fs;
 use std::path::Path;
@@ -17,7 +17,7 @@ fn holds(file: &Path, options: &Options) -> Holds {
     finding.holds
 }
 
-/// Rows of an expected.csv: the file, and the column that says whether it is linearizable.
+/// Reads each history's file name and expected verdict from an `expected.csv`. `column` is the index of the verdict column.
 fn expected(csv: &Path, column: usize) -> Vec<(String, Holds)> {
     let text = fs::read_to_string(csv).unwrap();
     let row = |line: &str| {
@@ -66,8 +66,8 @@ fn shared_data_linearizable_etcd_histories_are_sequential() {
         assert_ne!(holds, Holds::No, "{file}");
         holds
     });
-    let decided = verdicts.filter(|holds| *holds == Holds::Yes).count();
-    assert!(decided > 5, "{decided}");
+    let pass_count = verdicts.filter(|holds| *holds == Holds::Yes).count();
+    assert!(pass_count > 5, "{pass_count}");
 }
 
 #[test]

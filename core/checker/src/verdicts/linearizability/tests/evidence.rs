@@ -3,12 +3,16 @@
 use super::*;
 use crate::verdicts::linearizability::shrink::shrink_within;
 
-/// The history up to the completion of `last`, with every operation outside `kept` made indeterminate.
-fn indeterminate_except(operations: &[Operation], kept: &[usize], last: usize) -> Vec<Operation> {
+/// The history up to the completion of `last`, with every operation outside `kept_indices` made indeterminate.
+fn indeterminate_except(
+    operations: &[Operation],
+    kept_indices: &[usize],
+    last: usize,
+) -> Vec<Operation> {
     let end = operations[last].known();
-    let outcome = |(index, operation): (usize, &Operation)| Operation {
+    let mask_outcome = |(index, operation): (usize, &Operation)| Operation {
         outcome: match operation.outcome {
-            _ if kept.contains(&index) => operation.outcome.clone(),
+            _ if kept_indices.contains(&index) => operation.outcome.clone(),
             // A failed operation still has no effect.
             Completion::Mismatch | Completion::Failed => Completion::Failed,
             _ => Completion::Unknown,
@@ -16,8 +20,8 @@ fn indeterminate_except(operations: &[Operation], kept: &[usize], last: usize) -
         ..operation.clone()
     };
     let indexed = operations.iter().enumerate();
-    let begun = indexed.filter(|(_, operation)| Some(operation.invoked) <= end);
-    begun.map(outcome).collect()
+    let started_operations = indexed.filter(|(_, operation)| Some(operation.invoked) <= end);
+    started_operations.map(mask_outcome).collect()
 }
 
 #[test]
@@ -31,29 +35,36 @@ fn evidence_is_a_violation_and_minimal() {
             continue;
         };
         violations += 1;
-        let holds = |kept: &[usize]| {
-            let operations = indeterminate_except(&history.operations, kept, violation.last);
+        let is_linearizable = |kept_indices: &[usize]| {
+            let operations =
+                indeterminate_except(&history.operations, kept_indices, violation.last);
             brute::is_linearizable(&operations, &options)
         };
         assert!(violation.minimal);
         assert!(
-            !holds(&violation.operations),
+            !is_linearizable(&violation.operations),
             "seed {seed}: it is a violation"
         );
-        for spared in &violation.operations {
+        for removed_index in &violation.operations {
             let rest: Vec<_> = violation
                 .operations
                 .iter()
                 .copied()
-                .filter(|index| index != spared)
+                .filter(|index| index != removed_index)
                 .collect();
-            assert!(holds(&rest), "seed {seed}: {spared} is needed");
+            assert!(
+                is_linearizable(&rest),
+                "seed {seed}: {removed_index} is needed"
+            );
         }
         let end = history.operations[violation.last].known();
-        let earlier: Vec<_> = (0..history.operations.len())
+        let earlier_indices: Vec<_> = (0..history.operations.len())
             .filter(|index| history.operations[*index].known() < end)
             .collect();
-        assert!(holds(&earlier), "seed {seed}: it did not show earlier");
+        assert!(
+            is_linearizable(&earlier_indices),
+            "seed {seed}: it did not show earlier"
+        );
     }
     assert!(violations > 1000, "{violations}");
 }
@@ -65,11 +76,14 @@ fn a_small_step_budget_gives_a_non_minimal_counterexample() {
     operations.insert(0, operations[6].clone());
     let references: Vec<&Operation> = operations.iter().collect();
     let timeline = Timeline::new(&references);
-    let shrunk = |steps| shrink_within(steps, &Options::default(), &timeline, 17);
-    let exact = shrunk(20_000);
-    let needed = vec![0, 7, 16, 17];
-    assert_eq!((exact.operations, exact.minimal), (needed, true));
-    let non_minimal = shrunk(10);
+    let shrink_with_steps = |steps| shrink_within(steps, &Options::default(), &timeline, 17);
+    let minimal_result = shrink_with_steps(20_000);
+    let expected = vec![0, 7, 16, 17];
+    assert_eq!(
+        (minimal_result.operations, minimal_result.minimal),
+        (expected, true)
+    );
+    let non_minimal = shrink_with_steps(10);
     assert!(non_minimal.operations.into_iter().eq(0..18));
     assert!(!non_minimal.minimal);
 }
@@ -89,9 +103,16 @@ fn line(process: u32, kind: &str, f: &str, value: &str, time: u64) -> String {
         + "\n"
 }
 
-fn event_pair(process: u32, f: &str, value: &str, end: &str, from: u64, to: u64) -> String {
+fn event_pair(
+    process: u32,
+    f: &str,
+    value: &str,
+    completion_type: &str,
+    from: u64,
+    to: u64,
+) -> String {
     line(process, "invoke", f, value, from * 1_000_000)
-        + &line(process, end, f, value, to * 1_000_000)
+        + &line(process, completion_type, f, value, to * 1_000_000)
 }
 
 #[test]
@@ -173,14 +194,15 @@ fn swap(process: u32, values: &str) -> String {
 }
 
 fn concurrent_swaps(swaps: &[&str]) -> String {
-    let halves = (0..)
+    let event_pairs = (0..)
         .zip(swaps)
         .map(|(process, values)| swap(process, values));
-    let lines: Vec<String> = halves
+    let lines: Vec<String> = event_pairs
         .flat_map(|text| text.lines().map(ToOwned::to_owned).collect::<Vec<_>>())
         .collect();
-    let (begin, end): (Vec<_>, Vec<_>) = lines.iter().partition(|line| line.contains("invoke"));
-    [begin, end]
+    let (invocations, completions): (Vec<_>, Vec<_>) =
+        lines.iter().partition(|line| line.contains("invoke"));
+    [invocations, completions]
         .concat()
         .into_iter()
         .fold(String::new(), |text, line| text + line + "\n")
@@ -194,14 +216,17 @@ fn message_lists_concurrent_operations_if_no_earlier_operation_conflicts() {
     );
     let to_nil = "[1, null]";
     let from_nil = "[null, 1]";
-    let many = verdict_message(&concurrent_swaps(&[
+    let message = verdict_message(&concurrent_swaps(&[
         to_nil, to_nil, from_nil, from_nil, from_nil, from_nil,
     ]));
-    let parts = [
+    let expected_parts = [
         "from nil to value 1 by client 5 at 0.016 s succeeded, which conflicts with the",
         "from nil to value 1 by client 4 at 0.015 s; the proof involves 4 operations.",
     ];
-    assert!(parts.iter().all(|part| many.contains(part)), "{many}");
+    assert!(
+        expected_parts.iter().all(|part| message.contains(part)),
+        "{message}"
+    );
 }
 
 #[test]
@@ -216,19 +241,19 @@ fn message_can_name_a_read_as_the_conflicting_operation() {
     );
 }
 
-/// An operation that completes exactly when the last one is invoked overlaps it, and cannot contradict it alone.
+/// An operation that completes exactly when the violating operation is invoked counts as concurrent, so it cannot prove the violation alone.
 #[test]
 fn message_treats_touching_operations_as_concurrent() {
     let write = |value| Call::Write(Value::Int(value));
     let returned = |value| Completion::Returned(Value::Int(value));
-    let took = |process, call, (from, to): (u64, u64), outcome| {
+    let operation_in_ms = |process, call, (from, to): (u64, u64), outcome| {
         operation(process, call, from * 1_000_000, to * 1_000_000, outcome)
     };
     let operations = vec![
-        took(0, write(1), (0, 1), Completion::Done),
-        took(1, write(2), (0, 1), Completion::Done),
-        took(2, Call::Read, (2, 3), returned(2)),
-        took(3, Call::Read, (3, 4), returned(1)),
+        operation_in_ms(0, write(1), (0, 1), Completion::Done),
+        operation_in_ms(1, write(2), (0, 1), Completion::Done),
+        operation_in_ms(2, Call::Read, (2, 3), returned(2)),
+        operation_in_ms(3, Call::Read, (3, 4), returned(1)),
     ];
     let says = check(&history(operations), &Options::default())
         .unwrap()
@@ -241,19 +266,22 @@ fn message_treats_touching_operations_as_concurrent() {
 
 #[test]
 fn timestamps_get_enough_decimals_to_differ() {
-    for (nanos, at, before) in [
+    for (step_nanos, read_time, write_time) in [
         (1_000_000, "0.005", "0.003"),
         (1_000, "0.002003", "0.002001"),
         (10, "0.002000030", "0.002000010"),
         (400_000, "0.003", "0.002400"),
     ] {
-        let at_step = |step: u64| 2_000_000 + step * nanos;
+        let at_step = |step: u64| 2_000_000 + step * step_nanos;
         let text = line(0, "invoke", "write", "5", 0)
             + &line(0, "ok", "write", "5", at_step(1))
             + &line(1, "invoke", "read", "null", at_step(2))
             + &line(1, "ok", "read", "null", at_step(3));
         let message = verdict_message(&text);
-        let parts = [format!("at {at} s returned"), format!("at {before} s.")];
+        let parts = [
+            format!("at {read_time} s returned"),
+            format!("at {write_time} s."),
+        ];
         assert!(parts.iter().all(|part| message.contains(part)), "{message}");
     }
 }
@@ -307,17 +335,17 @@ fn pass_message_counts_operations_and_keys() {
         verdict_message(&event_pair(0, "write", "5", "ok", 1, 2)),
         "Linearizable: 1 operation on one key fits a valid sequential order."
     );
-    let on = |key: &str, from: u32| {
-        let clients = [(0, from), (1, from + 1)];
-        let renamed = |text: String, (old_id, new_id): (u32, u32)| {
+    let history_on_key = |key: &str, first_client: u32| {
+        let clients = [(0, first_client), (1, first_client + 1)];
+        let rename_client = |text: String, (old_id, new_id): (u32, u32)| {
             text.replace(
                 &format!(r#""process":{old_id},"#),
                 &format!(r#""key":"{key}","process":{new_id},"#),
             )
         };
-        clients.into_iter().fold(single_key.clone(), renamed)
+        clients.into_iter().fold(single_key.clone(), rename_client)
     };
-    let two_keys = on("x", 2) + &on("y", 4);
+    let two_keys = history_on_key("x", 2) + &history_on_key("y", 4);
     assert_eq!(
         verdict_message(&two_keys),
         "Linearizable: 4 operations on 2 keys fit a valid sequential order for each key."
@@ -335,12 +363,12 @@ fn verdict_evidence_has_request_ids_and_a_time() {
 
 #[test]
 fn evidence_includes_a_concurrent_or_indeterminate_write_of_an_observed_value() {
-    for end in [String::new(), line(1, "ok", "write", "2", 9_000_000)] {
+    for completion in [String::new(), line(1, "ok", "write", "2", 9_000_000)] {
         let text = event_pair(0, "write", "1", "ok", 0, 1)
             + &line(1, "invoke", "write", "2", 2_000_000)
             + &event_pair(2, "read", "2", "ok", 3, 4)
             + &event_pair(3, "read", "1", "ok", 5, 6)
-            + &end;
+            + &completion;
         let history = crate::history::read(text.as_bytes()).unwrap();
         let finding = check(&history, &Options::default()).unwrap();
         let evidence = verdict(&history, &finding).evidence.unwrap();

@@ -13,10 +13,10 @@ use random::Rng;
 
 /// A single-key history of these operations.
 fn history(operations: Vec<Operation>) -> History {
-    let processes = operations.iter().map(|operation| operation.process).max();
+    let max_process = operations.iter().map(|operation| operation.process).max();
     History {
         clock: Clock::Nanoseconds,
-        processes: (0..=processes.unwrap_or(0))
+        processes: (0..=max_process.unwrap_or(0))
             .map(|p| p.to_string())
             .collect(),
         keys: vec![Value::Nil],
@@ -49,34 +49,37 @@ fn search_within(mut steps: u64, operations: &[Operation]) -> Holds {
     }
 }
 
-/// Consecutive reads of these values by one process, from time 200.
+/// Sequential reads by one process that return `values`, starting at time 200.
 fn read_afterwards(values: [i64; 3]) -> impl Iterator<Item = Operation> {
-    let from = (200..).step_by(10);
+    let start_times = (200..).step_by(10);
     let read = |(value, from)| {
         let returned = Completion::Returned(Value::Int(value));
         operation(50, Call::Read, from, from + 5, returned)
     };
-    values.into_iter().zip(from).map(read)
+    values.into_iter().zip(start_times).map(read)
 }
 
 /// Covers thousands of small histories, with all models and options, indeterminate outcomes and equal timestamps.
 #[test]
 fn linearizability_matches_brute_force() {
-    let mut answers = [0, 0];
+    let mut outcome_counts = [0, 0];
     for seed in 0..12_000 {
         let mut rng = Rng::new(seed);
         let options = random::options(&mut rng);
         let history = random::history(&mut rng, &options);
         let expected = brute::is_linearizable(&history.operations, &options);
         let finding = check(&history, &options).unwrap();
-        let wanted = if expected { Holds::Yes } else { Holds::No };
+        let expected_verdict = if expected { Holds::Yes } else { Holds::No };
         assert_eq!(
-            finding.holds, wanted,
+            finding.holds, expected_verdict,
             "seed {seed}: {options:?} {history:#?}"
         );
-        answers[usize::from(expected)] += 1;
+        outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(answers.iter().all(|count| *count > 2000), "{answers:?}");
+    assert!(
+        outcome_counts.iter().all(|count| *count > 2000),
+        "{outcome_counts:?}"
+    );
 }
 
 /// The linear scan leaves overlapping or inconsistent operations to the other checks.
@@ -91,45 +94,48 @@ fn fast_path_accepts_only_valid_non_overlapping_operations() {
         let operations: Vec<&Operation> = operations.iter().collect();
         sequence::fits(&operations, options)
     };
-    let usual = Options::default();
-    assert!(fits(&[write(1, 2), read(3, 1)], &usual));
+    let defaults = Options::default();
+    assert!(fits(&[write(1, 2), read(3, 1)], &defaults));
     let swap = |from, expected, outcome| {
         let (expected, new) = (Value::Int(expected), Value::Int(2));
         let call = Call::CompareAndSet { expected, new };
         operation(2, call, from, from + 1, outcome)
     };
-    let swapped = [
+    let with_cas = [
         write(1, 2),
         swap(3, 7, Completion::Mismatch),
         swap(5, 1, Completion::Done),
         swap(7, 2, Completion::Failed),
         read(9, 2),
     ];
-    assert!(fits(&swapped, &usual));
-    assert!(!fits(&[write(1, 3), read(3, 1)], &usual));
-    assert!(!fits(&[write(1, 2), read(3, 2)], &usual));
-    let nothing = operation(1, Call::Read, 3, 4, Completion::Returned(Value::Nil));
+    assert!(fits(&with_cas, &defaults));
+    assert!(!fits(&[write(1, 3), read(3, 1)], &defaults));
+    assert!(!fits(&[write(1, 2), read(3, 2)], &defaults));
+    let nil_read = operation(1, Call::Read, 3, 4, Completion::Returned(Value::Nil));
     let options = Options {
         nil: Nil::Unknown,
         ..Options::default()
     };
-    assert!(fits(&[write(1, 2), nothing], &options));
+    assert!(fits(&[write(1, 2), nil_read], &options));
 }
 
 #[test]
 fn a_small_step_budget_never_gives_a_wrong_verdict() {
-    let mut undecided = 0;
+    let mut undecided_count = 0;
     for seed in 0..2000 {
         let mut rng = Rng::new(seed);
         let mut options = random::options(&mut rng);
         let history = random::history(&mut rng, &options);
-        let truth = check(&history, &options).unwrap().holds;
+        let expected = check(&history, &options).unwrap().holds;
         options.steps = rng.below(12);
         let actual = check(&history, &options).unwrap().holds;
-        assert!(actual == truth || actual == Holds::Undecided, "seed {seed}");
-        undecided += u32::from(actual == Holds::Undecided);
+        assert!(
+            actual == expected || actual == Holds::Undecided,
+            "seed {seed}"
+        );
+        undecided_count += u32::from(actual == Holds::Undecided);
     }
-    assert!(undecided > 500, "{undecided}");
+    assert!(undecided_count > 500, "{undecided_count}");
 }
 
 /// The cost must not grow exponentially with the number of indeterminate operations.
@@ -146,8 +152,8 @@ fn many_indeterminate_operations_fit_the_step_budget() {
         operations.push(operation(500, Call::Read, at, at + 5, read));
     }
     assert_eq!(search_within(2_000_000, &operations), Holds::Yes);
-    let again = Completion::Returned(Value::Int(7));
-    operations.push(operation(500, Call::Read, 9000, 9001, again));
+    let repeated_read = Completion::Returned(Value::Int(7));
+    operations.push(operation(500, Call::Read, 9000, 9001, repeated_read));
     assert_eq!(search_within(2_000_000, &operations), Holds::No);
 }
 
@@ -176,7 +182,7 @@ fn overwriting_a_needed_value_is_pruned() {
 fn unobserved_append_orders_are_pruned() {
     let text = |text: &str| Value::Text(text.to_owned());
     let pieces = ["a", "b", "c", "d", "e", "f", "g", "h", "i"];
-    // Reversed, so that the search tries the wrong order first.
+    // The appends are reversed so that the search tries the wrong order first.
     let appends = (0..).zip(pieces.iter().rev());
     let mut operations: Vec<_> = appends
         .map(|(process, piece)| {
@@ -206,12 +212,16 @@ fn identical_indeterminate_operations_are_interchangeable() {
     let forward = (0..9).map(|process| swap(process, 1, 2));
     let backward = (20..29).map(|process| swap(process, 2, 1));
     let write = Call::Write(Value::Int(1));
-    let begin = operation(40, write, 0, 1, Completion::Done);
-    let mut operations: Vec<_> = [begin].into_iter().chain(forward).chain(backward).collect();
+    let initial_write = operation(40, write, 0, 1, Completion::Done);
+    let mut operations: Vec<_> = [initial_write]
+        .into_iter()
+        .chain(forward)
+        .chain(backward)
+        .collect();
     // The value alternates more often than the compare-and-sets allow.
-    for turn in 0..20 {
-        let returned = Completion::Returned(Value::Int(1 + turn % 2));
-        let at = 10 * (turn.cast_unsigned() + 1);
+    for round in 0..20 {
+        let returned = Completion::Returned(Value::Int(1 + round % 2));
+        let at = 10 * (round.cast_unsigned() + 1);
         operations.push(operation(50, Call::Read, at, at + 5, returned));
     }
     assert_eq!(search_within(2_000, &operations), Holds::No);
@@ -231,8 +241,8 @@ fn many_concurrent_reads_fit_the_step_budget() {
         let read = Completion::Returned(value);
         operations.push(operation(process, Call::Read, 0, 100, read));
     }
-    let never = Completion::Returned(Value::Int(2));
-    operations.push(operation(0, Call::Read, 200, 201, never));
+    let unwritten_value = Completion::Returned(Value::Int(2));
+    operations.push(operation(0, Call::Read, 200, 201, unwritten_value));
     assert_eq!(search_within(20_000, &operations), Holds::No);
 }
 
@@ -275,7 +285,8 @@ fn memo_distinguishes_repeated_rounds() {
     assert_eq!(holds(operations), Holds::No);
 }
 
-/// Two indeterminate operations produce the same value, and a valid order must save a particular one for later. A third is never enabled.
+/// Two indeterminate operations write the same value, but only the plain write can explain the second read, so it must stay unused until then. A third
+/// indeterminate operation can never take effect.
 #[test]
 fn memo_distinguishes_which_indeterminate_operations_remain() {
     let read = |process, from| {

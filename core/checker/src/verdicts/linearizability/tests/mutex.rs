@@ -24,51 +24,60 @@ fn mutex_verdicts_match_brute_force() {
         model: Model::Mutex,
         ..Options::default()
     };
-    let mut answers = [0, 0];
+    let mut outcome_counts = [0, 0];
     for seed in 0..3000 {
         let history = random::history(&mut Rng::new(seed), &options);
         let expected = brute::is_linearizable(&history.operations, &options);
         let actual = check(&history, &options).unwrap().holds;
         assert_eq!(actual == Holds::Yes, expected, "seed {seed}: {history:#?}");
-        answers[usize::from(expected)] += 1;
+        outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(answers.iter().all(|count| *count > 300), "{answers:?}");
+    assert!(
+        outcome_counts.iter().all(|count| *count > 300),
+        "{outcome_counts:?}"
+    );
 }
 
-const FIRST: [(u32, &str, &str); 2] = [(0, "invoke", "acquire"), (0, "ok", "acquire")];
-const SECOND: [(u32, &str, &str); 2] = [(1, "invoke", "acquire"), (1, "ok", "acquire")];
+const FIRST_ACQUIRE: [(u32, &str, &str); 2] = [(0, "invoke", "acquire"), (0, "ok", "acquire")];
+const SECOND_ACQUIRE: [(u32, &str, &str); 2] = [(1, "invoke", "acquire"), (1, "ok", "acquire")];
 const RELEASE: [(u32, &str, &str); 2] = [(0, "invoke", "release"), (0, "ok", "release")];
 
 #[test]
 fn a_lock_handover_is_linearizable() {
     assert_eq!(
-        verdict_message(&[FIRST, RELEASE, SECOND].concat()).0,
+        verdict_message(&[FIRST_ACQUIRE, RELEASE, SECOND_ACQUIRE].concat()).0,
         Holds::Yes
     );
-    let refused = [(1, "invoke", "acquire"), (1, "fail", "acquire")];
+    let failed_acquire = [(1, "invoke", "acquire"), (1, "fail", "acquire")];
     assert_eq!(
-        verdict_message(&[FIRST, refused, RELEASE, SECOND].concat()).0,
+        verdict_message(&[FIRST_ACQUIRE, failed_acquire, RELEASE, SECOND_ACQUIRE].concat()).0,
         Holds::Yes
     );
     // The release may take effect before its response arrives.
-    let overlapping = [&FIRST[..], &RELEASE[..1], &SECOND, &RELEASE[1..]].concat();
+    let overlapping = [
+        &FIRST_ACQUIRE[..],
+        &RELEASE[..1],
+        &SECOND_ACQUIRE,
+        &RELEASE[1..],
+    ]
+    .concat();
     assert_eq!(verdict_message(&overlapping).0, Holds::Yes);
-    let unknown = [(0, "invoke", "release"), (0, "info", "release")];
+    let indeterminate_release = [(0, "invoke", "release"), (0, "info", "release")];
     assert_eq!(
-        verdict_message(&[FIRST, unknown, SECOND].concat()).0,
+        verdict_message(&[FIRST_ACQUIRE, indeterminate_release, SECOND_ACQUIRE].concat()).0,
         Holds::Yes
     );
 }
 
 #[test]
 fn violation_message_names_the_lock_holder() {
-    let (holds, text) = verdict_message(&[FIRST, SECOND].concat());
+    let (holds, text) = verdict_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE].concat());
     assert_eq!(holds, Holds::No);
     assert_eq!(
         text,
         "Not linearizable: the acquire by client 1 completed on line 4, but client 0 had acquired the lock on line 2 and did not release it."
     );
-    let (_, text) = verdict_message(&[FIRST, SECOND, RELEASE].concat());
+    let (_, text) = verdict_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE, RELEASE].concat());
     assert!(
         text.ends_with("on line 2; its release was invoked only on line 5."),
         "{text}"
@@ -77,7 +86,7 @@ fn violation_message_names_the_lock_holder() {
 
 #[test]
 fn a_double_release_is_a_violation() {
-    let (holds, text) = verdict_message(&[FIRST, RELEASE, RELEASE].concat());
+    let (holds, text) = verdict_message(&[FIRST_ACQUIRE, RELEASE, RELEASE].concat());
     assert_eq!(holds, Holds::No);
     assert!(
         text.ends_with(

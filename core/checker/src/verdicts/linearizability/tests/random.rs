@@ -54,26 +54,26 @@ pub(super) fn value(rng: &mut Rng, model: Model) -> Value {
     }
 }
 
-/// Two to eight operations of three sequential clients.
+/// Generates a history of two to eight operations by three sequential clients.
 pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
     let count = 2 + rng.below(7);
     let mut free_at = [0; 3];
-    let mut plans = Vec::new();
+    let mut schedule = Vec::new();
     for _ in 0..count {
         let process = rng.below(3) as usize;
         let from = free_at[process] + rng.below(4);
         let to = from + rng.below(6);
         free_at[process] = to;
-        let effect = from + rng.below(to - from + 1);
-        let unknown = rng.once_in(4);
-        let effect = if unknown {
+        let effect_time = from + rng.below(to - from + 1);
+        let is_indeterminate = rng.once_in(4);
+        let effect_time = if is_indeterminate {
             from + rng.below(20)
         } else {
-            effect
+            effect_time
         };
-        plans.push((
-            effect,
-            unknown,
+        schedule.push((
+            effect_time,
+            is_indeterminate,
             operation(
                 process as u32,
                 call(rng, options.model),
@@ -83,16 +83,16 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
             ),
         ));
     }
-    plans.sort_by_key(|(effect, ..)| *effect);
+    schedule.sort_by_key(|(effect_time, ..)| *effect_time);
     let mut state = options.initial.clone();
-    for (_, unknown, operation) in &mut plans {
-        if *unknown && rng.once_in(2) {
+    for (_, is_indeterminate, operation) in &mut schedule {
+        if *is_indeterminate && rng.once_in(2) {
             operation.outcome = Completion::Unknown;
             continue;
         }
         let (next, outcome) = brute::apply(&state, &operation.call);
         state = next;
-        operation.outcome = if *unknown {
+        operation.outcome = if *is_indeterminate {
             Completion::Unknown
         } else {
             outcome
@@ -101,23 +101,26 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
             corrupt_outcome(rng, options.model, operation);
         }
     }
-    let mut operations: Vec<_> = plans.into_iter().map(|(.., operation)| operation).collect();
+    let mut operations: Vec<_> = schedule
+        .into_iter()
+        .map(|(.., operation)| operation)
+        .collect();
     operations.sort_by_key(|operation| (operation.invoked, operation.completed));
     super::history(operations)
 }
 
 fn call(rng: &mut Rng, model: Model) -> Call {
-    let (first, second) = (value(rng, model), value(rng, model));
+    let (argument, new_value) = (value(rng, model), value(rng, model));
     match (model, rng.below(4)) {
         (Model::Mutex, 0 | 1) => Call::Acquire,
         (Model::Mutex, _) => Call::Release,
         (_, 0 | 1) => Call::Read,
         (Model::CasRegister, 2) => Call::CompareAndSet {
-            expected: first,
-            new: second,
+            expected: argument,
+            new: new_value,
         },
-        (Model::KeyValue, 2) => Call::Append(first),
-        _ => Call::Write(first),
+        (Model::KeyValue, 2) => Call::Append(argument),
+        _ => Call::Write(argument),
     }
 }
 

@@ -12,27 +12,27 @@ fn zone_verdict(history: &History, options: &Options) -> Option<bool> {
 /// Makes the written values unique, and draws the observed values from them.
 fn make_values_unique(rng: &mut Rng, history: &mut History) {
     let operations = &mut history.operations;
-    let any = |rng: &mut Rng| match rng.below(8) {
+    let random_value = |rng: &mut Rng| match rng.below(8) {
         0 => Value::Nil,
         value => Value::Int(value.cast_signed()),
     };
-    for (operation, unique) in operations.iter_mut().zip(1..) {
+    for (operation, unique_value) in operations.iter_mut().zip(1..) {
         match &mut operation.call {
-            Call::Write(value) => *value = Value::Int(unique),
+            Call::Write(value) => *value = Value::Int(unique_value),
             Call::CompareAndSet { expected, new } => {
-                (*expected, *new) = (any(rng), Value::Int(unique));
+                (*expected, *new) = (random_value(rng), Value::Int(unique_value));
             }
             _ => {}
         }
         if let Completion::Returned(value) = &mut operation.outcome {
-            *value = any(rng);
+            *value = random_value(rng);
         }
     }
 }
 
 #[test]
 fn zone_check_matches_brute_force() {
-    let (mut answers, mut open) = ([0, 0], 0);
+    let (mut outcome_counts, mut undecided_count) = ([0, 0], 0);
     for seed in 0..8000 {
         let mut rng = Rng::new(seed);
         let options = Options {
@@ -48,17 +48,20 @@ fn zone_check_matches_brute_force() {
         make_values_unique(&mut rng, &mut history);
         let expected = brute::is_linearizable(&history.operations, &options);
         match zone_verdict(&history, &options) {
-            None => open += 1,
+            None => undecided_count += 1,
             Some(actual) => {
                 assert_eq!(actual, expected, "seed {seed}: {options:?} {history:#?}");
-                answers[usize::from(expected)] += 1;
+                outcome_counts[usize::from(expected)] += 1;
             }
         }
         let holds = check(&history, &options).unwrap().holds;
         assert_eq!(holds == Holds::Yes, expected, "seed {seed}");
     }
-    assert!(answers.iter().all(|count| *count > 500), "{answers:?}");
-    assert!(open < 3000, "{open}");
+    assert!(
+        outcome_counts.iter().all(|count| *count > 500),
+        "{outcome_counts:?}"
+    );
+    assert!(undecided_count < 3000, "{undecided_count}");
 }
 
 fn write(process: u32, value: i64, from: u64, to: u64) -> Operation {
@@ -93,24 +96,25 @@ fn reading_an_overwritten_value_is_a_violation() {
 fn two_successful_cas_of_the_same_value_are_a_violation() {
     let swap = |process, new| swap(process, (1, new), 3, Completion::Done);
     assert_eq!(check_zones(vec![write(0, 1, 1, 2), swap(1, 2)]), Some(true));
-    let both = vec![write(0, 1, 1, 2), swap(1, 2), swap(2, 3)];
-    assert_eq!(check_zones(both), Some(false));
+    let competing_cas = vec![write(0, 1, 1, 2), swap(1, 2), swap(2, 3)];
+    assert_eq!(check_zones(competing_cas), Some(false));
 }
 
-/// A failed compare-and-set that saw a newer value is explained; one that can only have seen the expected value is left to the search.
+/// The zone check accepts a failed compare-and-set whose expected value was overwritten. If the expected value was still current, it defers to the
+/// search.
 #[test]
 fn failed_cas_requires_an_overwritten_value() {
-    let miss = |expected| swap(3, (expected, 9), 7, Completion::Mismatch);
+    let failed_cas = |expected| swap(3, (expected, 9), 7, Completion::Mismatch);
     let writes = [write(0, 1, 1, 2), write(1, 2, 3, 4)];
-    let with = |miss| [&writes[..], &[miss]].concat();
-    assert_eq!(check_zones(with(miss(1))), Some(true));
-    assert_eq!(check_zones(with(miss(2))), None);
+    let after_writes = |cas| [&writes[..], &[cas]].concat();
+    assert_eq!(check_zones(after_writes(failed_cas(1))), Some(true));
+    assert_eq!(check_zones(after_writes(failed_cas(2))), None);
 }
 
 #[test]
 fn ambiguous_histories_are_left_to_the_search() {
-    let twice = vec![write(0, 1, 1, 3), write(1, 1, 2, 4), read(2, 1, 5, 6)];
-    assert_eq!(check_zones(twice), None);
+    let duplicate_writes = vec![write(0, 1, 1, 3), write(1, 1, 2, 4), read(2, 1, 5, 6)];
+    assert_eq!(check_zones(duplicate_writes), None);
     let append = Call::Append(Value::Int(1));
     let append = operation(0, append, 1, 2, Completion::Done);
     assert_eq!(check_zones(vec![append]), None);
@@ -123,9 +127,9 @@ fn many_concurrent_writes_need_no_search_steps() {
     let mut operations: Vec<Operation> = (0..count)
         .map(|value| write(value as u32, value, 0, 1_000_000))
         .collect();
-    let reads = (0..count).map(|turn| {
-        let at = 10 * turn.cast_unsigned() + 10;
-        read(2000, count - 1 - turn, at, at + 1)
+    let reads = (0..count).map(|index| {
+        let at = 10 * index.cast_unsigned() + 10;
+        read(2000, count - 1 - index, at, at + 1)
     });
     operations.extend(reads);
     let options = Options {
