@@ -74,7 +74,7 @@ fn serve(folder: &Path, replica_id: u32) -> Result {
             match output {
                 Output::Persist(record) => wal.append(&LogRecord::Quorum(record))?,
                 Output::Send { to, message } => {
-                    peers.send(folder, to, &Packet::Peer(replica_id, message))
+                    peers.send(folder, to, &Packet::Peer(replica_id, message));
                 }
                 Output::Reply { request, answer } => request.reply(&answer),
                 Output::SetTimer { timer, min, max } => timers.set(timer, min, max),

@@ -69,7 +69,7 @@ impl SpatialIndex {
             // The points of a curve are adjacent within a cell, which leaves little to sort.
             match nearby.last_mut() {
                 Some((last, min_distance)) if last == curve => {
-                    *min_distance = min_distance.min(rect.distance(*point))
+                    *min_distance = min_distance.min(rect.distance(*point));
                 }
                 _ => nearby.push((*curve, rect.distance(*point))),
             }

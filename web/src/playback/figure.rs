@@ -42,7 +42,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
         (open_menu, props.goal.clone()),
         move |target: Target, (open_menu, goal)| match goal {
             Some((part, step)) if is_within(&target.part, part) => {
-                dispatch.dispatch(Action::Step(*step))
+                dispatch.dispatch(Action::Step(*step));
             }
             _ => open_menu.emit(target),
         },

@@ -77,7 +77,7 @@ fn Switcher(props: &SwitcherProps) -> Html {
     let button = |id: &str, is_shown: bool, label: Html| {
         let (figure_id, dispatch) = (id.to_owned(), props.dispatch.clone());
         let show = Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::Figure(figure_id.clone()))
+            dispatch.dispatch(Action::Figure(figure_id.clone()));
         });
         html! { <button type="button" data-show={id.to_owned()} aria-pressed={is_shown.to_string()} onclick={show}>{ label }</button> }
     };

@@ -224,7 +224,7 @@ impl TraceBuilder<'_> {
                 attempt,
             } => match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
                 Some(message_index) => {
-                    self.causal_trace.messages[message_index as usize].end = End::Lost(at)
+                    self.causal_trace.messages[message_index as usize].end = End::Lost(at);
                 }
                 // The message was dropped before it left its host.
                 None => drop(self.send(at, (link, request, kind, attempt), End::Lost(at))),

@@ -49,7 +49,7 @@ impl Form {
 
     /// Builds a map. If a key occurs twice, returns that key as the error.
     pub(super) fn map(mut pairs: Vec<(Self, Self)>) -> Result<Self, Self> {
-        netsplit_base::sort::by(&mut pairs, |(key, _), (next_key, _)| key.cmp(&next_key));
+        netsplit_base::sort::by(&mut pairs, |(key, _), (next_key, _)| key.cmp(next_key));
         let duplicate = pairs
             .windows(2)
             .find(|adjacent| adjacent[0].0 == adjacent[1].0);

@@ -116,7 +116,7 @@ impl Pairing {
             match event.kind {
                 Kind::Invoke => events_by_process[index].invocations.push_back(event),
                 Kind::Ok | Kind::Fail | Kind::Info => {
-                    events_by_process[index].completions.push_back(event)
+                    events_by_process[index].completions.push_back(event);
                 }
             }
         }

@@ -58,7 +58,7 @@ pub(crate) fn serve(folder: &Path, node_id: u32) -> Result {
                     records += 1;
                 }
                 Output::Send { to, message } => {
-                    peers.send(folder, to, &Packet::Peer(node_id, message))
+                    peers.send(folder, to, &Packet::Peer(node_id, message));
                 }
                 Output::Reply { request, answer } => request.reply(&answer),
                 Output::SetTimer { timer, min, max } => {

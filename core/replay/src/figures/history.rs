@@ -65,7 +65,7 @@ impl History {
                     );
                 }
                 What::Sent { link, kind, .. } => {
-                    history.send(plan, entry.at, link, kind, playback_second)
+                    history.send(plan, entry.at, link, kind, playback_second);
                 }
                 What::Status { process, .. }
                 | What::Report {

@@ -201,7 +201,7 @@ impl Document {
             Value::Object(map) if value.is_null() => drop(map.remove(name)),
             Value::Object(map) => drop(map.insert(name.to_owned(), value)),
             Value::Array(items) if value["name"] == name && place(items, name).is_none() => {
-                items.push(value)
+                items.push(value);
             }
             Value::Array(items) => {
                 let item = item_of(items, name);

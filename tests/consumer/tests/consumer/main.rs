@@ -33,10 +33,6 @@ mod doc_pages;
 mod driver_9019ed6;
 mod paths_4c37c88;
 mod paths_9019ed6;
-#[expect(
-    clippy::disallowed_names,
-    reason = "the program of a release is frozen"
-)]
 mod program_4c37c88;
 mod program_9019ed6;
 mod readme;

@@ -166,7 +166,7 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
         Distribution::Mixture(mixed) => {
             let total_weight: f64 = mixed.iter().map(|(share, _)| share).sum();
             return mixed.iter().for_each(|(weight, part)| {
-                flatten(part, share * weight / total_weight, offset, parts)
+                flatten(part, share * weight / total_weight, offset, parts);
             });
         }
     };

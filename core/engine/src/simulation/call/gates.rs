@@ -373,7 +373,7 @@ impl Simulation {
     ) {
         for (gate, ticket) in tickets.all() {
             self.with_gate(caller, gate, |policy, run| {
-                policy.ended(ticket, outcome, run)
+                policy.ended(ticket, outcome, run);
             });
             self.admit_waiting(caller, gate);
         }

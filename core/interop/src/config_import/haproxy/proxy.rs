@@ -409,7 +409,7 @@ fn retry_on(statement: Located<'_>) -> Vec<&'static str> {
             // Simulated responses are always well formed, and there is no early data.
             ("none" | "junk-response" | "0rtt-rejected", _) => {}
             (_, Ok(status)) if failures_of_status(status).is_empty() => {
-                statement.not_modelled(word)
+                statement.not_modelled(word);
             }
             (_, Ok(status)) => failures.extend(failures_of_status(status)),
             (_, Err(_)) => statement.refuse("a condition such as conn-failure or 503", word),

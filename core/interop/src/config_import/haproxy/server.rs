@@ -60,7 +60,7 @@ impl Options {
                 },
                 "weight" => self.server.weight = statement.count(next_value()).unwrap_or(1),
                 "maxconn" => {
-                    self.server.max_connections = statement.count(next_value()).unwrap_or(0)
+                    self.server.max_connections = statement.count(next_value()).unwrap_or(0);
                 }
                 "maxqueue" => self.max_queue = statement.count(next_value()).unwrap_or(0),
                 "agent-check" | "strict-maxconn" => statement.not_modelled(key),

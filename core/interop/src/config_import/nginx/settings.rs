@@ -257,7 +257,7 @@ impl Module {
         }
         match name {
             "read_timeout" | "timeout" => {
-                self.read_timeout = statement.time(value).or(self.read_timeout)
+                self.read_timeout = statement.time(value).or(self.read_timeout);
             }
             "next_upstream" => self.conditions = Some(conditions(statement)),
             "next_upstream_tries" => self.tries = statement.count(value).unwrap_or(self.tries),
@@ -265,7 +265,7 @@ impl Module {
                 self.retry_timeout = statement.time(value).unwrap_or(self.retry_timeout);
             }
             "connect_timeout" => {
-                self.connect_timeout = statement.time(value).or(self.connect_timeout)
+                self.connect_timeout = statement.time(value).or(self.connect_timeout);
             }
             "send_timeout" => {
                 statement

@@ -107,7 +107,7 @@ pub(super) fn read(
     }
     let mut mention_counts = BTreeMap::new();
     tokens::visit_names(&tokens, &mut |name| {
-        *mention_counts.entry(name).or_insert(0) += 1
+        *mention_counts.entry(name).or_insert(0) += 1;
     });
     let program = syntax::statements(&tokens, 0);
     let mut interpreter = Interpreter::default();

@@ -316,7 +316,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 } => self.handle_append_reply(from, term, appended, round, out),
                 RaftMessage::AppendEntries(AppendEntries { round, .. })
                 | RaftMessage::InstallSnapshot { round, .. } => {
-                    self.reject_stale_leader(from, round, out)
+                    self.reject_stale_leader(from, round, out);
                 }
                 RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } => {}
             },

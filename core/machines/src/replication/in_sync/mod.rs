@@ -236,7 +236,7 @@ impl<T: Clone, R: Copy> InSync<T, R> {
                 controller.receive(now, from, &message, out);
             }
             (Self::Controller(controller), Input::Timer(Timer::Ask)) => {
-                controller.ping_replicas(now, out)
+                controller.ping_replicas(now, out);
             }
             (Self::Controller(_), Input::Append { request, .. }) => {
                 let answer = Reply::NotLeader { hint: None };

@@ -143,13 +143,13 @@ impl<T: Clone> Replica<T> {
                 entries,
             } => self.handle_entries(from, (term, start), after, &entries, out),
             Message::Stored { term, index } if term == self.term => {
-                self.handle_ack(from, index, out)
+                self.handle_ack(from, index, out);
             }
             Message::Differs { term, last } if term == self.term => {
-                self.handle_mismatch(from, last, out)
+                self.handle_mismatch(from, last, out);
             }
             Message::Differs { term, .. } if term > self.term => {
-                self.become_follower(term, None, out)
+                self.become_follower(term, None, out);
             }
             Message::Inquiry { at } if from == self.settings.replicas => {
                 self.report_in_sync(at, out);

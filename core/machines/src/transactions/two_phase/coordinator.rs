@@ -126,7 +126,7 @@ impl<C: Clone, T> Coordinator<C, T> {
         for (id, transaction) in &mut transactions {
             match transaction.phase {
                 Phase::Committing | Phase::Asking => {
-                    transaction.send_phase_requests(*id, patience, out)
+                    transaction.send_phase_requests(*id, patience, out);
                 }
                 Phase::Voting | Phase::PreCommitting | Phase::Ended(_) => {}
             }
@@ -244,7 +244,7 @@ impl<C: Clone, T> Coordinator<C, T> {
         };
         match transaction.phase {
             Phase::Voting if transaction.attempt >= self.patience.attempts => {
-                transaction.abort(id, out)
+                transaction.abort(id, out);
             }
             Phase::Committing => {
                 // Persist again, because only outputs after a `Persist` in the same step wait for the disk.
@@ -252,7 +252,7 @@ impl<C: Clone, T> Coordinator<C, T> {
                 transaction.send_phase_requests(id, self.patience, out);
             }
             Phase::Voting | Phase::Asking => {
-                transaction.send_phase_requests(id, self.patience, out)
+                transaction.send_phase_requests(id, self.patience, out);
             }
             // 3PC assumes that an unresponsive participant has crashed, and will inquire after it restarts.
             Phase::PreCommitting => transaction.commit(id, self.patience, out),

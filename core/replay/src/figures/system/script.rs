@@ -468,7 +468,7 @@ impl Script<'_> {
                 if self.token.label.style == Style::Waiting && attempt.succeeded == Some(false) => {
             }
             _ if attempt.succeeded == Some(true) => {
-                self.token.label = reason::success(self, attempt)
+                self.token.label = reason::success(self, attempt);
             }
             _ => self.token.label.style = Style::Bad,
         }

@@ -91,7 +91,7 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
     for call in calls.filter(|call| call.kind.mutates()) {
         match call.outcome {
             None => {
-                interrupted_count += usize::from(call.invoked + IN_TRANSIT < facts.recording.end)
+                interrupted_count += usize::from(call.invoked + IN_TRANSIT < facts.recording.end);
             }
             Some(outcome) if outcome.is_success() => {
                 failed_keys.remove(&(call.store, call.key));

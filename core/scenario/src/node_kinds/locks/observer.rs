@@ -108,7 +108,7 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
                 overlaps.push((observation, request, newer));
             }
             Observed::Outdated { request, newer, .. } => {
-                stale_writes.push((observation, request, newer))
+                stale_writes.push((observation, request, newer));
             }
             _ => {}
         }

@@ -412,7 +412,7 @@ impl Driver for RouterDriver {
             }
             CallPurpose::Read(migration) => self.write_to_target(migration, value, run),
             CallPurpose::ReadTarget(migration, new_value) => {
-                self.replace(migration, value, new_value, run)
+                self.replace(migration, value, new_value, run);
             }
             CallPurpose::Write(migration) => self.log_migration(migration, run),
         }
@@ -460,7 +460,7 @@ impl Driver for RouterDriver {
             match record {
                 LogRecord::Moved(migration) => self.commit_migration(migration, run),
                 LogRecord::Pair(Record::Committed(pair, _), ticket) => {
-                    self.commit(pair, ticket, run)
+                    self.commit(pair, ticket, run);
                 }
                 LogRecord::Pair(Record::Ended(_), _) => {}
             }

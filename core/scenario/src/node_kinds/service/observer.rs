@@ -150,7 +150,7 @@ pub fn starts(
                 current_start[index] = None;
             }
             (StartupChange::GivenUp, Some(start_index)) => {
-                startups.all[start_index].given_up.push(at)
+                startups.all[start_index].given_up.push(at);
             }
             // A stop after a failed probe is followed by a restart, within the same startup.
             (StartupChange::Stopped, Some(start_index))

@@ -270,7 +270,7 @@ impl CoordinatorDriver {
         while let Some(event) = self.log.next_event_from(&mut self.archive.cursor, run) {
             match event {
                 LogEvent::Leading(incarnation, records) => {
-                    self.resume_from_log(incarnation, records, run)
+                    self.resume_from_log(incarnation, records, run);
                 }
                 LogEvent::Deposed => self.step_down(run),
                 LogEvent::Durable(observation) => run.observe(observation),

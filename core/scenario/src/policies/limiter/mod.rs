@@ -156,7 +156,7 @@ impl Gate for LimitGate {
                 limit.configure(*settings);
             }
             (Self::Throttle(throttle), Some(Settings::Throttle(settings))) => {
-                throttle.configure(*settings)
+                throttle.configure(*settings);
             }
             _ => {}
         }

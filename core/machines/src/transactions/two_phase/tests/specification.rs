@@ -41,23 +41,23 @@ impl State {
         let is_undecided = *coordinator == Stage::Working;
         let has_all_votes = self.heard.count_ones() as usize == participants.len();
         rule(is_undecided && has_all_votes, &|next| {
-            next.stages.0 = Stage::Committed
+            next.stages.0 = Stage::Committed;
         });
         rule(is_undecided, &|next| next.stages.0 = Stage::Aborted);
         for (participant, stage) in participants.iter().enumerate() {
             let (bit, is_working) = (1 << participant, *stage == Stage::Working);
             rule(is_undecided && self.said & bit != 0, &|next| {
-                next.heard |= bit
+                next.heard |= bit;
             });
             rule(is_working, &|next| {
                 next.stages.1[participant] = Stage::Prepared;
                 next.said |= bit;
             });
             rule(is_working, &|next| {
-                next.stages.1[participant] = Stage::Aborted
+                next.stages.1[participant] = Stage::Aborted;
             });
             rule(!is_undecided, &|next| {
-                next.stages.1[participant] = *coordinator
+                next.stages.1[participant] = *coordinator;
             });
         }
         successors

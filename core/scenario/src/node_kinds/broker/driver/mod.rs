@@ -278,13 +278,13 @@ impl Driver for BrokerDriver {
         }
         match self.timer_purposes.remove(&key.setting) {
             Some(TimerPurpose::Redelivery(index, event)) => {
-                self.step(index, Input::Waited(event), run)
+                self.step(index, Input::Waited(event), run);
             }
             Some(TimerPurpose::SessionTimeout(index, wake)) => {
-                self.step_group(index, GroupInput::Woken(wake), run)
+                self.step_group(index, GroupInput::Woken(wake), run);
             }
             Some(TimerPurpose::PollDue(index, delivery)) => {
-                self.step_group(index, GroupInput::PollDue(delivery), run)
+                self.step_group(index, GroupInput::PollDue(delivery), run);
             }
             Some(TimerPurpose::Retention(topic)) => self.drop_expired(topic, run),
             None => {}

@@ -147,7 +147,7 @@ impl DatabaseDriver {
             match (saga_outcome, query.procedure()) {
                 (Some(conflict), _) => self.reply(query, conflict, 0, run),
                 (None, Some(index)) => {
-                    self.begin_for_caller(query, index, self.log.acknowledged(), run)
+                    self.begin_for_caller(query, index, self.log.acknowledged(), run);
                 }
                 (None, None) => self.write_plain(query, run),
             }

@@ -264,7 +264,7 @@ impl Wal {
             match &*entry.record {
                 _ if lsn <= relayed_lsn => break,
                 Record::Committed(committed) if committed.changes_data() => {
-                    events.push((lsn, committed.request))
+                    events.push((lsn, committed.request));
                 }
                 Record::Relayed(position) => relayed_lsn = relayed_lsn.max(*position),
                 Record::Committed(_) | Record::Prepared(_) | Record::RolledBack(_) => {}

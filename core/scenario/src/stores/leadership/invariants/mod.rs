@@ -126,7 +126,7 @@ impl InvariantChecker {
             } => self.elected(observation.at, replica, term),
             Observed::Appended { index, .. } => self.appended(observation.at, replica, index),
             Observed::Applied { index } => {
-                self.applied(observation.at, replica, previous_applied, index)
+                self.applied(observation.at, replica, previous_applied, index);
             }
             _ => {}
         }

@@ -33,10 +33,10 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
             match store.lacking(write) {
                 None => converged_count += 1,
                 Some(_) if accepted.at.max(healed_at) + allowed_delay > facts.recording.end => {
-                    pending_count += 1
+                    pending_count += 1;
                 }
                 Some(replica) => {
-                    first_overdue = first_overdue.or(Some((store.first + replica, accepted)))
+                    first_overdue = first_overdue.or(Some((store.first + replica, accepted)));
                 }
             }
         }

@@ -97,7 +97,7 @@ impl World {
                 self.send(SERVERS + client, (client + 1) % SERVERS, ModelMessage::Get);
             }
             (ModelMessage::GetOk(value), 1) => {
-                (client_state.done, client_state.read) = (2, Some(*value))
+                (client_state.done, client_state.read) = (2, Some(*value));
             }
             (_, _) => return false,
         }
