@@ -3,11 +3,11 @@
 use crate::run::{command, step};
 use crate::{Outcome, setup};
 
-/// Checks licences, sources and bans, and queries the advisory database, which needs a network. It is not a lint, because
-/// the result of lints must not change with what others publish.
+/// Checks licences, sources and banned crates, and queries the advisory database over the network. This is separate from `lint`, whose result must not
+/// change when a new advisory is published.
 pub(crate) fn audit() -> Outcome {
-    let deny = setup::for_audit()?;
-    let program = deny.to_string_lossy();
+    let cargo_deny = setup::for_audit()?;
+    let program = cargo_deny.to_string_lossy();
     let bans = command(&program, ["check", "bans", "licenses", "sources"]);
     let advisories = command(&program, ["check", "advisories"]);
     for mut check in [bans, advisories] {

@@ -8,16 +8,16 @@ use std::process::Command;
 /// How much of the page is optimised.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Optimised {
-    /// Nothing: the quickest build.
+    /// No optimisation, for the quickest build.
     Nothing,
-    /// Mainly the engine, without link-time optimisation.
+    /// Optimises mainly the engine, without link-time optimisation.
     Engine,
-    /// The page as it is published.
+    /// Full optimisation, as for the published page.
     Everything,
 }
 
 impl Optimised {
-    /// A command with the page's toolchain. `web/tools.mjs` reads the Cargo profile from its environment.
+    /// Creates a command that uses the web page's toolchain. `web/tools.mjs` reads the Cargo profile from `NETSPLIT_PROFILE`.
     pub(crate) fn command(self, program: &str) -> Outcome<Command> {
         let mut command = toolchain::page_command(program)?;
         let profile = match self {
@@ -42,7 +42,7 @@ pub(crate) fn build() -> Outcome {
     Ok(())
 }
 
-/// Builds the site into a folder. `reuses_tests` takes the generator from the native tests' build, which saves compiling the core again.
+/// Builds the site into `folder`. With `reuses_tests`, the site generator comes from the native test build, which avoids recompiling the core.
 pub(crate) fn site(optimised: Optimised, folder: &Path, reuses_tests: bool) -> Outcome {
     let mut trunk = trunk("build", optimised, folder)?;
     trunk.envs(reuses_tests.then_some(("NETSPLIT_BESIDE_TESTS", "1")));
@@ -53,7 +53,7 @@ pub(crate) fn site(optimised: Optimised, folder: &Path, reuses_tests: bool) -> O
 }
 
 /// A Trunk command that writes to a folder. Missing tools are installed first.
-pub(crate) fn trunk(verb: &str, optimised: Optimised, site: &Path) -> Outcome<Command> {
+pub(crate) fn trunk(subcommand: &str, optimised: Optimised, site: &Path) -> Outcome<Command> {
     let (install, profile): (fn() -> Outcome, _) = match optimised {
         Optimised::Nothing => (setup::for_page, "--cargo-profile=draft"),
         Optimised::Engine => (setup::for_page, "--cargo-profile=serve"),
@@ -61,6 +61,6 @@ pub(crate) fn trunk(verb: &str, optimised: Optimised, site: &Path) -> Outcome<Co
     };
     install()?;
     let mut trunk = optimised.command("trunk")?;
-    trunk.args([verb, profile, "--dist"]).arg(site);
+    trunk.args([subcommand, profile, "--dist"]).arg(site);
     Ok(trunk)
 }

@@ -1,4 +1,4 @@
-//! A long run of the fuzz targets; a short one is a part of the tests.
+//! Runs the fuzz targets for a long time. The regular tests include a short run.
 
 use crate::Outcome;
 use crate::run::{command, step};
@@ -22,7 +22,7 @@ pub(crate) enum Target {
 }
 
 impl Target {
-    /// The module that holds its tests.
+    /// Returns the path prefix of this target's tests.
     fn module(self) -> &'static str {
         match self {
             Self::Links => "links::",

@@ -1,4 +1,4 @@
-//! Automatic checks of the code: format, lints, documentation, the rules of the code base.
+//! Static checks: formatting, lints, documentation and the project's own rules.
 
 use crate::run::{check_all, command, step};
 use crate::{Outcome, paths, python, scripts, setup, tidy};
@@ -9,8 +9,8 @@ pub(crate) fn lint() -> Outcome {
     let checks = [
         format,
         clippy,
-        bindgen,
-        documentation,
+        lint_bindgen,
+        check_docs,
         scripts::lint,
         scripts::type_check,
         python::lint,
@@ -35,8 +35,8 @@ fn clippy() -> Outcome {
     )
 }
 
-/// `xtask/bindgen` has its own workspace.
-fn bindgen() -> Outcome {
+/// Lints `xtask/bindgen` separately, because it has its own workspace.
+fn lint_bindgen() -> Outcome {
     const MANIFEST: &str = "--manifest-path=xtask/bindgen/Cargo.toml";
     let advice = "Fix what is reported above.";
     step(&mut command("cargo", ["fmt", MANIFEST, "--check"]), advice)?;
@@ -48,7 +48,7 @@ fn bindgen() -> Outcome {
     )
 }
 
-fn documentation() -> Outcome {
+fn check_docs() -> Outcome {
     let mut doc = command("cargo", ["doc", "--workspace", "--no-deps"]);
     step(
         doc.env("RUSTDOCFLAGS", "-D warnings"),

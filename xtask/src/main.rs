@@ -97,8 +97,8 @@ enum Task {
 fn main() -> ExitCode {
     match run_task(Arguments::parse().task) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(sentence) => {
-            eprintln!("error: {sentence}");
+        Err(message) => {
+            eprintln!("error: {message}");
             ExitCode::FAILURE
         }
     }

@@ -18,7 +18,7 @@ const DIGESTS: &str = "tests/suites/digests.txt";
 /// A publishable member of the workspace.
 struct Package {
     name: String,
-    /// `name-version`: the stem of the archive and the folder in it.
+    /// The `name-version` string, which names both the archive and its top-level folder.
     folder: String,
 }
 
@@ -27,15 +27,15 @@ struct Package {
 /// Both installs include uncommitted changes. After a failure the temporary folder is kept for inspection.
 pub(crate) fn package() -> Outcome {
     let digest = recorded_digest()?;
-    let packages = publishable()?;
+    let packages = publishable_packages()?;
     let scratch = env::temp_dir().join(format!("netsplit-package-{}", process::id()));
     fs::create_dir(&scratch)
         .map_err(|cause| format!("cannot create {}: {cause}", scratch.display()))?;
     unpack(&packages, &scratch)?;
     run_lab(&install_from_packages(&packages, &scratch)?, &digest)?;
-    let url = format!("file://{}", snapshot()?.display());
+    let url = format!("file://{}", snapshot_repository()?.display());
     run_lab(&install_from_git(&packages, &scratch, &url)?, &digest)?;
-    python::package(&scratch, &url, &unoptimised(&packages))?;
+    python::package(&scratch, &url, &unoptimised_flags(&packages))?;
     remove(&scratch)
 }
 
@@ -50,7 +50,7 @@ fn recorded_digest() -> Outcome<String> {
     })
 }
 
-fn publishable() -> Outcome<Vec<Package>> {
+fn publishable_packages() -> Outcome<Vec<Package>> {
     let arguments = ["metadata", "--no-deps", "--format-version", "1"];
     let metadata: Value = stdout_of(&mut command("cargo", arguments))
         .and_then(|text| serde_json::from_str(&text).ok())
@@ -107,7 +107,7 @@ fn install_from_packages(packages: &[Package], scratch: &Path) -> Outcome<PathBu
         "A package depends on a crate that is not packaged.",
     )?;
     let root = scratch.join("from-packages");
-    let mut cargo = install(packages, scratch, &root);
+    let mut cargo = install_command(packages, scratch, &root);
     step(
         cargo.args(&patches).arg("--path").arg(source),
         "A package may need a file outside its folder: see `cargo package --list`.",
@@ -119,14 +119,14 @@ fn install_from_packages(packages: &[Package], scratch: &Path) -> Outcome<PathBu
 fn install_from_git(packages: &[Package], scratch: &Path, url: &str) -> Outcome<PathBuf> {
     let root = scratch.join("from-git");
     step(
-        install(packages, scratch, &root).args(["--git", url, CLI]),
+        install_command(packages, scratch, &root).args(["--git", url, CLI]),
         "The build may need a file that git ignores, or Cargo.lock may be outdated.",
     )?;
     Ok(root)
 }
 
 /// Commits the working tree to a new bare repository. Its path is fixed because Cargo caches a clone of each URL.
-fn snapshot() -> Outcome<PathBuf> {
+fn snapshot_repository() -> Outcome<PathBuf> {
     const ADVICE: &str = "Check that git can write to the target folder.";
     let repository = paths::target().join("package-snapshot.git");
     if repository.exists() {
@@ -146,48 +146,49 @@ fn snapshot() -> Outcome<PathBuf> {
     Ok(repository)
 }
 
-/// `cargo install` without a source. Builds are unoptimised and share a target folder, so dependencies compile once.
-fn install(packages: &[Package], scratch: &Path, root: &Path) -> Command {
+/// Builds a `cargo install` command to which the caller adds the source. Builds are unoptimised and share a target folder, so dependencies compile
+/// once.
+fn install_command(packages: &[Package], scratch: &Path, root: &Path) -> Command {
     let mut cargo = command("cargo", ["install", "--debug", "--locked"]);
     cargo.current_dir(scratch).arg("--root").arg(root);
     cargo.arg("--target-dir").arg(scratch.join("target"));
     cargo.env("CARGO_INCREMENTAL", "0");
-    cargo.args(unoptimised(packages));
+    cargo.args(unoptimised_flags(packages));
     cargo
 }
 
 /// Cargo flags that turn off optimisation in the dev profile.
-fn unoptimised(packages: &[Package]) -> Vec<String> {
-    let general = ["opt-level=0", "debug=0", "lto=\"off\""].map(str::to_owned);
+fn unoptimised_flags(packages: &[Package]) -> Vec<String> {
+    let profile_settings = ["opt-level=0", "debug=0", "lto=\"off\""].map(str::to_owned);
     // The workspace's profile optimises some packages by name.
-    let named = packages
+    let package_overrides = packages
         .iter()
         .map(|Package { name, .. }| format!("package.{name}.opt-level=0"));
-    let settings = general.into_iter().chain(named);
+    let settings = profile_settings.into_iter().chain(package_overrides);
     settings
         .map(|setting| format!("--config=profile.dev.{setting}"))
         .collect()
 }
 
-/// Runs the lab with the CLI installed under `root`, in that folder.
+/// Runs the lab with the CLI installed under `root`, and checks that its digest equals `expected`.
 fn run_lab(root: &Path, expected: &str) -> Outcome {
     let binary = root.join("bin").join(CLI);
-    let shown = format!("{} run {LAB} --seed 1 --json", binary.display());
-    println!("\n== {shown}");
+    let command_line = format!("{} run {LAB} --seed 1 --json", binary.display());
+    println!("\n== {command_line}");
     let output = Command::new(&binary)
         .args(["run", LAB, "--seed", "1", "--json"])
         .current_dir(root)
         .output()
-        .map_err(|cause| format!("`{shown}` does not start: {cause}"))?;
-    // The exit code reports the lab's SLOs; the digest identifies the run.
+        .map_err(|cause| format!("`{command_line}` does not start: {cause}"))?;
+    // Ignore the exit code, which reflects the lab's SLOs. Only the digest matters here.
     let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-    let found = report["digest"].as_str().unwrap_or("none");
-    if found == expected {
+    let actual = report["digest"].as_str().unwrap_or("none");
+    if actual == expected {
         println!("The digest matches {DIGESTS}: {expected}");
         return Ok(());
     }
     Err(format!(
-        "expected the digest {expected} of {DIGESTS} from `{shown}`, found {found} ({}). {}",
+        "expected the digest {expected} of {DIGESTS} from `{command_line}`, found {actual} ({}). {}",
         output.status,
         String::from_utf8_lossy(&output.stderr)
     ))
@@ -203,12 +204,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_libraries_and_the_cli_are_publishable_and_the_rest_is_not() {
-        let packages = publishable().unwrap();
-        let has = |name: &str| packages.iter().any(|package| package.name == name);
-        assert!(has(CLI) && has("netsplit-core") && has("netsplit-picture"));
-        for private in ["web", "site", "tests", "consumer", "python", "xtask"] {
-            assert!(!has(&format!("netsplit-{private}")), "{private}");
+    fn only_the_libraries_and_the_cli_are_publishable() {
+        let packages = publishable_packages().unwrap();
+        let is_publishable = |name: &str| packages.iter().any(|package| package.name == name);
+        assert!(
+            is_publishable(CLI)
+                && is_publishable("netsplit-core")
+                && is_publishable("netsplit-picture")
+        );
+        for private_crate in ["web", "site", "tests", "consumer", "python", "xtask"] {
+            assert!(
+                !is_publishable(&format!("netsplit-{private_crate}")),
+                "{private_crate}"
+            );
         }
     }
 }

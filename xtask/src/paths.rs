@@ -1,4 +1,4 @@
-//! Paths: the checkout, the cache of tools, build output.
+//! Paths to the checkout, the tool cache and the build output.
 
 use crate::Outcome;
 use std::env;
@@ -17,7 +17,7 @@ pub(crate) fn root() -> PathBuf {
         .unwrap_or(manifest_folder)
 }
 
-/// Target folder of Cargo.
+/// Cargo's target folder.
 pub(crate) fn target() -> PathBuf {
     match env::var_os("CARGO_TARGET_DIR") {
         Some(dir) => root().join(dir),
@@ -25,17 +25,17 @@ pub(crate) fn target() -> PathBuf {
     }
 }
 
-/// The finished site.
+/// The output folder of the release site.
 pub(crate) fn dist() -> PathBuf {
     root().join("dist")
 }
 
-/// The end-to-end tests, a Node package.
+/// The folder of the Node package with the end-to-end tests.
 pub(crate) fn e2e() -> PathBuf {
     root().join("tests").join("e2e")
 }
 
-/// The comparison with real servers, a Node package.
+/// The folder of the Node package that compares predictions with real servers.
 pub(crate) fn fidelity() -> PathBuf {
     root().join("tests").join("fidelity")
 }
@@ -45,13 +45,13 @@ pub(crate) fn shared_data() -> PathBuf {
     root().join("../shared/data")
 }
 
-/// Home folder of Cargo, with the sources of libraries.
+/// Cargo's home folder, which holds the sources of dependencies.
 pub(crate) fn cargo() -> Option<PathBuf> {
     let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
     cargo_home.or_else(|| env::home_dir().map(|home| home.join(".cargo")))
 }
 
-/// Cache of tools of pinned versions, shared by all checkouts.
+/// The cache folder for pinned tools, shared by all checkouts.
 pub(crate) fn cache() -> Outcome<PathBuf> {
     if let Some(dir) = env::var_os("NETSPLIT_CACHE") {
         return Ok(PathBuf::from(dir));
@@ -77,10 +77,10 @@ pub(crate) fn on_path(program: &str) -> Option<PathBuf> {
     } else {
         &[""]
     };
-    find(&env::var_os("PATH")?, program, suffixes)
+    find_program(&env::var_os("PATH")?, program, suffixes)
 }
 
-fn find(path: &OsStr, program: &str, suffixes: &[&str]) -> Option<PathBuf> {
+fn find_program(path: &OsStr, program: &str, suffixes: &[&str]) -> Option<PathBuf> {
     env::split_paths(path).find_map(|folder| {
         let mut files = suffixes
             .iter()
@@ -96,9 +96,9 @@ mod tests {
     #[test]
     fn a_program_is_found_by_its_suffix() {
         let path = env::join_paths([root().join("docs"), root()]).unwrap();
-        let found = find(&path, "Trunk", &[".exe", ".toml"]);
-        assert_eq!(found, Some(root().join("Trunk.toml")));
-        assert_eq!(find(&path, "Trunk", &[""]), None);
+        let program = find_program(&path, "Trunk", &[".exe", ".toml"]);
+        assert_eq!(program, Some(root().join("Trunk.toml")));
+        assert_eq!(find_program(&path, "Trunk", &[""]), None);
     }
 
     /// Git on Windows checks a symbolic link out as a text file with the target's path.

@@ -8,10 +8,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const FOLDER: &str = "bindings/python";
+const PACKAGE_FOLDER: &str = "bindings/python";
 
 /// The file name of the extension module in the package.
-const MODULE: &str = if cfg!(windows) {
+const MODULE_FILE: &str = if cfg!(windows) {
     "_native.pyd"
 } else {
     "_native.abi3.so"
@@ -32,11 +32,11 @@ pub(crate) fn test() -> Outcome {
     // `--tests` selects the features of the native tests, so the libraries are not compiled again.
     let mut build = command("cargo", ["build", "--workspace", "--lib", "--tests"]);
     step(&mut build, "Does `cargo xtask test native` pass?")?;
-    let debug = paths::target().join("debug");
+    let debug_folder = paths::target().join("debug");
     let path = paths::target().join("python");
-    assemble(&debug, &path.join("netsplit"))
+    assemble(&debug_folder, &path.join("netsplit"))
         .map_err(|cause| format!("cannot copy the package to {}: {cause}", path.display()))?;
-    pytest(&mut tool(&python, "pytest"), &path, &debug)
+    pytest(&mut tool(&python, "pytest"), &path, &debug_folder)
 }
 
 /// Copies the sources and the extension module into a package folder.
@@ -45,30 +45,30 @@ fn assemble(build: &Path, package: &Path) -> io::Result<()> {
         fs::remove_dir_all(package)?;
     }
     fs::create_dir_all(package)?;
-    for entry in fs::read_dir(paths::root().join(FOLDER).join("python/netsplit"))? {
+    for entry in fs::read_dir(paths::root().join(PACKAGE_FOLDER).join("python/netsplit"))? {
         let entry = entry?;
         if entry.file_type()?.is_file() {
             fs::copy(entry.path(), package.join(entry.file_name()))?;
         }
     }
     let library = build.join(format!("{DLL_PREFIX}netsplit_python{DLL_SUFFIX}"));
-    fs::copy(library, package.join(MODULE)).map(drop)
+    fs::copy(library, package.join(MODULE_FILE)).map(drop)
 }
 
 /// Installs the package from a wheel and from a git URL, and tests both, including the Dask cluster.
 ///
-/// `scratch` has the target folder and the installed CLI of `cargo xtask package`; `unoptimised` has its Cargo flags.
-pub(crate) fn package(scratch: &Path, url: &str, unoptimised: &[String]) -> Outcome {
+/// `scratch` holds the target folder and the CLI that `cargo xtask package` installed. `cargo_flags` are the flags that it built with.
+pub(crate) fn package(scratch: &Path, url: &str, cargo_flags: &[String]) -> Outcome {
     let python = setup::for_python()?;
     let target = scratch.join("target");
     let mut flags = vec!["--profile=dev".to_owned()];
-    flags.extend_from_slice(unoptimised);
+    flags.extend_from_slice(cargo_flags);
     let wheel = build_wheel(&python, &flags, &target, &scratch.join("wheels"))?;
     let cli = scratch.join("from-git/bin");
 
     let from_wheel = scratch.join("python-from-wheel");
     step(
-        install(&python, &from_wheel).arg(&wheel),
+        pip_install(&python, &from_wheel).arg(&wheel),
         "The wheel does not install.",
     )?;
     pytest(
@@ -77,30 +77,30 @@ pub(crate) fn package(scratch: &Path, url: &str, unoptimised: &[String]) -> Outc
         &cli,
     )?;
 
-    // A new environment shows that the package needs no other package.
+    // Install into a fresh environment to verify that the package has no dependencies.
     let environment = scratch.join("python-from-git");
     run(
         tool(&python, "venv").arg(&environment),
         "Is the temporary folder writable?",
     )?;
-    let bare = setup::python_of(&environment);
-    let quoted: Vec<_> = flags.iter().map(|flag| format!("'{flag}'")).collect();
-    let mut pip = tool(&bare, "pip");
+    let clean_python = setup::python_of(&environment);
+    let quoted_flags: Vec<_> = flags.iter().map(|flag| format!("'{flag}'")).collect();
+    let mut pip = tool(&clean_python, "pip");
     pip.args([
         "install",
         "--no-cache-dir",
-        &format!("git+{url}#subdirectory={FOLDER}"),
+        &format!("git+{url}#subdirectory={PACKAGE_FOLDER}"),
     ]);
-    pip.env("MATURIN_PEP517_ARGS", quoted.join(" "));
+    pip.env("MATURIN_PEP517_ARGS", quoted_flags.join(" "));
     step(
         pip.env("CARGO_TARGET_DIR", &target).current_dir(scratch),
         "The build may need a file that git ignores.",
     )?;
-    let check = "import netsplit, sys; from importlib.resources import files; \
+    let check_script = "import netsplit, sys; from importlib.resources import files; \
                  assert files(netsplit).joinpath('py.typed').is_file(); \
                  assert 'start 1 ' + netsplit.run('start')['digest'] in open(sys.argv[1]).read()";
-    let mut lab = Command::new(&bare);
-    lab.args(["-I", "-c", check])
+    let mut lab = Command::new(&clean_python);
+    lab.args(["-I", "-c", check_script])
         .arg(paths::root().join("tests/suites/digests.txt"));
     step(
         lab.current_dir(scratch),
@@ -115,7 +115,7 @@ pub(crate) fn bench(cli: &Path) -> Outcome {
     let wheel = build_wheel(&python, &[], &folder, &folder.join("wheels"))?;
     let path = folder.join("installed");
     step(
-        install(&python, &path).arg(wheel),
+        pip_install(&python, &path).arg(wheel),
         "The wheel does not install.",
     )?;
     step(
@@ -146,8 +146,8 @@ fn build_wheel(python: &Path, flags: &[String], target: &Path, folder: &Path) ->
         .ok_or_else(|| format!("expected a wheel in {}, found none", folder.display()))
 }
 
-/// `pip install` into a folder, without a source.
-fn install(python: &Path, folder: &Path) -> Command {
+/// Builds a `pip install` command that installs into `folder`. The caller adds the package.
+fn pip_install(python: &Path, folder: &Path) -> Command {
     let mut pip = tool(python, "pip");
     pip.args(["install", "--no-index", "--upgrade", "--target"])
         .arg(folder);
@@ -168,6 +168,6 @@ fn pytest(pytest: &mut Command, path: &Path, binaries: &Path) -> Outcome {
 fn tool(python: &Path, module: &str) -> Command {
     let mut tool = Command::new(python);
     tool.args(["-m", module])
-        .current_dir(paths::root().join(FOLDER));
+        .current_dir(paths::root().join(PACKAGE_FOLDER));
     tool
 }

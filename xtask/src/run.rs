@@ -1,4 +1,4 @@
-//! Runs commands; a failure says what to do.
+//! Runs external commands, with error messages that suggest a fix.
 
 use crate::{Outcome, paths};
 use std::process::{Child, Command, Output, Stdio};
@@ -12,7 +12,7 @@ pub(crate) fn command<const N: usize>(program: &str, arguments: [&str; N]) -> Co
     command
 }
 
-/// Runs a command to its end; the error has the command and `advice`.
+/// Runs a command to completion. On failure, the error includes the command line and `advice`.
 pub(crate) fn run(command: &mut Command, advice: &str) -> Outcome {
     let status = command
         .status()
@@ -20,16 +20,20 @@ pub(crate) fn run(command: &mut Command, advice: &str) -> Outcome {
     if status.success() {
         return Ok(());
     }
-    Err(format!("`{}` failed. {advice}", line(command)))
+    Err(format!("`{}` failed. {advice}", command_line(command)))
 }
 
-/// Like [`run`], and prints the command before and its duration after.
+/// Like [`run`], but also prints the command before it starts and its duration afterwards.
 #[expect(clippy::disallowed_types, reason = "a build takes real time")]
 pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
-    println!("\n== {}", line(command));
+    println!("\n== {}", command_line(command));
     let start = std::time::Instant::now();
     let outcome = run(command, advice);
-    println!("== {} s for {}", start.elapsed().as_secs(), line(command));
+    println!(
+        "== {} s for {}",
+        start.elapsed().as_secs(),
+        command_line(command)
+    );
     outcome
 }
 
@@ -37,8 +41,8 @@ pub(crate) fn step(command: &mut Command, advice: &str) -> Outcome {
 pub(crate) fn check_all(checks: impl ExactSizeIterator<Item = Outcome>) -> Outcome {
     let count = checks.len();
     let failures: Vec<String> = checks.filter_map(Result::err).collect();
-    let passed = count - failures.len();
-    println!("\n{passed} passed, {} failed", failures.len());
+    let pass_count = count - failures.len();
+    println!("\n{pass_count} passed, {} failed", failures.len());
     if failures.is_empty() {
         Ok(())
     } else {
@@ -57,7 +61,7 @@ pub(crate) fn stdout_of(command: &mut Command) -> Option<String> {
     status.success().then(|| text.trim().to_string())
 }
 
-/// True if a command succeeds within a time limit, at which it is killed.
+/// Returns true if the command succeeds within `limit`. Kills the command if it takes longer.
 pub(crate) fn succeeds_within(command: &mut Command, limit: Duration) -> bool {
     const POLL_INTERVAL: Duration = Duration::from_millis(100);
     let Ok(mut child) = command.stdin(Stdio::null()).spawn() else {
@@ -79,8 +83,8 @@ fn kill_child(child: &mut Child) {
     let _ = child.wait();
 }
 
-/// A command as it would be typed.
-fn line(command: &Command) -> String {
+/// Formats a command as a shell command line.
+fn command_line(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     let words: Vec<_> = words.map(|word| word.to_string_lossy()).collect();
     words.join(" ")
@@ -99,12 +103,12 @@ mod tests {
 
     #[test]
     fn a_failure_names_the_command_and_the_advice() {
-        let sentence = run(
+        let error = run(
             &mut command("cargo", ["no-such-verb", "--quiet"]),
             "Do this.",
         )
         .unwrap_err();
-        assert_eq!(sentence, "`cargo no-such-verb --quiet` failed. Do this.");
+        assert_eq!(error, "`cargo no-such-verb --quiet` failed. Do this.");
     }
 
     #[test]
@@ -116,8 +120,8 @@ mod tests {
 
     #[test]
     fn a_missing_program_gives_a_readable_error() {
-        let sentence = run(&mut command("no-such-program", []), "").unwrap_err();
-        assert!(sentence.contains("cargo xtask setup"), "{sentence}");
+        let error = run(&mut command("no-such-program", []), "").unwrap_err();
+        assert!(error.contains("cargo xtask setup"), "{error}");
     }
 
     #[test]

@@ -1,21 +1,21 @@
-//! Lints JavaScript with `ESLint`, and type-checks it with `tsc` outside the tests.
+//! Lints JavaScript with `ESLint`, and type-checks the non-test scripts with `tsc`.
 
 use crate::run::{command, stdout_of, step};
 use crate::{Outcome, paths};
 use std::process::Command;
 
-/// Files that are neither linted nor type-checked, one a line.
-const EXEMPT: &str = include_str!("unlinted-scripts.txt");
+/// Files that are neither linted nor type-checked, one per line.
+const EXEMPT_FILES: &str = include_str!("unlinted-scripts.txt");
 
 /// The published types, which are always checked.
 const TYPES: &str = "static/netsplit.d.ts";
 
 /// The folders whose scripts may use Node's modules.
-const FOR_NODE: [&str; 2] = ["bindings/npm/", "web/"];
+const NODE_FOLDERS: [&str; 2] = ["bindings/npm/", "web/"];
 
 /// Runs `ESLint` on every script that is not exempt.
 pub(crate) fn lint() -> Outcome {
-    let mut eslint = tool("eslint/bin/eslint.js");
+    let mut eslint = node_tool("eslint/bin/eslint.js");
     eslint.args([
         "--config",
         "tests/e2e/eslint.config.mjs",
@@ -28,10 +28,10 @@ pub(crate) fn lint() -> Outcome {
 pub(crate) fn type_check() -> Outcome {
     let mut sources = scripts()?;
     sources.retain(|file| !file.starts_with("tests/"));
-    let (for_node, for_browser): (Vec<_>, Vec<_>) = sources
+    let (node_scripts, browser_scripts): (Vec<_>, Vec<_>) = sources
         .into_iter()
-        .partition(|file| FOR_NODE.iter().any(|folder| file.starts_with(folder)));
-    tsc(&[TYPES], &for_browser)?;
+        .partition(|file| NODE_FOLDERS.iter().any(|folder| file.starts_with(folder)));
+    tsc(&[TYPES], &browser_scripts)?;
     tsc(
         &[
             "--typeRoots",
@@ -39,7 +39,7 @@ pub(crate) fn type_check() -> Outcome {
             "--types",
             "node",
         ],
-        &for_node,
+        &node_scripts,
     )?;
     step(
         &mut command("node", ["tests/e2e/types/check.mjs"]),
@@ -48,7 +48,7 @@ pub(crate) fn type_check() -> Outcome {
 }
 
 fn tsc(arguments: &[&str], sources: &[String]) -> Outcome {
-    let mut tsc = tool("typescript/bin/tsc");
+    let mut tsc = node_tool("typescript/bin/tsc");
     tsc.args(["--noEmit", "--strict", "--allowJs", "--checkJs"]);
     tsc.args(["--target", "esnext", "--module", "preserve"])
         .args(arguments);
@@ -58,7 +58,7 @@ fn tsc(arguments: &[&str], sources: &[String]) -> Outcome {
     )
 }
 
-fn tool(script: &str) -> Command {
+fn node_tool(script: &str) -> Command {
     let mut node = command("node", []);
     node.arg(paths::e2e().join("node_modules").join(script));
     node
@@ -76,10 +76,10 @@ fn scripts() -> Outcome<Vec<String>> {
 }
 
 fn without_exempt(files: &str) -> Vec<String> {
-    let checked = files
+    let checked_files = files
         .lines()
-        .filter(|file| EXEMPT.lines().all(|exempt| exempt != *file));
-    checked.map(str::to_owned).collect()
+        .filter(|file| EXEMPT_FILES.lines().all(|exempt| exempt != *file));
+    checked_files.map(str::to_owned).collect()
 }
 
 #[cfg(test)]
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn a_script_is_checked_unless_it_is_listed() {
-        let checked = without_exempt("static/boot.js\nstatic/reboot.js\ntests/e2e/run.mjs");
-        assert_eq!(checked, ["static/reboot.js"]);
+        let checked_files = without_exempt("static/boot.js\nstatic/reboot.js\ntests/e2e/run.mjs");
+        assert_eq!(checked_files, ["static/reboot.js"]);
     }
 }

@@ -10,8 +10,8 @@ use std::process::{Command, Stdio};
 /// Number of ports to try before giving up.
 const MAX_PORT_ATTEMPTS: u16 = 100;
 
-/// The folder under `target` that has a site for each port. It is not `dist`, which a concurrent build or test would change. Trunk empties
-/// a site after every build, so this must not be the folder of a Cargo profile either.
+/// The folder under `target` that holds one site per port. It cannot be `dist`, which a concurrent build or test would change. It also cannot be a
+/// Cargo profile's folder, because Trunk empties a site after every build.
 const SITE_FOLDER: &str = "served-site";
 
 /// Serves the page until it is interrupted. `web/serve.mjs` handles the changes that need no WebAssembly build.
@@ -23,32 +23,32 @@ pub(crate) fn serve(port: u16, optimised: Optimised) -> Outcome {
         .map_err(|cause| format!("cannot create {}: {cause}", sites.display()))?;
     let site = sites.join(port.to_string());
     let mut trunk = build::trunk("serve", optimised, &site)?;
-    // An earlier site would start the generator before the page is built. There may be none.
+    // Remove any previous site, because it would trigger the generator before the page is built.
     let _ = fs::remove_dir_all(&site);
-    let sheets = stdout_of(&mut command("git", ["ls-files", "*.css"])).unwrap_or_default();
-    let sheets = sheets
+    let css_listing = stdout_of(&mut command("git", ["ls-files", "*.css"])).unwrap_or_default();
+    let stylesheets = css_listing
         .lines()
         .filter(|sheet| paths::root().join(sheet).is_file());
     let mut node = optimised.command("node")?;
     node.arg("web/serve.mjs");
     node.arg(&site)
         .arg(&address)
-        .args(sheets.clone())
+        .args(stylesheets.clone())
         .stdin(Stdio::piped());
     node.envs((optimised == Optimised::Everything).then_some(("TRUNK_PROFILE", "release")));
     let watcher = node
         .spawn()
         .map_err(|cause| format!("expected Node 20 or newer, but it does not start: {cause}"))?;
-    // Trunk holds the watcher's input open, so the watcher ends with it.
+    // Trunk keeps the watcher's stdin open, so the watcher exits when Trunk does.
     trunk.stdin(watcher.stdin.map_or_else(Stdio::null, Stdio::from));
-    trunk.args(sheets.flat_map(|sheet| ["--ignore", sheet]));
+    trunk.args(stylesheets.flat_map(|sheet| ["--ignore", sheet]));
     trunk.args(["--address", "127.0.0.1", "--port", &port.to_string()]);
     println!("Building the page, then serving it at {address} (Ctrl-C ends it).");
     println!("It is rebuilt as you save; reload to see the changes.");
     exec_server(trunk.env("NETSPLIT_SERVING", "1"))
 }
 
-/// Replaces this process by the server, so that ending one ends the other.
+/// Replaces this process with the server, so that signals reach the server directly.
 #[cfg(unix)]
 fn exec_server(server: &mut Command) -> Outcome {
     use std::os::unix::process::CommandExt;
@@ -63,11 +63,13 @@ fn exec_server(server: &mut Command) -> Outcome {
     crate::run::run(server, "See the message above.")
 }
 
-/// The first free port from this one on.
-fn free_port(first: u16) -> Outcome<u16> {
-    (first..=first.saturating_add(MAX_PORT_ATTEMPTS))
+/// Returns the first free port at or above `start_port`.
+fn free_port(start_port: u16) -> Outcome<u16> {
+    (start_port..=start_port.saturating_add(MAX_PORT_ATTEMPTS))
         .find(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok())
-        .ok_or_else(|| format!("every port from {first} on is taken: name another with --port"))
+        .ok_or_else(|| {
+            format!("every port from {start_port} on is taken: name another with --port")
+        })
 }
 
 #[cfg(test)]
@@ -86,8 +88,8 @@ mod tests {
 
     #[test]
     fn a_port_in_use_is_skipped() {
-        let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
-        let port = taken.local_addr().expect("it is bound").port();
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("some port is free");
+        let port = listener.local_addr().expect("it is bound").port();
         assert_ne!(free_port(port), Ok(port));
     }
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 /// Bytes that gzip adds to the compressed data.
-const GZIP_FRAME: usize = 18;
+const GZIP_OVERHEAD: usize = 18;
 
 struct File {
     name: String,
@@ -17,14 +17,14 @@ struct File {
 /// The budget of the first paint in compressed bytes: a lab's page, its style sheets and `boot.js`.
 const FIRST_PAINT_BUDGET: usize = 45_000;
 
-/// The size of the site, of the files that the home page names, and of the heaviest first paint.
+/// Summarises the site's total size, the size of the files that the home page loads, and the largest first-paint download.
 pub(crate) fn summary(site: &Path) -> Outcome<String> {
-    Ok(render(&all(site)?))
+    Ok(render(&measure_site(site)?))
 }
 
 /// Fails if the first paint of any lab exceeds its budget. `tests/e2e/suites/visit.mjs` checks the download of a whole visit.
 pub(crate) fn within_budget(site: &Path) -> Outcome {
-    let files = all(site)?;
+    let files = measure_site(site)?;
     for page in files.iter().filter(|file| file.is_lab()) {
         let first_paint_bytes = first_paint_bytes(&files, page);
         check_budget(
@@ -36,22 +36,22 @@ pub(crate) fn within_budget(site: &Path) -> Outcome {
     Ok(())
 }
 
-fn check_budget(what: &str, weight: usize, budget: usize) -> Outcome {
-    if weight <= budget {
+fn check_budget(subject: &str, bytes: usize, budget: usize) -> Outcome {
+    if bytes <= budget {
         return Ok(());
     }
     Err(format!(
-        "{what} weighs {weight} bytes, allowed are {budget}: make it lighter, or raise \
+        "{subject} weighs {bytes} bytes, allowed are {budget}: make it lighter, or raise \
          the budget in xtask/src/size.rs"
     ))
 }
 
 /// The compressed size of a page and the files that block its first paint.
 fn first_paint_bytes(files: &[File], page: &File) -> usize {
-    let with = files
+    let blocking_files = files
         .iter()
         .filter(|file| file.first && file.blocks_first_paint());
-    page.gzip + with.map(|file| file.gzip).sum::<usize>()
+    page.gzip + blocking_files.map(|file| file.gzip).sum::<usize>()
 }
 
 impl File {
@@ -70,7 +70,7 @@ impl File {
     }
 }
 
-fn all(site: &Path) -> Outcome<Vec<File>> {
+fn measure_site(site: &Path) -> Outcome<Vec<File>> {
     let mut files = Vec::new();
     let page = read(&site.join("index.html"))?;
     collect(site, site, &String::from_utf8_lossy(&page), &mut files)?;
@@ -98,13 +98,13 @@ fn measure(site: &Path, path: &Path, page: &str) -> Outcome<File> {
         .unwrap_or(path)
         .to_string_lossy()
         .replace('\\', "/");
-    let gzip = miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_FRAME;
-    let first = is_loaded_by_page(&name, page);
+    let gzip = miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_OVERHEAD;
+    let is_initial_load = is_loaded_by_page(&name, page);
     Ok(File {
         name,
         raw: bytes.len(),
         gzip,
-        first,
+        first: is_initial_load,
     })
 }
 
@@ -119,19 +119,19 @@ fn read(path: &Path) -> Outcome<Vec<u8>> {
 
 fn render(files: &[File]) -> String {
     let total: usize = files.iter().map(|file| file.raw).sum();
-    let home: usize = files
+    let home_bytes: usize = files
         .iter()
         .filter(|file| file.first)
         .map(|file| file.gzip)
         .sum();
     let pages = files.iter().filter(|file| file.is_lab());
-    let paint = pages.map(|page| first_paint_bytes(files, page)).max();
+    let max_first_paint = pages.map(|page| first_paint_bytes(files, page)).max();
     format!(
         "{} files, {:.1} MB. With gzip, the page and its engine are {:.2} MB, and a first paint needs at most {} kB.",
         files.len(),
         total as f64 / 1e6,
-        home as f64 / 1e6,
-        paint.unwrap_or_default().div_ceil(1000)
+        home_bytes as f64 / 1e6,
+        max_first_paint.unwrap_or_default().div_ceil(1000)
     )
 }
 
@@ -142,28 +142,32 @@ mod tests {
     #[test]
     fn the_initial_load_is_the_page_its_assets_and_the_worker() {
         let page = r#"<script src="./boot.js"></script><a href="./embed.html">"#;
-        let loaded = ["index.html", "boot.js", "worker-boot.js"];
-        assert!(loaded.into_iter().all(|name| is_loaded_by_page(name, page)));
+        let loaded_files = ["index.html", "boot.js", "worker-boot.js"];
+        assert!(
+            loaded_files
+                .into_iter()
+                .all(|name| is_loaded_by_page(name, page))
+        );
         assert!(!is_loaded_by_page("labs/raft.html", page));
     }
 
     #[test]
     fn a_file_past_its_budget_is_refused() {
         assert_eq!(check_budget("it", 5, 5), Ok(()));
-        let sentence = check_budget("it", 6, 5).unwrap_err();
+        let error = check_budget("it", 6, 5).unwrap_err();
         assert!(
-            sentence.starts_with("it weighs 6 bytes, allowed are 5: "),
-            "{sentence}"
+            error.starts_with("it weighs 6 bytes, allowed are 5: "),
+            "{error}"
         );
     }
 
     #[test]
     fn the_sum_counts_the_first_page_only() {
-        let file = |name: &str, first| File {
+        let file = |name: &str, is_initial_load| File {
             name: name.into(),
             raw: 100_000,
             gzip: 40_000,
-            first,
+            first: is_initial_load,
         };
         let text = render(&[
             file("index.html", true),

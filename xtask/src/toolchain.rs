@@ -1,4 +1,4 @@
-//! Toolchain that compiles for WebAssembly: the default one if it can, else that of Debian.
+//! Selects a toolchain that can target WebAssembly: the default toolchain if possible, otherwise Debian's.
 
 use crate::run::stdout_of;
 use crate::{Outcome, paths, setup};
@@ -8,18 +8,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The target of the page.
+/// The compilation target of the web page.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
-/// File beside the standard library for Debian's Rust that names the compiler it was built with.
+/// A file next to the WebAssembly standard library built for Debian's Rust. It records the compiler version that built the library.
 pub(crate) const STAMP: &str = "netsplit-built-with";
 
-/// A Rust with the standard library for WebAssembly.
+/// A Rust toolchain that may have the WebAssembly standard library.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Toolchain {
     /// The toolchain that runs this program.
     Default,
-    /// Debian's, known to rustup as `debian`.
+    /// Debian's toolchain, registered with rustup as `debian`.
     Debian,
 }
 
@@ -34,14 +34,14 @@ impl Toolchain {
         }
     }
 
-    /// A command of this toolchain.
+    /// Creates a command that uses this toolchain.
     pub(crate) fn command(self, program: &str) -> Command {
         let mut command = crate::run::command(program, []);
         self.apply(&mut command);
         command
     }
 
-    /// Folder of the standard library for WebAssembly, present or not.
+    /// Returns the expected folder of the WebAssembly standard library, whether or not it exists.
     pub(crate) fn wasm_library(self) -> Option<PathBuf> {
         let mut rustc = self.command("rustc");
         stdout_of(rustc.args(["--print", "target-libdir", "--target", WASM])).map(PathBuf::from)
@@ -52,7 +52,7 @@ impl Toolchain {
         stdout_of(self.command("rustc").arg("--version"))
     }
 
-    /// True if it can compile for WebAssembly, with a library of its own version.
+    /// Returns true if this toolchain has a WebAssembly standard library that matches its compiler version.
     pub(crate) fn compiles_wasm(self) -> bool {
         let Some(library) = self.wasm_library() else {
             return false;
@@ -71,16 +71,16 @@ fn contains_std(library: &Path) -> bool {
 }
 
 /// The toolchain that compiles for WebAssembly, if there is one.
-pub(crate) fn present() -> Option<Toolchain> {
+pub(crate) fn wasm_toolchain() -> Option<Toolchain> {
     [Toolchain::Default, Toolchain::Debian]
         .into_iter()
         .find(|toolchain| toolchain.compiles_wasm())
 }
 
-/// A command for the page: the toolchain that compiles it, and the pinned tools first on the search path.
+/// Creates a command for building the web page, with the WebAssembly toolchain selected and the pinned tools first on `PATH`.
 pub(crate) fn page_command(program: &str) -> Outcome<Command> {
     let toolchain =
-        present().ok_or("no Rust here compiles for WebAssembly: run `cargo xtask setup`")?;
+        wasm_toolchain().ok_or("no Rust here compiles for WebAssembly: run `cargo xtask setup`")?;
     let mut command = toolchain.command(program);
     command.env("PATH", path_with_tools()?);
     command.env("NETSPLIT_BUILD", build_id());
@@ -90,17 +90,17 @@ pub(crate) fn page_command(program: &str) -> Outcome<Command> {
     Ok(command)
 }
 
-/// Compiler flags for the page. Panic messages contain source paths, and those of libraries are in Cargo's home folder: with a fixed
-/// name for that, the same sources give the same program everywhere. Symbols name the types of generic functions, which sorts similar
-/// code together and so helps gzip. `None` if the folder cannot be found.
+/// Returns the compiler flags for the web page, or `None` if Cargo's home folder cannot be found. That folder appears in panic messages, so it is
+/// remapped to a fixed name to make builds reproducible. The v0 symbol mangling includes generic type names, which sorts similar code together and
+/// improves gzip compression.
 fn page_flags() -> Option<OsString> {
     let folder = paths::cargo()?;
-    let mut renamed = OsString::from("--remap-path-prefix=");
-    renamed.push(folder);
-    renamed.push("=cargo");
-    let given = env::var("RUSTFLAGS").unwrap_or_default();
-    let mut flags: Vec<OsString> = given.split_whitespace().map(OsString::from).collect();
-    flags.extend([renamed, "-Csymbol-mangling-version=v0".into()]);
+    let mut remap_flag = OsString::from("--remap-path-prefix=");
+    remap_flag.push(folder);
+    remap_flag.push("=cargo");
+    let user_flags = env::var("RUSTFLAGS").unwrap_or_default();
+    let mut flags: Vec<OsString> = user_flags.split_whitespace().map(OsString::from).collect();
+    flags.extend([remap_flag, "-Csymbol-mangling-version=v0".into()]);
     // Cargo expects this separator between flags, as paths may contain spaces.
     Some(flags.join(OsStr::new("\x1f")))
 }

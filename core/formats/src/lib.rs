@@ -1,4 +1,4 @@
-//! The text formats of Netsplit itself, which the page needs too. `netsplit-interop` is the API of this crate.
+//! Netsplit's own text formats, which the web page also uses. Their public API is exposed through `netsplit-interop`.
 
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]

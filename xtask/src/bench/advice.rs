@@ -1,4 +1,4 @@
-//! The time of `report` and `lint` on a design of ten services.
+//! Measures the run time of `report` and `lint` on a design with ten services.
 
 use crate::Outcome;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The benchmarks: the CLI, the engine natively, beside its peers and in a browser's worker, and the page.
+//! Benchmarks for the CLI, the web page and the engine (native, in a browser worker, and compared with similar crates).
 
 mod advice;
 mod instructions;
@@ -52,12 +52,12 @@ impl Options {
 
     /// Refuses an option that no selected part uses.
     fn check(&self) -> Outcome {
-        let counts = self.selects(Part::Instructions);
-        if self.save_baseline && !counts {
+        let counts_instructions = self.selects(Part::Instructions);
+        if self.save_baseline && !counts_instructions {
             return Err("--save-baseline needs the part `instructions`".into());
         }
         if self.cli.is_some()
-            && !counts
+            && !counts_instructions
             && !self.selects(Part::Sweep)
             && !self.selects(Part::Advice)
             && !self.selects(Part::Python)
@@ -69,7 +69,7 @@ impl Options {
         Ok(())
     }
 
-    /// The binary to measure, which is built unless it was given.
+    /// Returns the binary to measure: the `--cli` file if given, otherwise a fresh release build.
     fn cli(&self) -> Outcome<PathBuf> {
         if let Some(file) = &self.cli {
             return path::absolute(file)
@@ -94,10 +94,10 @@ pub(crate) fn bench(options: &Options) -> Outcome {
             Part::Sweep => sweep::print_speed_up(&options.cli()?),
             Part::Advice => advice::print_times(&options.cli()?),
             Part::Python => python::bench(&options.cli()?),
-            Part::Native => native(),
+            Part::Native => bench_native(),
             Part::Peers => peers(),
             Part::Worker => worker(),
-            Part::Page => page(),
+            Part::Page => bench_page(),
         })
 }
 
@@ -112,7 +112,7 @@ fn count_instructions(options: &Options) -> Outcome {
     }
 }
 
-fn native() -> Outcome {
+fn bench_native() -> Outcome {
     step(
         &mut command("cargo", ["bench", "--package", "netsplit-core"]),
         "See the message above.",
@@ -139,7 +139,7 @@ fn worker() -> Outcome {
     step(&mut worker, "Does `cargo xtask test wasm` pass?")
 }
 
-fn page() -> Outcome {
+fn bench_page() -> Outcome {
     let browser = setup::for_end_to_end()?;
     let mut scripts = vec!["tests/e2e/bench.mjs"];
     if cfg!(target_os = "linux") {

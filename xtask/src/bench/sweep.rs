@@ -8,8 +8,8 @@ use std::thread::available_parallelism;
 
 const SWEEP: &str = "sweep start --over nodes.app.replicas=2,3,4,5 --seeds 100";
 
-/// Pairs of measurements. One job and two alternate, so that a change in the machine's speed affects both.
-const PAIRS: usize = 5;
+/// The number of measurement pairs. Runs with one job and two jobs alternate, so that changes in machine speed affect both equally.
+const MEASUREMENT_PAIRS: usize = 5;
 
 /// Prints the median and the range of the speed-up.
 pub(super) fn print_speed_up(cli: &Path) -> Outcome {
@@ -18,7 +18,7 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
         return Ok(());
     }
     println!("\n== netsplit {SWEEP}\n\n| one job | two jobs | speed-up |\n|---|---|---|");
-    let mut ratios = [0.0; PAIRS];
+    let mut ratios = [0.0; MEASUREMENT_PAIRS];
     for ratio in &mut ratios {
         let time_with_jobs = |jobs| seconds(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
         let (serial, parallel) = (time_with_jobs("1")?, time_with_jobs("2")?);
@@ -27,7 +27,7 @@ pub(super) fn print_speed_up(cli: &Path) -> Outcome {
     }
     ratios.sort_by(f64::total_cmp);
     let [min, .., max] = ratios;
-    let median = ratios[PAIRS / 2];
+    let median = ratios[MEASUREMENT_PAIRS / 2];
     println!("\nSpeed-up on two cores: {median:.2} (median; from {min:.2} to {max:.2})");
     Ok(())
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 /// The index of a crate, and the rustdoc id of an item in it.
 pub(super) type Id = (usize, u64);
 
-/// Names from the standard library that the program uses without a path.
+/// Standard library types that the generated program uses unqualified.
 const PRELUDE: [&str; 5] = [
     "std::boxed::Box",
     "std::option::Option",
@@ -19,9 +19,9 @@ const PRELUDE: [&str; 5] = [
 #[derive(Default)]
 pub(super) struct Api {
     crates: Vec<Value>,
-    /// Items by their kind and the path of their definition, which is how other crates refer to them.
+    /// Items keyed by kind and definition path, which is how other crates refer to them.
     definitions: BTreeMap<String, Id>,
-    /// The public paths of each item, starting with the one that the program uses.
+    /// The public paths of each item. The generated program uses the first path.
     pub(super) paths: BTreeMap<Id, Vec<String>>,
     /// The names that each module exports.
     pub(super) exports: BTreeMap<Id, Vec<String>>,
@@ -44,7 +44,7 @@ pub(super) fn variant(value: &Value) -> (&str, &Value) {
     entry.map_or((text(value), &Value::Null), |(name, inner)| (name, inner))
 }
 
-/// A name as source code: a keyword becomes a raw identifier.
+/// Formats a name as a Rust identifier, using a raw identifier for keywords.
 pub(super) fn identifier(name: &Value) -> String {
     const KEYWORDS: &str = "abstract as async await become box break const continue do dyn else enum extern final fn for gen if impl in \
         let loop macro match mod move mut override priv pub ref return static struct trait try type unsafe use virtual where while yield";
@@ -52,7 +52,7 @@ pub(super) fn identifier(name: &Value) -> String {
     format!("{}{}", if is_keyword { "r#" } else { "" }, text(name))
 }
 
-fn definition(summary: &Value) -> String {
+fn definition_key(summary: &Value) -> String {
     format!("{} {}", summary["kind"], summary["path"])
 }
 
@@ -71,7 +71,7 @@ impl Api {
                 if summary["crate_id"] == 0
                     && let Ok(id) = id.parse()
                 {
-                    api.definitions.insert(definition(summary), (index, id));
+                    api.definitions.insert(definition_key(summary), (index, id));
                 }
             }
         }
@@ -79,7 +79,7 @@ impl Api {
             let root = api.resolve(index, &api.crates[index]["root"]);
             let root = root.ok_or("expected a root module in the rustdoc JSON, found none")?;
             let name = identifier(&api.item(root)["name"]);
-            if !super::INTERNAL.contains(&name.as_str()) {
+            if !super::INTERNAL_CRATES.contains(&name.as_str()) {
                 api.visit(root, &name)?;
             }
         }
@@ -107,14 +107,14 @@ impl Api {
         list(ids).map(move |id| &self.crates[index]["index"][id.to_string()])
     }
 
-    /// The item that a crate means by an id, unless it is private or belongs to a third party.
+    /// Resolves a crate-local rustdoc id. Returns `None` for private and third-party items.
     fn resolve(&self, index: usize, id: &Value) -> Option<Id> {
         let local = (index, id.as_u64()?);
         if self.item(local)["crate_id"] == 0 {
             return Some(local);
         }
         let summary = &self.crates[index]["paths"][id.to_string()];
-        self.definitions.get(&definition(summary)).copied()
+        self.definitions.get(&definition_key(summary)).copied()
     }
 
     fn visit(&mut self, id: Id, path: &str) -> Outcome {
@@ -133,7 +133,7 @@ impl Api {
 
     /// The exports of a module, sorted by name. Explicit names shadow those of glob imports.
     fn members(&self, module: Id) -> Outcome<Vec<(String, Id)>> {
-        let (mut members, mut globbed) = (Vec::new(), Vec::new());
+        let (mut members, mut glob_members) = (Vec::new(), Vec::new());
         for item in self.items(module.0, &self.item(module)["inner"]["module"]["items"]) {
             let item = item["inner"].get("use").unwrap_or(item);
             if item["name"] == "internal" {
@@ -142,24 +142,24 @@ impl Api {
             let id = self.resolve(module.0, &item["id"]);
             let id = id.ok_or_else(|| format!("cannot resolve the export {item}"))?;
             if item["is_glob"] == true {
-                globbed.extend(self.members(id)?);
+                glob_members.extend(self.members(id)?);
             } else {
                 members.push((identifier(&item["name"]), id));
             }
         }
         let is_function = |id: Id| variant(&self.item(id)["inner"]).0 == "function";
-        globbed.retain(|(name, id)| {
+        glob_members.retain(|(name, id)| {
             !members
                 .iter()
                 .any(|member| member.0 == *name && is_function(member.1) == is_function(*id))
         });
-        members.extend(globbed);
+        members.extend(glob_members);
         members.sort();
         members.dedup();
         Ok(members)
     }
 
-    /// How the program names an item: by its name alone if it is the only type of that name, otherwise by its path.
+    /// Returns an item's name in the generated program: the bare name if no other type shares it, otherwise the full path.
     pub(super) fn name(&self, id: Id) -> Option<&str> {
         let path = self.paths.get(&id)?.first()?;
         let name = last_segment(path);
@@ -168,14 +168,14 @@ impl Api {
         Some(if is_unique { name } else { path })
     }
 
-    /// How the program names a type or trait that a crate refers to; `None` if it has no public path.
+    /// Returns the generated program's name for a type or trait that a crate refers to, or `None` if it has no public path.
     pub(super) fn reference(&self, index: usize, id: &Value) -> Option<String> {
         if let Some(id) = self.resolve(index, id) {
             return self.name(id).map(str::to_owned);
         }
         let summary = &self.crates[index]["paths"][id.to_string()];
         let segments: Vec<_> = list(&summary["path"]).map(text).collect();
-        // Third-party items are defined in private modules, and exported from the top-level module above those.
+        // Third-party items are defined in private submodules, so use the top-level module that re-exports them.
         let path = match segments[..] {
             ["core" | "alloc" | "std", module, .., name] => format!("std::{module}::{name}"),
             ["serde" | "serde_core", module, .., name] => format!("serde::{module}::{name}"),

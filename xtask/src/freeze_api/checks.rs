@@ -5,7 +5,7 @@ use super::syntax::{ImplTrait, Scope, enclosed};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Imports the types that the checks name without a path.
+/// Generates imports for the types that the checks use unqualified.
 pub(super) fn imports(api: &Api) -> Vec<String> {
     let mut modules: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (id, paths) in &api.paths {
@@ -23,22 +23,22 @@ pub(super) fn imports(api: &Api) -> Vec<String> {
 }
 
 /// The checks of the items that a crate defines, in the order of their paths.
-pub(super) fn of_crate(api: &Api, index: usize) -> Vec<String> {
+pub(super) fn crate_checks(api: &Api, index: usize) -> Vec<String> {
     let mut items: Vec<_> = api.paths.iter().filter(|(id, _)| id.0 == index).collect();
     items.sort_by_key(|(_, paths)| *paths);
     items
         .into_iter()
-        .flat_map(|(id, _)| of_item(api, *id))
+        .flat_map(|(id, _)| item_checks(api, *id))
         .collect()
 }
 
-fn of_item(api: &Api, id: Id) -> Vec<String> {
+fn item_checks(api: &Api, id: Id) -> Vec<String> {
     let (scope, item) = (Scope::new(api, id.0), api.item(id));
     let name = api.name(id).unwrap_or_default();
     match variant(&item["inner"]) {
-        ("module", _) => of_module(&scope, id),
+        ("module", _) => module_checks(&scope, id),
         ("struct" | "enum", inner) => {
-            let mut checks = Vec::from_iter(pattern(scope.clone(), name, item));
+            let mut checks = Vec::from_iter(pattern_check(scope.clone(), name, item));
             let blocks = api
                 .items(id.0, &inner["impls"])
                 .map(|block| &block["inner"]["impl"]);
@@ -46,19 +46,19 @@ fn of_item(api: &Api, id: Id) -> Vec<String> {
                 let mut scope = scope.clone();
                 scope.self_type = scope.ty(&block["for"]);
                 scope.declare(&block["generics"]);
-                checks.extend(associated(&scope, &scope.self_type, block));
+                checks.extend(associated_checks(&scope, &scope.self_type, block));
             }
             checks
         }
-        ("trait", inner) => of_trait(scope, name, inner),
+        ("trait", inner) => trait_checks(scope, name, inner),
         ("type_alias", inner) => vec![alias(scope, name, inner)],
-        // Checked with their module.
+        // Functions and constants are checked with their module.
         _ => Vec::new(),
     }
 }
 
-/// Names every export under every path of a module, and uses its functions and constants.
-fn of_module(scope: &Scope<'_>, id: Id) -> Vec<String> {
+/// Generates checks that reference every export under each of the module's paths, and that use its functions and constants.
+fn module_checks(scope: &Scope<'_>, id: Id) -> Vec<String> {
     let (api, paths) = (scope.api, &scope.api.paths[&id]);
     let mut checks = vec![format!(
         "exports! {{ {} {{{}}} }}",
@@ -70,19 +70,19 @@ fn of_module(scope: &Scope<'_>, id: Id) -> Vec<String> {
         paths.iter().find(|path| *path == module)?;
         value(Scope::new(api, member.0), name, api.item(*member))
     });
-    checks.extend(uses(&paths[0], values));
+    checks.extend(usage_checks(&paths[0], values));
     checks
 }
 
-/// Uses the methods and constants of an `impl` block or a trait.
-fn associated(scope: &Scope<'_>, owner: &str, block: &Value) -> Vec<String> {
+/// Generates checks that use the methods and constants of an `impl` block or a trait.
+fn associated_checks(scope: &Scope<'_>, owner: &str, block: &Value) -> Vec<String> {
     let items = scope.api.items(scope.crate_index, &block["items"]);
     let values = items.filter_map(|item| value(scope.clone(), &identifier(&item["name"]), item));
-    uses(&format!("<{owner}>"), values)
+    usage_checks(&format!("<{owner}>"), values)
 }
 
-/// One check for all values that have the same generics.
-fn uses(owner: &str, values: impl Iterator<Item = (String, String)>) -> Vec<String> {
+/// Generates one `uses!` check for each group of functions and constants with the same generics.
+fn usage_checks(owner: &str, values: impl Iterator<Item = (String, String)>) -> Vec<String> {
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (generics, value) in values {
         groups.entry(generics).or_default().push(value);
@@ -98,14 +98,14 @@ fn uses(owner: &str, values: impl Iterator<Item = (String, String)>) -> Vec<Stri
 fn value(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<(String, String)> {
     let signature = match variant(&item["inner"]) {
         ("function", function) => {
-            let mut explicit = scope.declare(&function["generics"]);
-            explicit.retain(|name| !name.starts_with('\''));
+            let mut generic_names = scope.declare(&function["generics"]);
+            generic_names.retain(|name| !name.starts_with('\''));
             scope.impl_trait = ImplTrait::Parameter;
             let inputs = scope.inputs(&function["sig"]).join(", ");
             scope.impl_trait = ImplTrait::Inferred;
             format!(
                 "{}({inputs}){}",
-                enclosed("<", &explicit, ">"),
+                enclosed("<", &generic_names, ">"),
                 scope.output(&function["sig"])
             )
         }
@@ -137,15 +137,15 @@ fn is_non_exhaustive(item: &Value) -> bool {
     list(&item["attrs"]).any(|attribute| attribute == "non_exhaustive")
 }
 
-/// Destructures a struct or matches an enum. A struct with only private fields has no pattern.
-fn pattern(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<String> {
+/// Generates a check that destructures a struct or matches an enum. Returns `None` for a struct with only private fields.
+fn pattern_check(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<String> {
     let (kind, inner) = variant(&item["inner"]);
     let ty = name.to_owned() + &enclosed("<", &scope.declare(&inner["generics"]), ">");
     scope.self_type.clone_from(&ty);
     let generics = generics(&scope);
     if kind == "struct" {
         let fields = fields(&mut scope, item);
-        return (fields != REST).then(|| format!("fields! {{ {generics}{ty}{fields} }}"));
+        return (fields != REST_MARKER).then(|| format!("fields! {{ {generics}{ty}{fields} }}"));
     }
     let variants = scope.api.items(scope.crate_index, &inner["variants"]);
     let variants: Vec<_> = variants
@@ -159,13 +159,13 @@ fn pattern(mut scope: Scope<'_>, name: &str, item: &Value) -> Option<String> {
 }
 
 /// Marks a struct or variant that may gain fields.
-const REST: &str = " [..]";
+const REST_MARKER: &str = " [..]";
 
 /// The public fields of a struct or variant.
 fn fields(scope: &mut Scope<'_>, item: &Value) -> String {
     let (_, layout) = variant(&variant(&item["inner"]).1["kind"]);
     let ids = layout.get("fields").unwrap_or(layout);
-    let is_open = is_non_exhaustive(item)
+    let may_gain_fields = is_non_exhaustive(item)
         || layout["has_stripped_fields"] == true
         || list(ids).any(Value::is_null);
     let fields = scope
@@ -179,16 +179,17 @@ fn fields(scope: &mut Scope<'_>, item: &Value) -> String {
             scope.ty(&field["inner"]["struct_field"])
         )
     });
-    enclosed(" {", &fields.collect::<Vec<_>>(), "}") + if is_open { REST } else { "" }
+    enclosed(" {", &fields.collect::<Vec<_>>(), "}")
+        + if may_gain_fields { REST_MARKER } else { "" }
 }
 
-/// Implements a trait and uses all its items.
-fn of_trait(mut scope: Scope<'_>, name: &str, inner: &Value) -> Vec<String> {
+/// Generates checks that implement a trait and use all its items.
+fn trait_checks(mut scope: Scope<'_>, name: &str, inner: &Value) -> Vec<String> {
     let name = name.to_owned() + &enclosed("<", &scope.declare(&inner["generics"]), ">");
     let mut checks = vec![implementation(scope.clone(), &name, inner)];
     "This".clone_into(&mut scope.self_type);
     scope.parameters.push(format!("This: {name}"));
-    checks.extend(associated(&scope, &format!("This as {name}"), inner));
+    checks.extend(associated_checks(&scope, &format!("This as {name}"), inner));
     checks
 }
 

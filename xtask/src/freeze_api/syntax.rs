@@ -6,11 +6,11 @@ use serde_json::Value;
 /// How `impl Trait` is printed.
 #[derive(Clone, Copy)]
 pub(super) enum ImplTrait {
-    /// As a new type parameter of the scope, for an argument of a call.
+    /// Print it as a new type parameter of the scope. This is used for call arguments.
     Parameter,
-    /// As `_`, for the result of a call.
+    /// Print it as `_`. This is used for return values.
     Inferred,
-    /// Unchanged, for a method definition.
+    /// Print it unchanged. This is used for method definitions.
     Verbatim,
 }
 
@@ -90,7 +90,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// The parameter list and the `where` clause around some text.
+    /// Returns `middle` preceded by the generic parameter list and followed by the `where` clause.
     pub(super) fn around(&self, middle: &str) -> String {
         let mut parameters = self.parameters.clone();
         parameters.sort_by_key(|parameter| !parameter.starts_with('\''));
@@ -116,7 +116,7 @@ impl<'a> Scope<'a> {
         binder(bound) + modifier + &self.path(&bound["trait"])
     }
 
-    /// A type. One that users cannot name is left to inference.
+    /// Prints a type. A type that users cannot name is printed as `_`.
     pub(super) fn ty(&mut self, ty: &Value) -> String {
         match variant(ty) {
             ("resolved_path", path) => self.path(path),
@@ -148,8 +148,8 @@ impl<'a> Scope<'a> {
                 format!("{}::{}", self.ty(&path["self_type"]), text(&path["name"]))
             }
             ("qualified_path", path) => {
-                let (owner, of) = (self.ty(&path["self_type"]), self.path(&path["trait"]));
-                format!("<{owner} as {of}>::{}", text(&path["name"]))
+                let (owner, trait_path) = (self.ty(&path["self_type"]), self.path(&path["trait"]));
+                format!("<{owner} as {trait_path}>::{}", text(&path["name"]))
             }
             ("impl_trait", bounds) => self.opaque(bounds),
             (other, _) => {
@@ -160,13 +160,13 @@ impl<'a> Scope<'a> {
 
     fn reference(&mut self, reference: &Value) -> String {
         let target = self.ty(&reference["type"]);
-        let mutable = if reference["is_mutable"] == true {
+        let mut_keyword = if reference["is_mutable"] == true {
             "mut "
         } else {
             ""
         };
         let Some(lifetime) = reference["lifetime"].as_str() else {
-            return format!("&{mutable}{target}");
+            return format!("&{mut_keyword}{target}");
         };
         // A signature implies this bound; a call in a function body does not.
         if matches!(self.impl_trait, ImplTrait::Inferred)
@@ -174,7 +174,7 @@ impl<'a> Scope<'a> {
         {
             self.predicates.push(format!("{target}: {lifetime}"));
         }
-        format!("&{lifetime} {mutable}{target}")
+        format!("&{lifetime} {mut_keyword}{target}")
     }
 
     fn opaque(&mut self, bounds: &Value) -> String {

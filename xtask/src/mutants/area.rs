@@ -3,17 +3,17 @@
 use crate::Outcome;
 use std::path::Path;
 
-/// A folder of the core.
+/// A source folder in a core crate that is mutation-tested as a unit.
 #[derive(PartialEq, Debug)]
 pub(super) struct Area {
-    /// Folder of its crate, below `core/`.
+    /// The crate's folder, relative to `core/`.
     member: &'static str,
     /// Path below the crate's `src/`.
     folder: &'static str,
 }
 
-/// The mutated code: state machines, policies and checkers. A folder comes before its parent, and
-/// a file in both belongs to the first.
+/// The areas to mutate: state machines, policies and checkers. A subfolder is listed before its parent, and its files belong only to the subfolder's
+/// area.
 static AREAS: [Area; 10] = [
     Area::new("machines", "replication"),
     Area::new("machines", "transactions"),
@@ -32,17 +32,17 @@ impl Area {
         Self { member, folder }
     }
 
-    /// The package that contains it.
+    /// Returns the name of the area's Cargo package.
     pub(super) fn package(&self) -> String {
         format!("netsplit-{}", self.member)
     }
 
-    /// The source folder of its crate, relative to the workspace.
+    /// Returns the `src/` folder of the area's crate, relative to the workspace.
     fn sources(&self) -> String {
         format!("core/{}/src/", self.member)
     }
 
-    /// Prefix of the paths of its unit tests.
+    /// Returns the path prefix of the area's unit tests.
     pub(super) fn tests(&self) -> String {
         let separator = if self.member == "scenario" { "" } else { "::" };
         self.folder.replace('/', "::") + separator
@@ -86,12 +86,12 @@ pub(super) struct Part {
 }
 
 impl Part {
-    /// The options that select its files.
+    /// Returns the cargo-mutants options that select these files.
     pub(super) fn selection(&self) -> Vec<String> {
         let mut options = vec!["--file".to_string(), self.files.clone()];
-        for inner in AREAS.iter().filter(|area| *area != self.area) {
-            if self.area.contains_path(inner.folder) {
-                options.extend(["--exclude".to_string(), inner.part().files]);
+        for other_area in AREAS.iter().filter(|area| *area != self.area) {
+            if self.area.contains_path(other_area.folder) {
+                options.extend(["--exclude".to_string(), other_area.part().files]);
             }
         }
         options
@@ -99,39 +99,44 @@ impl Part {
 }
 
 /// Resolves area names or paths from the command line. The default is all areas.
-pub(super) fn parts(wanted: &[String]) -> Outcome<Vec<Part>> {
-    if wanted.is_empty() {
+pub(super) fn parts(selectors: &[String]) -> Outcome<Vec<Part>> {
+    if selectors.is_empty() {
         return Ok(AREAS.iter().map(Area::part).collect());
     }
-    let parts: Outcome<Vec<Vec<Part>>> = wanted.iter().map(|wanted| found(wanted)).collect();
+    let parts: Outcome<Vec<Vec<Part>>> = selectors
+        .iter()
+        .map(|selector| resolve_selector(selector))
+        .collect();
     Ok(parts?.into_iter().flatten().collect())
 }
 
-/// An area with those below it, or a part of an area.
-fn found(wanted: &str) -> Outcome<Vec<Part>> {
-    let relative = |area: &Area| {
-        wanted
+/// Resolves one selector to an area and its nested areas, or to a folder or file within an area.
+fn resolve_selector(selector: &str) -> Outcome<Vec<Part>> {
+    let relative_path = |area: &Area| {
+        selector
             .strip_prefix(&area.sources())
             .filter(|path| area.contains_path(path))
     };
-    let path = AREAS.iter().find_map(relative).unwrap_or(wanted);
+    let path = AREAS.iter().find_map(relative_path).unwrap_or(selector);
     let path = path.trim_end_matches('/');
-    if let Some(outer) = AREAS.iter().find(|area| area.folder == path) {
-        let areas = AREAS.iter().filter(|area| outer.contains_path(area.folder));
+    if let Some(parent_area) = AREAS.iter().find(|area| area.folder == path) {
+        let areas = AREAS
+            .iter()
+            .filter(|area| parent_area.contains_path(area.folder));
         return Ok(areas.map(Area::part).collect());
     }
     let area = AREAS.iter().find(|area| area.contains_path(path));
-    let area = area.ok_or_else(|| unknown_area_error(wanted))?;
+    let area = area.ok_or_else(|| unknown_area_error(selector))?;
     let is_file = Path::new(path).extension().is_some();
-    let below = if is_file { "" } else { "/**/*.rs" };
-    let files = format!("{}{path}{below}", area.sources());
+    let glob_suffix = if is_file { "" } else { "/**/*.rs" };
+    let files = format!("{}{path}{glob_suffix}", area.sources());
     Ok(vec![Part { area, files }])
 }
 
-fn unknown_area_error(wanted: &str) -> String {
+fn unknown_area_error(selector: &str) -> String {
     let folders: Vec<&str> = AREAS.iter().map(|area| area.folder).collect();
     format!(
-        "`{wanted}` is neither one of {} nor lies in one of them",
+        "`{selector}` is neither one of {} nor lies in one of them",
         folders.join(", ")
     )
 }
@@ -140,15 +145,15 @@ fn unknown_area_error(wanted: &str) -> String {
 mod tests {
     use super::*;
 
-    fn files(wanted: &str) -> Vec<(&'static str, String)> {
-        let parts = found(wanted).expect("it is there");
+    fn files(selector: &str) -> Vec<(&'static str, String)> {
+        let parts = resolve_selector(selector).expect("it is there");
         let pairs = parts.into_iter().map(|part| (part.area.folder, part.files));
         pairs.collect()
     }
 
     #[test]
     fn an_area_is_a_folder_and_a_file_belongs_to_its_area() {
-        for (wanted, area, expected) in [
+        for (selector, area, expected) in [
             ("traffic", "traffic", "core/machines/src/traffic/**/*.rs"),
             (
                 "core/machines/src/consensus/raft/",
@@ -166,7 +171,11 @@ mod tests {
                 "core/checker/src/verdicts/linearizability/memo.rs",
             ),
         ] {
-            assert_eq!(files(wanted), [(area, expected.to_string())], "{wanted}");
+            assert_eq!(
+                files(selector),
+                [(area, expected.to_string())],
+                "{selector}"
+            );
         }
     }
 
@@ -183,19 +192,20 @@ mod tests {
 
     #[test]
     fn nested_areas_are_not_mutated_twice() {
-        let parts = found("verdicts").expect("it is an area");
+        let parts = resolve_selector("verdicts").expect("it is an area");
         let options: Vec<_> = parts
             .iter()
             .map(|part| part.selection().join(" "))
             .collect();
-        let inner = "core/checker/src/verdicts/linearizability/**/*.rs";
-        let outer = format!("--file core/checker/src/verdicts/**/*.rs --exclude {inner}");
-        assert_eq!(options, [format!("--file {inner}"), outer]);
+        let nested_glob = "core/checker/src/verdicts/linearizability/**/*.rs";
+        let parent_options =
+            format!("--file core/checker/src/verdicts/**/*.rs --exclude {nested_glob}");
+        assert_eq!(options, [format!("--file {nested_glob}"), parent_options]);
     }
 
     #[test]
     fn a_path_outside_every_area_is_rejected() {
-        let refused = found("core/engine/src/kernel").unwrap_err();
-        assert!(refused.starts_with("`core/engine/src/kernel` is neither one of replication, "));
+        let error = resolve_selector("core/engine/src/kernel").unwrap_err();
+        assert!(error.starts_with("`core/engine/src/kernel` is neither one of replication, "));
     }
 }

@@ -86,7 +86,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    const FIRST: Counts = Counts {
+    const FIRST_PASS: Counts = Counts {
         caught: 8.0,
         missed: 2.0,
         unviable: 10.0,
@@ -96,13 +96,13 @@ mod tests {
     fn a_timed_out_mutant_counts_as_caught() {
         let outcomes =
             json!({ "total_mutants": 20, "caught": 7, "timeout": 1, "missed": 2, "unviable": 10 });
-        assert_eq!(Counts::of(&outcomes), FIRST);
+        assert_eq!(Counts::of(&outcomes), FIRST_PASS);
     }
 
     #[test]
     fn mutants_caught_in_the_second_pass_are_not_missed() {
         assert_eq!(
-            FIRST.after(1).sentence(),
+            FIRST_PASS.after(1).sentence(),
             "9 noticed, 1 missed, 10 do not compile: 90.0 %"
         );
     }

@@ -17,7 +17,7 @@ use std::process::Command;
 
 /// Minimum timeout for the tests of one mutant, in seconds. Some mutants loop for ever, but a slow test must not be
 /// mistaken for an endless loop.
-const TIMEOUT: &str = "30";
+const MIN_TIMEOUT_SECS: &str = "30";
 
 /// Options for short compile times: only unit tests are compiled, and a changed function is not inlined elsewhere.
 const FAST_BUILD_OPTIONS: [&str; 3] = [
@@ -32,13 +32,12 @@ const SLOW_TEST_FILTER: &str = "::exhaustive::";
 /// The minimum ratio of mutants that the tests must catch.
 const MIN_MUTATION_SCORE: f64 = 0.85;
 
-/// Runs mutation tests on some areas or files of the core, or on all machines and checkers; with a shard such as `0/4`,
-/// only every fourth mutant of each.
+/// Runs mutation tests on the selected areas or files, or on all areas. A shard such as `0/4` tests only every fourth mutant.
 ///
-/// The quick tests of their own area notice most mutants, so these run first, compiling only the area's crate;
-/// mutants that they miss are tried with the unit tests of all core crates.
-pub(crate) fn mutants(wanted: &[String], shard: Option<&str>) -> Outcome {
-    let parts = area::parts(wanted)?;
+/// The first pass compiles only the area's crate and runs its quick tests, which catch most mutants. The second pass runs the unit tests of all core
+/// crates on the survivors.
+pub(crate) fn mutants(selectors: &[String], shard: Option<&str>) -> Outcome {
+    let parts = area::parts(selectors)?;
     let program = setup::for_mutants()?;
     let mut total = Counts::default();
     for part in &parts {
@@ -59,56 +58,60 @@ pub(crate) fn mutants(wanted: &[String], shard: Option<&str>) -> Outcome {
 fn test(part: &Part, program: &Path, shard: Option<&str>) -> Outcome<Counts> {
     let base = paths::target().join("mutants");
     let workspace_root = workspace_copy::with_unit_tests(&base)?;
-    let sample = shard.map(|shard| ["--sharding", "round-robin", "--shard", shard]);
+    let shard_options = shard.map(|shard| ["--sharding", "round-robin", "--shard", shard]);
     let area_tests = part.area.tests();
-    let quick = Pass {
+    let quick_pass = Pass {
         name: "quick",
-        // Optimising a crate that large at each change takes longer than the area's own tests.
+        // `netsplit-scenario` is so large that optimising it for each mutant would take longer than running the tests.
         level: u8::from(part.area.package() != "netsplit-scenario"),
         workspace_root: &workspace_root,
-        selection_options: sample.into_iter().flatten().map(String::from).collect(),
+        selection_options: shard_options
+            .into_iter()
+            .flatten()
+            .map(String::from)
+            .collect(),
         tests: &[&area_tests, "--", "--skip", SLOW_TEST_FILTER],
     };
-    let output = quick.run(part, program)?;
-    let first = Counts::read(&output.join("outcomes.json"))?;
-    let missed_first = missed(&output.join("missed.txt"))?;
-    if missed_first.is_empty() {
-        return Ok(first);
+    let output = quick_pass.run(part, program)?;
+    let quick_counts = Counts::read(&output.join("outcomes.json"))?;
+    let quick_survivors = missed(&output.join("missed.txt"))?;
+    if quick_survivors.is_empty() {
+        return Ok(quick_counts);
     }
-    let thorough = Pass {
+    let thorough_pass = Pass {
         name: "thorough",
         level: 1,
         workspace_root: &workspace_root,
         // Unlike `--test-workspace`, this also widens the baseline run, from which the timeout is derived.
         selection_options: [
-            name_filters(&missed_first),
+            name_filters(&quick_survivors),
             vec!["--cargo-arg=--workspace".into()],
         ]
         .concat(),
         tests: &[["--"].as_slice(), WITH_SLOW_TESTS.as_slice()].concat(),
     };
-    let output = thorough.run(part, program)?;
+    let output = thorough_pass.run(part, program)?;
     let missed = missed(&output.join("missed.txt"))?;
-    // By name: cargo-mutants also tries mutants that leave out a field, whatever was selected.
-    let left = missed_first.iter().filter(|name| missed.contains(name));
-    Ok(first.after(left.count()))
+    // Match survivors by name, because cargo-mutants also runs field-deletion mutants regardless of the filter.
+    let survivors = quick_survivors.iter().filter(|name| missed.contains(name));
+    Ok(quick_counts.after(survivors.count()))
 }
 
 /// One run of cargo-mutants with a selection of tests.
 struct Pass<'a> {
-    /// Folder of its results.
+    /// The name of the folder for this pass's results.
     name: &'a str,
     workspace_root: &'a Path,
     /// Optimisation level of the core.
     level: u8,
     /// Options that select mutants and the packages to test.
     selection_options: Vec<String>,
-    /// Arguments that select tests; none selects all.
+    /// Arguments that select tests. An empty list selects all tests.
     tests: &'a [&'a str],
 }
 
 impl Pass<'_> {
-    /// Tries the mutants. Returns the folder of the results.
+    /// Runs cargo-mutants and returns the folder with its results.
     fn run(&self, part: &Part, program: &Path) -> Outcome<PathBuf> {
         println!("\n== {}, tests: {}", part.files, self.tests.join(" "));
         let output = self.workspace_root.join(self.name).join(part.area.name());
@@ -119,7 +122,7 @@ impl Pass<'_> {
             .status()
             .map_err(|cause| format!("cargo-mutants does not start ({cause})"))?;
         match status.code() {
-            // The exit codes for: all caught, some missed, some timed out.
+            // These exit codes mean that all mutants were caught (0), some were missed (2) or some timed out (3).
             Some(0 | 2 | 3) => Ok(output.join("mutants.out")),
             Some(_) | None => Err(format!(
                 "`cargo mutants` failed in {}: fix the problem that it reports above",
@@ -140,7 +143,7 @@ impl Pass<'_> {
         cargo.args(
             workspace_copy::opt_level(self.level).map(|option| format!("--cargo-arg={option}")),
         );
-        cargo.args(["--minimum-test-timeout", TIMEOUT]);
+        cargo.args(["--minimum-test-timeout", MIN_TIMEOUT_SECS]);
         cargo.arg("--output").arg(output);
         cargo.args(part.selection()).args(&self.selection_options);
         cargo.arg("--").args(self.tests);
@@ -167,7 +170,7 @@ fn name_filters(names: &[String]) -> Vec<String> {
 fn exact_regex(text: &str) -> String {
     let mut pattern = String::from("^");
     for char in text.chars() {
-        // Not every character may be escaped: `\<` is the beginning of a word.
+        // Escape only metacharacters, because other escapes can change meaning: `\<` matches the start of a word.
         if r"\.+*?()|[]{}^$".contains(char) {
             pattern.push('\\');
         }

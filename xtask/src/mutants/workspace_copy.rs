@@ -1,6 +1,6 @@
 //! A copy of the core crates for mutation testing.
 //!
-//! Its path is fixed so that builds are incremental. Mutations never touch the checkout.
+//! The copy has a fixed path so that builds are incremental. Mutations never touch the checkout.
 
 use crate::{Outcome, paths};
 use std::fs;
@@ -20,7 +20,7 @@ pub(super) fn with_unit_tests(base: &Path) -> Outcome<PathBuf> {
     Ok(workspace_root)
 }
 
-/// Copies the core crates, the suites over their public interface, and the files that the suites read.
+/// Copies the core crates, the test suites for their public API, and the files that the suites read.
 pub(super) fn with_suites(base: &Path) -> Outcome<PathBuf> {
     let workspace_root = base.join("suites");
     copy_workspace(&workspace_root, &["core", "tests"], &["static"])
@@ -37,18 +37,25 @@ fn write_error(workspace_root: &Path) -> impl Fn(io::Error) -> String {
     move |cause| format!("{} cannot be written: {cause}", workspace_root.display())
 }
 
-/// Copies these members of the workspace, and other folders. Cargo makes their path dependencies members too.
-fn copy_workspace(workspace_root: &Path, members: &[&str], others: &[&str]) -> io::Result<()> {
-    let from = paths::root();
-    for folder in members.iter().chain(others) {
-        let to = workspace_root.join(folder);
-        if to.exists() {
-            fs::remove_dir_all(&to)?;
+/// Copies the workspace `members` and `extra_folders`. Cargo also treats the members' path dependencies as members.
+fn copy_workspace(
+    workspace_root: &Path,
+    members: &[&str],
+    extra_folders: &[&str],
+) -> io::Result<()> {
+    let checkout = paths::root();
+    for folder in members.iter().chain(extra_folders) {
+        let destination = workspace_root.join(folder);
+        if destination.exists() {
+            fs::remove_dir_all(&destination)?;
         }
-        copy_folder(&from.join(folder), &to)?;
+        copy_folder(&checkout.join(folder), &destination)?;
     }
-    fs::copy(from.join("Cargo.lock"), workspace_root.join("Cargo.lock"))?;
-    let workspace = fs::read_to_string(from.join("Cargo.toml"))?;
+    fs::copy(
+        checkout.join("Cargo.lock"),
+        workspace_root.join("Cargo.lock"),
+    )?;
+    let workspace = fs::read_to_string(checkout.join("Cargo.toml"))?;
     fs::write(
         workspace_root.join("Cargo.toml"),
         manifest_with_members(members, &workspace),
@@ -75,20 +82,20 @@ fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
 
 /// The workspace manifest with only these members.
 fn manifest_with_members(members: &[&str], workspace: &str) -> String {
-    let mut kept = Vec::new();
+    let mut kept_lines = Vec::new();
     let mut in_list = false;
     for line in workspace.lines() {
         if line.starts_with("members = ") {
-            kept.push(format!("members = {members:?}\n"));
+            kept_lines.push(format!("members = {members:?}\n"));
             in_list = true;
         } else if line.starts_with("default-members = ") {
             in_list = true;
         } else if !in_list {
-            kept.push(format!("{line}\n"));
+            kept_lines.push(format!("{line}\n"));
         }
         in_list &= !line.contains(']');
     }
-    kept.concat()
+    kept_lines.concat()
 }
 
 #[cfg(test)]
@@ -101,16 +108,16 @@ mod tests {
         let crates = entries
             .flatten()
             .filter(|entry| entry.path().join("Cargo.toml").exists());
-        let mut found: Vec<_> = crates.map(|entry| entry.file_name()).collect();
-        found.push("core".into());
-        found.sort();
-        let mut listed = CRATES;
-        listed.sort_unstable();
-        assert_eq!(found, listed);
+        let mut actual: Vec<_> = crates.map(|entry| entry.file_name()).collect();
+        actual.push("core".into());
+        actual.sort();
+        let mut expected = CRATES;
+        expected.sort_unstable();
+        assert_eq!(actual, expected);
     }
 
     #[test]
-    fn the_workspace_loses_its_other_members_only() {
+    fn only_the_member_lists_are_rewritten() {
         let workspace = "[workspace]\nmembers = [\n  \"core\",\n  \"web\",\n]\ndefault-members = [\"core\"]\n\n[profile.dev]\nopt-level = 1\n";
         assert_eq!(
             manifest_with_members(&["core"], workspace),

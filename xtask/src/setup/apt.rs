@@ -1,31 +1,31 @@
-//! Packages of Debian and its derivatives.
+//! Installs packages on Debian and its derivatives.
 
-use super::{has, root};
+use super::{is_on_path, root};
 use crate::Outcome;
 use crate::run::run;
 use std::sync::OnceLock;
 
-/// Installs packages. `what` names them in an error message.
-pub(crate) fn install(packages: &[&str], what: &str) -> Outcome {
+/// Installs `packages`. Error messages refer to them by `description`.
+pub(crate) fn install(packages: &[&str], description: &str) -> Outcome {
     // A fresh machine has no package lists.
     static REFRESHED: OnceLock<Outcome> = OnceLock::new();
     let names = packages.join(" ");
-    if !has("apt-get") {
+    if !is_on_path("apt-get") {
         return Err(format!(
-            "{what} is missing: install it, then run this command again"
+            "{description} is missing: install it, then run this command again"
         ));
     }
     let commands = [
         "apt-get update".to_owned(),
         format!("apt-get install {names}"),
     ];
-    let root = root::obtain(&format!("{what} is missing"), &commands)?;
-    let apt_get = |verb: &str| {
+    let root = root::obtain(&format!("{description} is missing"), &commands)?;
+    let apt_get = |subcommand: &str| {
         let mut apt = root.command("env");
         apt.args([
             "DEBIAN_FRONTEND=noninteractive",
             "apt-get",
-            verb,
+            subcommand,
             "--quiet=2",
         ]);
         apt
@@ -36,5 +36,5 @@ pub(crate) fn install(packages: &[&str], what: &str) -> Outcome {
     let mut apt = apt_get("install");
     apt.args(["--yes", "--no-install-recommends"])
         .args(packages);
-    run(&mut apt, &format!("Install {what} another way."))
+    run(&mut apt, &format!("Install {description} another way."))
 }

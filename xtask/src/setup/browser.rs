@@ -1,4 +1,4 @@
-//! Browser of the tests, and its driver.
+//! Finds or installs the test browsers and their drivers.
 
 use super::apt;
 use crate::{Outcome, paths};
@@ -13,7 +13,7 @@ pub(crate) struct Browser {
     pub(crate) driver: PathBuf,
 }
 
-/// Flags of the browser in tests: no sandbox, for containers run as root, and no traffic of its own.
+/// Browser flags for tests. They disable background network traffic, and disable the sandbox because containers run as root.
 pub(crate) const FLAGS: [&str; 7] = [
     "--headless=new",
     "--no-sandbox",
@@ -24,14 +24,14 @@ pub(crate) const FLAGS: [&str; 7] = [
     "--disable-quic",
 ];
 
-const PROGRAMS: [&str; 4] = [
+const CHROME_NAMES: [&str; 4] = [
     "chromium",
     "google-chrome",
     "google-chrome-stable",
     "chromium-browser",
 ];
 
-const INSTALLED: [&str; 3] = [
+const CHROME_INSTALL_PATHS: [&str; 3] = [
     "Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     "Applications/Chromium.app/Contents/MacOS/Chromium",
     "Google/Chrome/Application/chrome.exe",
@@ -39,11 +39,11 @@ const INSTALLED: [&str; 3] = [
 
 /// Finds the browser and its driver, and installs them if they are missing.
 pub(crate) fn install() -> Outcome<Browser> {
-    if let Some(browser) = present() {
+    if let Some(browser) = find_browser() {
         return Ok(browser);
     }
     apt::install(&["chromium", "chromium-driver"], "Chromium with its driver")?;
-    present().ok_or_else(|| {
+    find_browser().ok_or_else(|| {
         "Chromium was installed and cannot be found: set CHROME and CHROMEDRIVER".into()
     })
 }
@@ -51,16 +51,18 @@ pub(crate) fn install() -> Outcome<Browser> {
 /// The browser for end-to-end tests: any Chrome, without a driver. Debian's headless shell is preferred, because it needs a quarter less CPU time.
 pub(crate) fn install_lightest() -> Outcome<PathBuf> {
     const SHELL: &str = "chromium-headless-shell";
-    let installed = || {
+    let install_shell = || {
         apt::install(&[SHELL], "Chrome or Chromium (or set CHROME to its path)")?;
         paths::on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
     };
-    let found = path_from_env("CHROME").or_else(|| paths::on_path(SHELL));
-    found.or_else(chrome).map_or_else(installed, Ok)
+    let existing_path = path_from_env("CHROME").or_else(|| paths::on_path(SHELL));
+    existing_path
+        .or_else(find_chrome)
+        .map_or_else(install_shell, Ok)
 }
 
 /// Chrome or Chromium: on the search path, or in the folders that installers use on macOS and Windows.
-fn chrome() -> Option<PathBuf> {
+fn find_chrome() -> Option<PathBuf> {
     let variables = ["HOME", "PROGRAMFILES", "PROGRAMFILES(X86)", "LOCALAPPDATA"];
     let roots = variables
         .into_iter()
@@ -68,24 +70,24 @@ fn chrome() -> Option<PathBuf> {
         .map(PathBuf::from);
     let mut files = roots
         .chain(["/".into()])
-        .flat_map(|root| INSTALLED.map(|file| root.join(file)));
-    let on_path = PROGRAMS.into_iter().find_map(paths::on_path);
+        .flat_map(|root| CHROME_INSTALL_PATHS.map(|file| root.join(file)));
+    let on_path = CHROME_NAMES.into_iter().find_map(paths::on_path);
     on_path.or_else(|| files.find(|file| file.is_file()))
 }
 
 /// Finds Firefox, and installs it if it is missing.
 pub(crate) fn install_firefox() -> Outcome<PathBuf> {
-    if let Some(program) = firefox() {
+    if let Some(program) = find_firefox() {
         return Ok(program);
     }
     apt::install(&["firefox-esr"], "Firefox")?;
-    firefox().ok_or_else(|| "Firefox was installed and cannot be found: set FIREFOX".into())
+    find_firefox().ok_or_else(|| "Firefox was installed and cannot be found: set FIREFOX".into())
 }
 
 /// Installs the driver of `WebKitGTK`, and the display and the message bus that its browser needs.
 pub(crate) fn install_webkit() -> Outcome {
     let programs = ["WebKitWebDriver", "xvfb-run", "xauth", "dbus-run-session"];
-    if programs.into_iter().all(super::has) {
+    if programs.into_iter().all(super::is_on_path) {
         return Ok(());
     }
     apt::install(
@@ -94,13 +96,13 @@ pub(crate) fn install_webkit() -> Outcome {
     )
 }
 
-fn firefox() -> Option<PathBuf> {
-    let known = ["firefox", "firefox-esr"];
-    path_from_env("FIREFOX").or_else(|| known.into_iter().find_map(paths::on_path))
+fn find_firefox() -> Option<PathBuf> {
+    let program_names = ["firefox", "firefox-esr"];
+    path_from_env("FIREFOX").or_else(|| program_names.into_iter().find_map(paths::on_path))
 }
 
-fn present() -> Option<Browser> {
-    let program = path_from_env("CHROME").or_else(chrome)?;
+fn find_browser() -> Option<Browser> {
+    let program = path_from_env("CHROME").or_else(find_chrome)?;
     let driver = path_from_env("CHROMEDRIVER")
         .or_else(hosted_driver)
         .or_else(|| paths::on_path("chromedriver"))?;
@@ -113,7 +115,7 @@ fn path_from_env(variable: &str) -> Option<PathBuf> {
         .filter(|file| file.is_file())
 }
 
-/// GitHub's runners name the folder of the driver that fits their Chrome.
+/// Finds the driver on GitHub-hosted runners, which set `CHROMEWEBDRIVER` to the folder of the driver that matches their Chrome.
 fn hosted_driver() -> Option<PathBuf> {
     let folder = env::var_os("CHROMEWEBDRIVER")?;
     Some(PathBuf::from(folder).join(format!("chromedriver{}", env::consts::EXE_SUFFIX)))

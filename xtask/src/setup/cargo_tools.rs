@@ -15,7 +15,7 @@ pub(crate) struct CargoTool {
     version: &'static str,
     program: &'static str,
     options: &'static [&'static str],
-    /// Minutes that it takes to compile.
+    /// The approximate compile time in minutes.
     minutes: u32,
     published: Option<Release>,
     /// True if conda-forge has a package of this name and version.
@@ -28,7 +28,7 @@ pub(crate) const TRUNK: CargoTool = CargoTool {
     package: "trunk",
     version: "0.21.14",
     program: "trunk",
-    // Without the self-update and TLS of its default features, half of its crates are not needed.
+    // Disabling the default features (self-update and TLS) halves the number of dependencies.
     options: &["--locked", "--no-default-features"],
     minutes: 5,
     published: Some(Release {
@@ -56,15 +56,14 @@ pub(crate) const TRUNK: CargoTool = CargoTool {
     is_on_conda_forge: true,
 };
 
-/// The glue between Rust and the browser, and the runner of browser tests. Its version must be exactly that of the
-/// `wasm-bindgen` crate.
+/// Generates the JavaScript bindings and runs browser tests. Its version must exactly match the `wasm-bindgen` crate.
 pub(crate) const WASM_BINDGEN: CargoTool = CargoTool {
     name: "wasm-bindgen",
     package: "wasm-bindgen-cli",
     version: "0.2.130",
     program: "wasm-bindgen",
-    // Not locked: its lock file names a crate that was yanked. Most of its crates are the test runner's HTTP and TLS, so only those
-    // that process WebAssembly are optimised.
+    // `--locked` is omitted because the tool's lock file names a yanked crate. Only the crates that process WebAssembly are optimised; most others
+    // provide HTTP and TLS for the test runner.
     options: &[
         "--config=profile.release.package.'*'.opt-level=0",
         "--config=profile.release.package.walrus.opt-level=1",
@@ -117,7 +116,7 @@ pub(crate) fn install_bindgen() -> Outcome {
     BINDGEN_ONLY.compile()
 }
 
-/// Makes small changes to the code and checks that a test notices them.
+/// The mutation testing tool.
 pub(crate) const MUTANTS: CargoTool = CargoTool {
     name: "cargo-mutants",
     package: "cargo-mutants",
@@ -169,9 +168,9 @@ impl CargoTool {
     /// Installs a prebuilt binary. Returns false if none is available.
     fn download(&self) -> Outcome<bool> {
         let (package, version) = (self.package, self.version);
-        if let Some(published) = &self.published {
+        if let Some(release) = &self.published {
             println!("downloading {package} {version}, once");
-            if published.install(&self.folder()?, self.program) {
+            if release.install(&self.folder()?, self.program) {
                 return Ok(true);
             }
         }
@@ -201,7 +200,7 @@ impl CargoTool {
             &mut cargo,
             "See the message of the compiler above; without a network, connect and try again.",
         )?;
-        // Intermediate output is of no further use; if it cannot be removed, it does no harm.
+        // The build output is no longer needed. Failing to remove it is harmless.
         let _ = fs::remove_dir_all(scratch);
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! Installs programs from conda-forge, if micromamba is available.
 
-use super::has;
+use super::is_on_path;
 use crate::run::{command, succeeds_within};
 use std::fs;
 use std::path::Path;
@@ -11,17 +11,17 @@ const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Installs a package into a folder, with its programs in `bin`. On failure, removes the folder and returns false.
 pub(super) fn install(package: &str, version: &str, folder: &Path) -> bool {
-    if !has("micromamba") {
+    if !is_on_path("micromamba") {
         return false;
     }
     let mut create = command("micromamba", ["create", "--yes", "--quiet", "--no-rc"]);
     create.args(["--override-channels", "--channel", "conda-forge"]);
     create.arg("--prefix").arg(folder);
     create.arg(format!("{package}={version}"));
-    let installed = succeeds_within(&mut create, DOWNLOAD_TIMEOUT);
-    if !installed {
+    let is_installed = succeeds_within(&mut create, DOWNLOAD_TIMEOUT);
+    if !is_installed {
         // A partial install would be mistaken for a complete tool.
         let _ = fs::remove_dir_all(folder);
     }
-    installed
+    is_installed
 }

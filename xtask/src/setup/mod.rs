@@ -19,7 +19,7 @@ pub(crate) use venv::{for_python, python_of};
 use crate::{Outcome, paths};
 use std::path::PathBuf;
 
-/// Requirements of `serve` and of `.ci/run`.
+/// Installs everything that `serve` and `.ci/run` need.
 pub(crate) fn everything() -> Outcome {
     prerequisites::for_page()?;
     for_end_to_end()?;
@@ -31,7 +31,7 @@ pub(crate) fn everything() -> Outcome {
     Ok(())
 }
 
-/// Requirements of building the page.
+/// Installs the tools for building the web page.
 pub(crate) fn for_page() -> Outcome {
     prerequisites::for_page()?;
     wasm_std::install()?;
@@ -40,13 +40,13 @@ pub(crate) fn for_page() -> Outcome {
     cargo_tools::TRUNK.install()
 }
 
-/// Requirements of building the page as it is published.
+/// Installs the tools for a release build of the web page.
 pub(crate) fn for_release() -> Outcome {
     for_page()?;
     npm::install_wasm_opt()
 }
 
-/// Requirements of the tests in WebAssembly: a browser, and the runner of wasm-bindgen.
+/// Installs the tools for the WebAssembly tests: a browser and the wasm-bindgen test runner.
 pub(crate) fn for_browser_tests() -> Outcome<Browser> {
     prerequisites::for_page()?;
     wasm_std::install()?;
@@ -54,34 +54,34 @@ pub(crate) fn for_browser_tests() -> Outcome<Browser> {
     browser::install()
 }
 
-/// Requirements of the end-to-end tests, apart from the page.
+/// Installs the tools for the end-to-end tests, and returns the browser's path.
 pub(crate) fn for_end_to_end() -> Outcome<PathBuf> {
     npm::install_end_to_end()?;
     browser::install_lightest()
 }
 
-/// Path of Firefox, for the end-to-end tests.
+/// Installs the tools for the end-to-end tests in Firefox, and returns Firefox's path.
 pub(crate) fn for_firefox() -> Outcome<PathBuf> {
     npm::install_end_to_end()?;
     browser::install_firefox()
 }
 
-/// Requirements of the tests in Safari's engine.
+/// Installs the tools for the tests in Safari's engine.
 pub(crate) fn for_webkit() -> Outcome {
     npm::install_end_to_end()?;
     browser::install_webkit()
 }
 
-/// Requirements of the lints: scripts are checked by tools from npm.
+/// Installs the npm tools that lint and type-check scripts.
 pub(crate) fn for_lint() -> Outcome {
     npm::install_page()?;
     npm::install_end_to_end()
 }
 
-/// The servers that predictions are compared with.
+/// Installs the real servers that the fidelity tests compare predictions with.
 pub(crate) fn for_fidelity() -> Outcome {
     npm::install_locked(paths::fidelity(), "the traced services")?;
-    if !(has("nft") && has("ip"))
+    if !(is_on_path("nft") && is_on_path("ip"))
         && let Err(problem) = apt::install(&["nftables", "iproute2"], "nftables or iproute2")
     {
         eprintln!("warning: the TCP cases will be skipped: {problem}");
@@ -93,35 +93,37 @@ pub(crate) fn for_fidelity() -> Outcome {
         ("etcd", "etcd-server"),
         ("redis-server", "redis-server"),
     ];
-    let mut missing = servers.into_iter().filter(|(program, _)| !has(program));
-    missing.try_for_each(|(_, package)| apt::install(&[package], package))
+    let mut missing_servers = servers
+        .into_iter()
+        .filter(|(program, _)| !is_on_path(program));
+    missing_servers.try_for_each(|(_, package)| apt::install(&[package], package))
 }
 
-/// Path of Consul, if it can be installed. Debian has no package.
+/// Returns Consul's path, installing it from conda-forge if possible, because Debian does not package it.
 pub(crate) fn consul() -> Option<PathBuf> {
-    let installed = generators::from_conda("consul", "1.7.3")
+    let program = generators::from_conda("consul", "1.7.3")
         .ok()?
         .join("consul");
-    installed
+    program
         .exists()
-        .then_some(installed)
+        .then_some(program)
         .or_else(|| paths::on_path("consul"))
 }
 
-/// Valgrind, which counts instructions.
+/// Installs Valgrind, which counts instructions.
 pub(crate) fn for_instructions() -> Outcome {
-    if has("valgrind") {
+    if is_on_path("valgrind") {
         return Ok(());
     }
     apt::install(&["valgrind"], "Valgrind")
 }
 
-/// Path of cargo-mutants.
+/// Installs cargo-mutants and returns its path.
 pub(crate) fn for_mutants() -> Outcome<PathBuf> {
     cargo_tools::MUTANTS.ensure_installed()
 }
 
-/// Path of cargo-deny.
+/// Installs cargo-deny and returns its path.
 pub(crate) fn for_audit() -> Outcome<PathBuf> {
     cargo_tools::DENY.ensure_installed()
 }
@@ -142,6 +144,6 @@ pub(crate) fn tool_folders() -> Outcome<Vec<PathBuf>> {
 }
 
 /// True if a program is on the search path.
-fn has(program: &str) -> bool {
+fn is_on_path(program: &str) -> bool {
     paths::on_path(program).is_some()
 }

@@ -1,4 +1,4 @@
-//! Packages from npm: the editor and the optimiser of the page, and the driver of the end-to-end tests.
+//! Installs npm packages: the web page's text editor, `wasm-opt`, and the end-to-end test driver.
 
 use super::prerequisites;
 use crate::run::{command, run};
@@ -6,21 +6,21 @@ use crate::{Outcome, paths};
 use std::fs;
 use std::path::PathBuf;
 
-/// Version of the optimiser; `Trunk.toml` has the same.
-const BINARYEN: &str = "132";
+/// The version of Binaryen, which provides `wasm-opt`. It must match `Trunk.toml`.
+const BINARYEN_VERSION: &str = "132";
 
-const QUIET: [&str; 3] = ["--no-audit", "--no-fund", "--loglevel=error"];
+const QUIET_FLAGS: [&str; 3] = ["--no-audit", "--no-fund", "--loglevel=error"];
 
 /// Installs the optimiser in the cache, if it is missing.
 pub(crate) fn install_wasm_opt() -> Outcome {
     if wasm_opt_folder()?.join("wasm-opt").exists() {
         return Ok(());
     }
-    println!("installing wasm-opt {BINARYEN}, a few seconds, once");
-    let folder = paths::tool("binaryen", BINARYEN)?;
+    println!("installing wasm-opt {BINARYEN_VERSION}, a few seconds, once");
+    let folder = paths::tool("binaryen", BINARYEN_VERSION)?;
     fs::create_dir_all(&folder)
         .map_err(|cause| format!("{} cannot be made: {cause}", folder.display()))?;
-    let package = format!("binaryen@{BINARYEN}");
+    let package = format!("binaryen@{BINARYEN_VERSION}");
     npm(
         &[
             "install",
@@ -36,7 +36,7 @@ pub(crate) fn install_wasm_opt() -> Outcome {
 
 /// Folder of the installed optimiser.
 pub(crate) fn wasm_opt_folder() -> Outcome<PathBuf> {
-    Ok(paths::tool("binaryen", BINARYEN)?
+    Ok(paths::tool("binaryen", BINARYEN_VERSION)?
         .join("node_modules")
         .join(".bin"))
 }
@@ -51,18 +51,18 @@ pub(crate) fn install_end_to_end() -> Outcome {
     install_locked(paths::e2e(), "the end-to-end tests")
 }
 
-/// Installs the packages of a folder by its lock file, if they are missing.
+/// Runs `npm ci` in `folder`, unless the current lock file has already been installed.
 pub(crate) fn install_locked(folder: PathBuf, purpose: &str) -> Outcome {
     let lock = folder.join("package-lock.json");
     let stamp = folder.join("node_modules").join(".installed-lock.json");
-    let wanted =
+    let lock_contents =
         fs::read(&lock).map_err(|cause| format!("{} cannot be read: {cause}", lock.display()))?;
-    if fs::read(&stamp).is_ok_and(|present| present == wanted) {
+    if fs::read(&stamp).is_ok_and(|installed_lock| installed_lock == lock_contents) {
         return Ok(());
     }
     println!("installing the packages of {purpose}, a few seconds, once");
     npm(&["ci"], folder)?;
-    fs::write(&stamp, wanted)
+    fs::write(&stamp, lock_contents)
         .map_err(|cause| format!("{} cannot be written: {cause}", stamp.display()))
 }
 
@@ -70,7 +70,7 @@ fn npm(arguments: &[&str], folder: PathBuf) -> Outcome {
     prerequisites::for_npm()?;
     let program = paths::on_path("npm").unwrap_or_default();
     let mut npm = command(&program.to_string_lossy(), []);
-    npm.args(arguments).args(QUIET).current_dir(folder);
+    npm.args(arguments).args(QUIET_FLAGS).current_dir(folder);
     run(&mut npm, "Is the npm registry reachable?")
 }
 
@@ -81,7 +81,7 @@ mod tests {
     #[test]
     fn the_bundler_asks_for_the_pinned_optimiser() {
         let settings = include_str!("../../../Trunk.toml");
-        assert!(settings.contains(&format!("wasm_opt = \"version_{BINARYEN}\"")));
+        assert!(settings.contains(&format!("wasm_opt = \"version_{BINARYEN_VERSION}\"")));
     }
 
     #[test]

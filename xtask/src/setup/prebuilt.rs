@@ -16,7 +16,7 @@ pub(super) struct Release {
     pub(super) address: &'static str,
     /// The number of leading path components to strip when unpacking.
     pub(super) folders: u8,
-    /// Platform that each archive is named after, and its SHA-256 in hexadecimal digits.
+    /// The platform name and hexadecimal SHA-256 checksum of each archive.
     pub(super) archives: &'static [(&'static str, &'static str)],
 }
 
@@ -29,12 +29,12 @@ impl Release {
             return false;
         };
         let url = format!("{}{platform}.tar.gz", self.address);
-        let installed = self.unpack(&url, digest, folder) && runs(&folder.join(program));
-        if !installed {
+        let is_installed = self.unpack(&url, digest, folder) && can_run(&folder.join(program));
+        if !is_installed {
             // A partial install would be mistaken for a complete tool.
             let _ = fs::remove_dir_all(folder);
         }
-        installed
+        is_installed
     }
 
     fn unpack(&self, url: &str, digest: &str, folder: &Path) -> bool {
@@ -42,9 +42,9 @@ impl Release {
         if fs::create_dir_all(folder).is_err() || !download(url, &file) {
             return false;
         }
-        let found = fs::read(&file).map_or_else(|_| String::new(), |bytes| sha256(&bytes));
-        if found != digest {
-            println!("{url} has the digest {found} instead of {digest}, and is not used");
+        let actual_digest = fs::read(&file).map_or_else(|_| String::new(), |bytes| sha256(&bytes));
+        if actual_digest != digest {
+            println!("{url} has the digest {actual_digest} instead of {digest}, and is not used");
             return false;
         }
         let mut tar = command("tar", ["-xzf"]);
@@ -56,18 +56,18 @@ impl Release {
 
 /// True if a target triple, such as `aarch64-apple-darwin`, matches this machine.
 fn is_host_platform(platform: &str) -> bool {
-    platform.starts_with(ARCH) && platform.contains(system())
+    platform.starts_with(ARCH) && platform.contains(target_os_name())
 }
 
 /// This operating system's name in a target triple.
-fn system() -> &'static str {
+fn target_os_name() -> &'static str {
     match OS {
         "macos" => "darwin",
         other => other,
     }
 }
 
-fn runs(program: &Path) -> bool {
+fn can_run(program: &Path) -> bool {
     let mut version_command = command(&program.to_string_lossy(), ["--version"]);
     // Trunk does not start if `NO_COLOR` has a value that it does not know.
     stdout_of(version_command.env_remove("NO_COLOR")).is_some()
@@ -92,7 +92,7 @@ mod tests {
     use std::path::PathBuf;
     use std::thread;
 
-    /// An empty folder of a test.
+    /// Creates an empty temporary folder for a test.
     fn scratch(name: &str) -> PathBuf {
         let folder = std::env::temp_dir().join(format!("netsplit-{name}-{}", std::process::id()));
         let _ = fs::remove_dir_all(&folder);
@@ -101,7 +101,7 @@ mod tests {
     }
 
     /// An archive that holds the program `greet` in one folder.
-    fn packed(name: &str, script: &str) -> Vec<u8> {
+    fn build_archive(name: &str, script: &str) -> Vec<u8> {
         let folder = scratch(name);
         let (tool, archive) = (folder.join("greet-1"), folder.join("greet.tar.gz"));
         fs::create_dir(&tool).expect("the folder is empty");
@@ -138,7 +138,7 @@ mod tests {
     }
 
     fn release(address: &'static str, digest: String) -> Release {
-        let platform: &str = format!("{ARCH}-{}", system()).leak();
+        let platform: &str = format!("{ARCH}-{}", target_os_name()).leak();
         Release {
             address,
             folders: 1,
@@ -148,7 +148,7 @@ mod tests {
 
     #[test]
     fn a_published_program_is_installed() {
-        let file = packed("greets", "#!/bin/sh\necho greet 1\n");
+        let file = build_archive("greets", "#!/bin/sh\necho greet 1\n");
         let digest = sha256(&file);
         let folder = scratch("installed");
         assert!(release(serve_once(file), digest).install(&folder, "greet"));
@@ -166,15 +166,18 @@ mod tests {
         let folder = scratch("other");
         let digest = sha256(b"another file");
         assert!(
-            !release(serve_once(packed("is-silent", "#!/bin/sh\n")), digest)
-                .install(&folder, "greet")
+            !release(
+                serve_once(build_archive("is-silent", "#!/bin/sh\n")),
+                digest
+            )
+            .install(&folder, "greet")
         );
         assert!(!folder.exists());
     }
 
     #[test]
     fn a_program_that_does_not_run_here_is_not_kept() {
-        let file = packed("fails", "#!/bin/sh\nexit 1\n");
+        let file = build_archive("fails", "#!/bin/sh\nexit 1\n");
         let digest = sha256(&file);
         let folder = scratch("broken");
         assert!(!release(serve_once(file), digest).install(&folder, "greet"));

@@ -1,6 +1,6 @@
-//! The programs that set-up cannot install. They are checked together, before any long build.
+//! Checks for the programs that set-up cannot install. All are checked at once, before any long build.
 
-use super::has;
+use super::is_on_path;
 use crate::Outcome;
 use crate::run::{command, stdout_of};
 use crate::toolchain::{self, WASM};
@@ -8,15 +8,19 @@ use crate::toolchain::{self, WASM};
 /// The oldest supported major version of Node.
 const MIN_NODE_VERSION: u32 = 20;
 
-/// Checks what building the page needs. The error names everything that is missing.
+/// Checks the prerequisites for building the web page. The error lists every missing program.
 pub(super) fn for_page() -> Outcome {
-    let has_wasm = has("rustup") || toolchain::present().is_some();
-    report(&missing(has_wasm, node_version().as_deref(), has("npm")))
+    let has_wasm = is_on_path("rustup") || toolchain::wasm_toolchain().is_some();
+    report(&missing(
+        has_wasm,
+        node_version().as_deref(),
+        is_on_path("npm"),
+    ))
 }
 
-/// Checks what installing npm packages needs.
+/// Checks the prerequisites for installing npm packages.
 pub(super) fn for_npm() -> Outcome {
-    report(&missing(true, node_version().as_deref(), has("npm")))
+    report(&missing(true, node_version().as_deref(), is_on_path("npm")))
 }
 
 fn node_version() -> Option<String> {

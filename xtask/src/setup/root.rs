@@ -1,6 +1,6 @@
 //! Runs commands as root. `sudo` needs the user's consent, except in CI.
 
-use super::has;
+use super::is_on_path;
 use crate::Outcome;
 use crate::run::{command, stdout_of};
 use std::env;
@@ -24,7 +24,7 @@ impl Root {
     }
 }
 
-/// Obtains permission for some commands. The error lists them, for the user to run.
+/// Obtains permission to run `commands` as root. Without permission, the error lists the commands so that the user can run them.
 pub(super) fn obtain(reason: &str, commands: &[String]) -> Outcome<Root> {
     if stdout_of(&mut command("id", ["-u"])).is_some_and(|id| id == "0") {
         return Ok(Root::User);
@@ -34,13 +34,13 @@ pub(super) fn obtain(reason: &str, commands: &[String]) -> Outcome<Root> {
         commands.join("\n    sudo ")
     );
     let ci = env::var("CI").unwrap_or_default();
-    if has("sudo") && consents(&ci, || ask(&request)) {
+    if is_on_path("sudo") && has_consent(&ci, || ask(&request)) {
         return Ok(Root::Sudo);
     }
     Err(format!("{request}Run them, then try again."))
 }
 
-fn consents(ci: &str, ask: impl FnOnce() -> Option<String>) -> bool {
+fn has_consent(ci: &str, ask: impl FnOnce() -> Option<String>) -> bool {
     let is_yes = |answer: String| ["y", "yes"].contains(&answer.trim().to_lowercase().as_str());
     ci == "true" || ask().is_some_and(is_yes)
 }
@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn sudo_needs_a_yes_except_in_ci() {
-        assert!(consents("true", || panic!("CI is not asked")));
+        assert!(has_consent("true", || panic!("CI is not asked")));
         for (answer, expected) in [
             (Some("y"), true),
             (Some("Yes "), true),
@@ -68,7 +68,7 @@ mod tests {
             (Some("no"), false),
             (None, false),
         ] {
-            assert_eq!(consents("false", || answer.map(str::to_owned)), expected);
+            assert_eq!(has_consent("false", || answer.map(str::to_owned)), expected);
         }
     }
 }

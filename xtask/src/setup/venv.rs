@@ -1,6 +1,6 @@
 //! Python virtual environments in the cache, each with the pinned tools of a requirements file.
 
-use super::{apt, has};
+use super::{apt, is_on_path};
 use crate::run::{command, run, stdout_of};
 use crate::{Outcome, paths};
 use sha2::{Digest, Sha256};
@@ -11,22 +11,23 @@ const REQUIREMENTS: &str = "bindings/python/requirements.txt";
 
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
-/// The interpreter that has the tools of the Python package.
+/// Returns a Python interpreter that has the development tools for the Python package.
 pub(crate) fn for_python() -> Outcome<PathBuf> {
     install("python", REQUIREMENTS)
 }
 
 /// Creates an environment if it is missing, and returns its interpreter.
 pub(super) fn install(name: &str, requirements: &str) -> Outcome<PathBuf> {
-    let wanted = fs::read(paths::root().join(requirements))
+    let contents = fs::read(paths::root().join(requirements))
         .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
-    let hash = format!("{:x}", Sha256::digest(&wanted));
+    let hash = format!("{:x}", Sha256::digest(&contents));
     let folder = paths::tool(name, &hash[..12])?;
     let (python, stamp) = (python_of(&folder), folder.join("installed.txt"));
     if stamp.exists() && python.exists() {
         return Ok(python);
     }
-    if !has(PYTHON) || stdout_of(&mut command(PYTHON, ["-c", "import ensurepip"])).is_none() {
+    if !is_on_path(PYTHON) || stdout_of(&mut command(PYTHON, ["-c", "import ensurepip"])).is_none()
+    {
         apt::install(&["python3-venv"], "Python 3.11 or later with venv")?;
     }
     println!("installing the packages of {requirements}, about a minute, once");
@@ -38,7 +39,7 @@ pub(super) fn install(name: &str, requirements: &str) -> Outcome<PathBuf> {
         pip.args(["--requirement", requirements]),
         "The tools need Python 3.11 or later, and access to PyPI.",
     )?;
-    fs::write(&stamp, wanted)
+    fs::write(&stamp, contents)
         .map_err(|cause| format!("cannot write {}: {cause}", stamp.display()))?;
     Ok(python)
 }

@@ -1,28 +1,28 @@
-//! The standard library for WebAssembly.
+//! Installs the Rust standard library for WebAssembly.
 //!
-//! `rustup target add` installs it. Where rustup cannot download, Debian's security archive has a current Rust with the
-//! sources of its library, from which the library for WebAssembly compiles in about a minute.
+//! Normally `rustup target add` installs it. If rustup cannot download, this module installs a current Rust and its library sources from Debian's
+//! security archive, and compiles the WebAssembly library in about a minute.
 
-use super::{apt, has, root};
+use super::{apt, is_on_path, root};
 use crate::run::{command, run, stdout_of, succeeds_within};
-use crate::toolchain::{STAMP, Toolchain, WASM, present};
+use crate::toolchain::{STAMP, Toolchain, WASM, wasm_toolchain};
 use crate::{Outcome, paths};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Debian's current Rust.
+/// The Debian packages of a current Rust toolchain.
 const DEBIAN_RUST: [&str; 4] = ["rustc-web", "cargo-web", "rust-web-src", "rust-web-llvm"];
 
-/// Timeout of the download: long enough for 30 MB over a slow line, short enough where packets are dropped silently.
+/// The download timeout. It allows 30 MB over a slow connection, but limits the wait if packets are silently dropped.
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// Installs a Rust that compiles for WebAssembly, if there is none.
+/// Installs a Rust toolchain that can target WebAssembly, if none is present.
 pub(crate) fn install() -> Outcome {
-    if present().is_some() || added_by_rustup() {
+    if wasm_toolchain().is_some() || try_rustup_add() {
         return Ok(());
     }
-    if !has("apt-get") {
+    if !is_on_path("apt-get") {
         return Err(format!(
             "`rustup target add {WASM}` failed: check the network connection, then run this command again"
         ));
@@ -32,31 +32,31 @@ pub(crate) fn install() -> Outcome {
     );
     install_debian_rust()?;
     compile_library()?;
-    present()
+    wasm_toolchain()
         .map(|_| ())
         .ok_or_else(|| format!("no Rust here compiles for {WASM}: run `rustup target add {WASM}`"))
 }
 
-fn added_by_rustup() -> bool {
+fn try_rustup_add() -> bool {
     println!("adding {WASM} to the Rust toolchain, once");
     succeeds_within(
         &mut command("rustup", ["target", "add", WASM]),
         DOWNLOAD_TIMEOUT,
-    ) && present().is_some()
+    ) && wasm_toolchain().is_some()
 }
 
 fn install_debian_rust() -> Outcome {
-    let what = format!("the Rust standard library for {WASM}");
-    apt::install(&DEBIAN_RUST, &what)?;
-    apt::install(&[&linker()?], "the linker for WebAssembly")?;
+    let description = format!("the Rust standard library for {WASM}");
+    apt::install(&DEBIAN_RUST, &description)?;
+    apt::install(&[&linker_package()?], "the linker for WebAssembly")?;
     run(
         &mut command("rustup", ["toolchain", "link", "debian", "/usr"]),
         "See `rustup toolchain list`.",
     )
 }
 
-/// The package of the linker has the version of the LLVM that the compiler uses.
-fn linker() -> Outcome<String> {
+/// Returns the name of the `lld` package that matches the compiler's LLVM version.
+fn linker_package() -> Outcome<String> {
     let version =
         stdout_of(&mut command("/usr/bin/rustc", ["--version", "--verbose"])).unwrap_or_default();
     let major = llvm_major(&version).ok_or("Debian's rustc does not say which LLVM it uses")?;
@@ -70,14 +70,14 @@ fn llvm_major(version: &str) -> Option<&str> {
     line.split('.').next()
 }
 
-/// Compiles the standard library from its sources, through an empty crate, and puts it beside that of the host.
+/// Compiles the standard library by building an empty crate with `-Zbuild-std`, and installs it next to the host's library.
 fn compile_library() -> Outcome {
     let scratch = paths::cache()?.join("build").join("wasm-std");
     write_empty_crate(&scratch)
         .map_err(|cause| format!("{} cannot be written: {cause}", scratch.display()))?;
     let mut cargo = Toolchain::Debian.command("cargo");
     cargo.args(["build", "--release", "--target", WASM]);
-    // `test` for the tests in the browser; without the bit code, link-time optimisation of the page fails.
+    // Browser tests need the `test` crate, and link-time optimisation of the page needs embedded bitcode.
     cargo.arg("-Zbuild-std=std,panic_abort,panic_unwind,proc_macro,test");
     cargo
         .env("RUSTC_BOOTSTRAP", "1")
@@ -86,7 +86,7 @@ fn compile_library() -> Outcome {
         .env("CARGO_TARGET_DIR", scratch.join("target"))
         .current_dir(&scratch);
     run(&mut cargo, "Is the crates registry reachable?")?;
-    place_library(&scratch)?;
+    install_library(&scratch)?;
     let _ = fs::remove_dir_all(scratch);
     Ok(())
 }
@@ -99,14 +99,14 @@ fn write_empty_crate(folder: &Path) -> std::io::Result<()> {
     fs::write(folder.join("Cargo.toml"), manifest)
 }
 
-fn place_library(scratch: &Path) -> Outcome {
+fn install_library(scratch: &Path) -> Outcome {
     let library = Toolchain::Debian
         .wasm_library()
         .ok_or("Debian's rustc does not run")?;
     let stamp = scratch.join(STAMP);
     fs::write(&stamp, Toolchain::Debian.version().unwrap_or_default())
         .map_err(|cause| format!("{} cannot be written: {cause}", stamp.display()))?;
-    let files = compiled(
+    let files = library_files(
         &scratch
             .join("target")
             .join(WASM)
@@ -120,7 +120,7 @@ fn place_library(scratch: &Path) -> Outcome {
         .collect();
     let copy = format!("cp {}", sources.join(" "));
     let commands =
-        ["rm -rf", "mkdir -p", &copy].map(|start| format!("{start} '{}'", library.display()));
+        ["rm -rf", "mkdir -p", &copy].map(|prefix| format!("{prefix} '{}'", library.display()));
     let root = root::obtain(
         "The standard library for WebAssembly is compiled, but not installed",
         &commands,
@@ -135,7 +135,7 @@ fn place_library(scratch: &Path) -> Outcome {
     )
 }
 
-fn compiled(folder: &Path) -> Outcome<Vec<PathBuf>> {
+fn library_files(folder: &Path) -> Outcome<Vec<PathBuf>> {
     let files = fs::read_dir(folder)
         .map_err(|cause| format!("{} cannot be read: {cause}", folder.display()))?;
     let files = files.flatten().map(|file| file.path());
@@ -143,12 +143,12 @@ fn compiled(folder: &Path) -> Outcome<Vec<PathBuf>> {
 }
 
 fn is_library(file: &Path) -> bool {
-    let of_the_empty_crate = file
+    let is_empty_crate = file
         .file_stem()
         .is_some_and(|name| name.to_string_lossy().starts_with("libempty-"));
     file.extension()
         .is_some_and(|extension| extension == "rlib")
-        && !of_the_empty_crate
+        && !is_empty_crate
 }
 
 #[cfg(test)]
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn the_empty_crate_is_no_part_of_the_library() {
+    fn the_empty_crate_is_excluded_from_the_library() {
         assert!(is_library(Path::new("deps/libstd-0f.rlib")));
         assert!(!is_library(Path::new("deps/libempty-0f.rlib")));
         assert!(!is_library(Path::new("deps/libstd-0f.rmeta")));

@@ -1,4 +1,4 @@
-//! The tests, in stages.
+//! Runs the tests in stages.
 
 mod native;
 
@@ -75,7 +75,7 @@ enum BrowserKind {
     Firefox,
 }
 
-/// Timeout of one binary of browser tests, in seconds: hundreds of simulations run in it, on slow machines too.
+/// The timeout for one browser test binary, in seconds. It allows for hundreds of simulations on a slow machine.
 const BROWSER_TEST_TIMEOUT: &str = "1800";
 
 /// Timeout of the browser's driver, in seconds.
@@ -84,8 +84,8 @@ const DRIVER_TIMEOUT: &str = "60";
 /// Time for each fuzz target in the full tests.
 const FUZZ_SECONDS: u64 = 600;
 
-/// The environment of the full tests.
-const CAMPAIGNS: [(&str, &str); 3] = [
+/// The environment variables that `--full` sets.
+const FULL_TEST_ENV: [(&str, &str); 3] = [
     ("NETSPLIT_SEEDS", "100"),
     ("NETSPLIT_HISTORIES", "100000"),
     ("NETSPLIT_FULL", "1"),
@@ -109,7 +109,7 @@ pub(crate) fn test(options: &Options) -> Outcome {
         }
     }
     let outcome = thread::scope(|scope| {
-        // Each build is a chain of large crates that leaves a core idle.
+        // Build the site in parallel with the stages, because each build is a chain of large crates that leaves a CPU core idle.
         if needs_site {
             scope.spawn(|| run.site(Optimised::Engine));
         }
@@ -132,7 +132,7 @@ impl Options {
         match (self.stages.is_empty(), self.full) {
             (false, _) => self.stages.clone(),
             (true, false) => vec![Stage::Native, Stage::Python, Stage::Journeys],
-            // `native` runs the tests of `slow`.
+            // Skip `slow`, because `native` includes its tests.
             (true, true) => Stage::value_variants()
                 .iter()
                 .copied()
@@ -143,7 +143,7 @@ impl Options {
     }
 }
 
-/// One invocation, which builds each site at most once.
+/// The state of one `cargo xtask test` invocation, which builds each site at most once.
 struct Run<'a> {
     options: &'a Options,
     served: OnceLock<Outcome>,
@@ -156,18 +156,18 @@ impl Run<'_> {
         match stage {
             Stage::Lint => lint::lint(),
             Stage::Native => native::all(self.options.full),
-            Stage::Slow => native::beyond_plain(self.options.full),
+            Stage::Slow => native::non_default_tests(self.options.full),
             Stage::Python => python::test(),
             Stage::Journeys => self.end_to_end(Optimised::Engine, "journeys", browser),
-            // `release` runs all of these tests but that of `serve`.
+            // In a full run, `release` covers every end-to-end test except the test of `serve`.
             Stage::E2e if self.options.stages.is_empty() => {
                 self.end_to_end(Optimised::Engine, "serve", browser)
             }
             Stage::E2e => self.end_to_end(Optimised::Engine, "rest", browser),
-            Stage::Page => page(),
+            Stage::Page => test_page(),
             Stage::Release => self.end_to_end(Optimised::Everything, "all", browser),
-            Stage::Growth => growth(),
-            Stage::Wasm => wasm(),
+            Stage::Growth => test_growth(),
+            Stage::Wasm => test_wasm(),
             Stage::Firefox => self.end_to_end(Optimised::Everything, "all", BrowserKind::Firefox),
             Stage::Webkit => self.webkit(),
             Stage::Fuzz => fuzz::fuzz(None, FUZZ_SECONDS),
@@ -185,28 +185,28 @@ impl Run<'_> {
                 .map(|name| format!("--test-name-pattern={name}")),
         )
         .arg("tests/e2e/webkit/tests.mjs")
-        .envs(campaigns(self.options.full))
+        .envs(full_test_env(self.options.full))
         .env("NETSPLIT_DIST", self.site(Optimised::Everything)?);
         step(&mut node, "Run one test with `--only <name>`.")
     }
 
     fn site(&self, optimised: Optimised) -> Outcome<PathBuf> {
-        let (built, folder) = if optimised == Optimised::Everything {
+        let (build_result, folder) = if optimised == Optimised::Everything {
             (&self.released, paths::dist())
         } else {
             (&self.served, paths::target().join("tested-site"))
         };
         let reuses_tests = self.options.builds_native_tests();
-        built
+        build_result
             .get_or_init(|| build::site(optimised, &folder, reuses_tests))
             .clone()?;
         Ok(folder)
     }
 
-    /// The search path of the `posts` suite: the site generators, and the CLI that it compares results with.
+    /// Returns the search path for the `posts` suite, which needs the site generators and the CLI.
     fn programs_for_posts(&self) -> Outcome<OsString> {
         let mut folders = setup::for_generators(self.options.full)?;
-        // Naming a test reuses the native tests' build. Otherwise an unoptimised build is the quickest.
+        // Selecting a test target lets Cargo reuse the native test build. Without that build, an unoptimised build is quickest.
         let (folder, selection) = if self.options.builds_native_tests() {
             ("debug", ["--workspace", "--test=suites"])
         } else {
@@ -229,8 +229,8 @@ impl Run<'_> {
             size::within_budget(&site)?;
             node.env("NETSPLIT_RELEASE", "1");
         }
-        let only = self.options.only.as_ref();
-        if only.map_or(matches!(tier, "rest" | "all"), |name| {
+        let name_filter = self.options.only.as_ref();
+        if name_filter.map_or(matches!(tier, "rest" | "all"), |name| {
             name.starts_with("posts")
         }) {
             node.env("NETSPLIT_PROGRAMS", self.programs_for_posts()?);
@@ -242,7 +242,7 @@ impl Run<'_> {
                 .then_some(("NETSPLIT_BESIDE_TESTS", "1")),
         );
         node.args(&self.options.only)
-            .envs(campaigns(self.options.full))
+            .envs(full_test_env(self.options.full))
             .env_remove("FIREFOX")
             .env(variable, program)
             .env("NETSPLIT_TIER", tier)
@@ -254,12 +254,12 @@ impl Run<'_> {
     }
 }
 
-fn campaigns(full: bool) -> impl Iterator<Item = (&'static str, &'static str)> {
-    CAMPAIGNS.into_iter().filter(move |_| full)
+fn full_test_env(full: bool) -> impl Iterator<Item = (&'static str, &'static str)> {
+    FULL_TEST_ENV.into_iter().filter(move |_| full)
 }
 
-/// The profile and the features are those of `serve`, so only the tests themselves are compiled.
-fn page() -> Outcome {
+/// Runs the web page's browser tests. They use the same profile and features as `serve`, so only the tests need compiling.
+fn test_page() -> Outcome {
     let mut cargo = in_browser("test")?;
     cargo.args([
         "--profile=serve",
@@ -269,15 +269,15 @@ fn page() -> Outcome {
     step(&mut cargo, "The tests are in web/tests/browser.rs.")
 }
 
-/// Builds the core with a counter in every branch, in a folder of its own, and runs the tests that compare counts.
-fn growth() -> Outcome {
+/// Builds the core with coverage counters in a separate target folder, and runs the tests that compare execution counts.
+fn test_growth() -> Outcome {
     let folder = paths::target().join("counted");
     let mut tests = command("cargo", ["test", "--package", "netsplit-growth"]);
     // The counters are placed before optimisation, so an unoptimised build gives the same counts.
     tests.args(["--profile", "draft", "with", "--", "--ignored"]);
     tests
         .env("RUSTFLAGS", "-C instrument-coverage")
-        // Programs that run during the build have counters too, which are of no use.
+        // Programs that run during the build are instrumented too, so send their unused profiles to the target folder.
         .env("LLVM_PROFILE_FILE", folder.join("build.profraw"))
         .env("CARGO_TARGET_DIR", &folder);
     step(
@@ -286,8 +286,9 @@ fn growth() -> Outcome {
     )
 }
 
-/// Compiles the core once more, so only `--full` includes it. The end-to-end tests compare digests and open links in the browser too.
-fn wasm() -> Outcome {
+/// Runs the core's suites as WebAssembly. This recompiles the core, so by default only `--full` runs it; the end-to-end tests also check digests and
+/// links in the browser.
+fn test_wasm() -> Outcome {
     let mut cargo = in_browser("test")?;
     cargo.args(["--no-fail-fast", "--lib", "--bins", "--tests"]);
     cargo.args(["--package=netsplit-tests", "--", "--include-ignored"]);
@@ -297,11 +298,11 @@ fn wasm() -> Outcome {
     )
 }
 
-/// Cargo, set up to run tests or benchmarks in a browser.
-pub(crate) fn in_browser(verb: &str) -> Outcome<Command> {
+/// Returns a Cargo command that runs tests or benchmarks in a browser.
+pub(crate) fn in_browser(subcommand: &str) -> Outcome<Command> {
     let browser = setup::for_browser_tests()?;
     let mut cargo = toolchain::page_command("cargo")?;
-    cargo.args([verb, "--target", WASM]);
+    cargo.args([subcommand, "--target", WASM]);
     cargo.env(
         "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER",
         "wasm-bindgen-test-runner",

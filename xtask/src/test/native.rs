@@ -2,7 +2,7 @@
 //!
 //! A plain `cargo test` leaves out the slow tests, which are ignored, and the packages that are not default members.
 
-use super::campaigns;
+use super::full_test_env;
 use crate::run::{check_all, command, stdout_of, step};
 use crate::{Outcome, paths};
 use std::process::Command;
@@ -18,45 +18,45 @@ const OTHER_PACKAGES: [&str; 5] = [
     "netsplit-xtask",
 ];
 
-/// Parts of the names of the tests that are ignored for another reason than being slow.
-const FREEZE: &str = "compatibility::freeze::";
-const LONG: &str = "long_references";
-const SHARED_DATA: &str = "shared_data_";
+/// Name filters for tests that are marked `#[ignore]` for a reason other than being slow.
+const FREEZE_TESTS: &str = "compatibility::freeze::";
+const LONG_TESTS: &str = "long_references";
+const SHARED_DATA_TESTS: &str = "shared_data_";
 
-/// The arguments of a test binary that add the slow tests to the others.
+/// Test binary arguments that run the slow tests as well as the regular tests.
 pub(crate) const WITH_SLOW_TESTS: [&str; 7] = [
     "--include-ignored",
     "--skip",
-    FREEZE,
+    FREEZE_TESTS,
     "--skip",
-    LONG,
+    LONG_TESTS,
     "--skip",
-    SHARED_DATA,
+    SHARED_DATA_TESTS,
 ];
 
 /// Runs a plain `cargo test`, then all other native tests.
 pub(super) fn all(full: bool) -> Outcome {
-    let mut plain = command("cargo", ["test", "--no-fail-fast"]);
+    let mut default_tests = command("cargo", ["test", "--no-fail-fast"]);
     check_all(
         [
-            step(plain.envs(campaigns(full)), ADVICE),
-            beyond_plain(full),
+            step(default_tests.envs(full_test_env(full)), ADVICE),
+            non_default_tests(full),
         ]
         .into_iter(),
     )
 }
 
 /// Runs the native tests that a plain `cargo test` leaves out.
-pub(super) fn beyond_plain(full: bool) -> Outcome {
-    let mut others = runner(full);
+pub(super) fn non_default_tests(full: bool) -> Outcome {
+    let mut other_packages = test_command(full);
     if has_nextest() {
-        // Selecting packages would change the features, and so compile the core again. Without nextest, the quick tests run twice.
-        others.args(OTHER_PACKAGES.map(|name| format!("--filterset=package(={name})")));
+        // Use a nextest filter, because `--package` would change the features and recompile the core. Without nextest, the quick tests run twice.
+        other_packages.args(OTHER_PACKAGES.map(|name| format!("--filterset=package(={name})")));
     }
-    let mut slow = runner(full);
-    slow.args(["--", "--ignored", "--skip", FREEZE]);
+    let mut slow_tests = test_command(full);
+    slow_tests.args(["--", "--ignored", "--skip", FREEZE_TESTS]);
     if !full {
-        slow.args(["--skip", LONG]);
+        slow_tests.args(["--skip", LONG_TESTS]);
     }
     let data = paths::shared_data();
     if !data.is_dir() {
@@ -64,23 +64,27 @@ pub(super) fn beyond_plain(full: bool) -> Outcome {
             "\nskipped: the `shared_data` tests, because {} does not exist",
             data.display()
         );
-        slow.args(["--skip", SHARED_DATA]);
+        slow_tests.args(["--skip", SHARED_DATA_TESTS]);
     }
-    check_all([others, slow].iter_mut().map(|tests| step(tests, ADVICE)))
+    check_all(
+        [other_packages, slow_tests]
+            .iter_mut()
+            .map(|tests| step(tests, ADVICE)),
+    )
 }
 
 fn has_nextest() -> bool {
     stdout_of(&mut command("cargo", ["nextest", "--version"])).is_some()
 }
 
-fn runner(full: bool) -> Command {
+fn test_command(full: bool) -> Command {
     let mut cargo = if has_nextest() {
         command("cargo", ["nextest", "run"])
     } else {
         command("cargo", ["test", "--tests"])
     };
     cargo.args(["--workspace", "--exclude=netsplit-growth", "--no-fail-fast"]);
-    cargo.envs(campaigns(full));
+    cargo.envs(full_test_env(full));
     cargo
 }
 
@@ -101,10 +105,10 @@ mod tests {
 
     #[test]
     fn the_workspace_reuses_the_build_of_the_default_members() {
-        let rebuilt = &packages(&[]) - &packages(&["--workspace"]);
+        let rebuilt_packages = &packages(&[]) - &packages(&["--workspace"]);
         assert!(
-            rebuilt.is_empty(),
-            "enable their other features in tests/consumer/Cargo.toml: {rebuilt:#?}"
+            rebuilt_packages.is_empty(),
+            "enable their other features in tests/consumer/Cargo.toml: {rebuilt_packages:#?}"
         );
     }
 

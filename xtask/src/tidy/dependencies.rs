@@ -1,4 +1,4 @@
-//! External crates that would tie a portable crate to the browser or to unseeded randomness.
+//! Bans external crates that would tie a portable crate to the browser or to unseeded randomness.
 
 use super::Finding;
 
@@ -18,10 +18,10 @@ pub(super) const BANNED: [(&str, &[&str]); 2] = [
     ("picture/", &["wasm-bindgen", "web-sys", "js-sys", "yew"]),
 ];
 
-/// Each banned dependency in a manifest.
-pub(super) fn of_manifest(path: &str, text: &str, banned: &[&str]) -> Vec<Finding> {
+/// Reports each banned dependency in a manifest.
+pub(super) fn check_manifest(path: &str, text: &str, banned: &[&str]) -> Vec<Finding> {
     let lines = text.lines().enumerate();
-    let found = lines.filter_map(|(index, line)| {
+    let findings = lines.filter_map(|(index, line)| {
         let name = line.split(['=', '.', ' ']).next()?.trim_matches('"');
         banned.contains(&name).then(|| Finding {
             file: path.into(),
@@ -29,7 +29,7 @@ pub(super) fn of_manifest(path: &str, text: &str, banned: &[&str]) -> Vec<Findin
             what: format!("this crate must not depend on `{name}`: take its result as an argument"),
         })
     });
-    found.collect()
+    findings.collect()
 }
 
 #[cfg(test)]
@@ -39,7 +39,7 @@ mod tests {
     #[test]
     fn core_does_not_depend_on_the_browser() {
         let manifest = "[dependencies]\nlibm.workspace = true\nweb-sys = \"0.3\"\n";
-        let findings = of_manifest("core/base/Cargo.toml", manifest, BANNED[0].1);
+        let findings = check_manifest("core/base/Cargo.toml", manifest, BANNED[0].1);
         assert_eq!((findings.len(), findings[0].line), (1, 3));
     }
 }

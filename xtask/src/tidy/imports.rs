@@ -2,10 +2,10 @@
 
 use super::tokens::{Token, before_tests, strip};
 
-/// The crate that holds the patterns, as other crates import it.
+/// The import name of the crate that exports the patterns (store modes, node kinds and call policies).
 pub(super) const MODEL: &str = "netsplit_model";
 
-/// The internal crate behind the model, which has the same module names.
+/// The internal crate that `netsplit_model` re-exports under the same module names.
 const SCENARIO: &str = "netsplit_scenario";
 
 /// First segments of the paths that are resolved.
@@ -28,7 +28,7 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
         .then_some(module_path)
 }
 
-/// Every path that starts with one of `ROOTS` in the code before its tests, in absolute form.
+/// Returns the absolute form of every path in non-test code that starts with one of `ROOTS`.
 pub(super) fn imports(tokens: &[Token], importer: &[String]) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
     collect(before_tests(tokens), importer, &mut paths);
@@ -36,7 +36,7 @@ pub(super) fn imports(tokens: &[Token], importer: &[String]) -> Vec<Vec<String>>
 }
 
 fn collect(mut tokens: &[Token], importer: &[String], paths: &mut Vec<Vec<String>>) {
-    // The facade re-exports released paths, which a new pattern does not add to.
+    // Skip the facade's re-exports. They preserve published paths, and new patterns do not add to them.
     let is_facade = importer[0] == "netsplit_core";
     while let [first, rest @ ..] = tokens {
         if is_facade && strip(tokens, &["pub", "use"]).is_some() {
@@ -81,12 +81,12 @@ fn resolve(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
         .iter()
         .map(|word| word.replace(SCENARIO, MODEL))
         .collect();
-    let ups = path.iter().take_while(|word| *word == "super").count();
-    let rest = path.get(ups.max(1)..)?;
+    let super_count = path.iter().take_while(|word| *word == "super").count();
+    let rest = path.get(super_count.max(1)..)?;
     let base = match path.first()?.as_str() {
         MODEL => &path[..1],
         "crate" => importer.get(..1)?,
-        _ => importer.get(..importer.len().checked_sub(ups)?)?,
+        _ => importer.get(..importer.len().checked_sub(super_count)?)?,
     };
     Some(base.iter().chain(rest).cloned().collect())
 }

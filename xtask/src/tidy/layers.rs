@@ -14,7 +14,7 @@ const LAYERS: [&[&str]; 7] = [
     &["editing", "challenge"],
 ];
 
-/// The layer of a path that starts with its crate. The `params` of a pattern are part of the scenario format.
+/// Returns the layer index of an absolute module path. A pattern's `params` module is part of the scenario format, so it is in the bottom layer.
 fn layer(path: &[String]) -> Option<usize> {
     let is_declaration = path.get(3).is_some_and(|word| word == "params");
     let module_layer = LAYERS.iter().position(|layer| {
@@ -35,15 +35,17 @@ pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
         )];
     };
     let paths = imports(&source.tokens, &importer).into_iter();
-    let above = paths.filter(|path| layer(path) > Some(importer_layer));
-    let what = |path: Vec<String>| {
+    let upward_imports = paths.filter(|path| layer(path) > Some(importer_layer));
+    let message = |path: Vec<String>| {
         format!(
             "`{}` must not import `{}`: see core/scenario/src/lib.rs",
             importer[1],
             path[1..].join("::")
         )
     };
-    above.map(|path| source.finding(1, what(path))).collect()
+    upward_imports
+        .map(|path| source.finding(1, message(path)))
+        .collect()
 }
 
 #[cfg(test)]

@@ -7,20 +7,20 @@ const MAX_FILE_LINES: usize = 600;
 const MAX_FUNCTION_LINES: usize = 70;
 
 /// Reports a file that exceeds the line limit.
-pub(super) fn of_file(source: &Source) -> Vec<Finding> {
+pub(super) fn check_file(source: &Source) -> Vec<Finding> {
     let lines = source.lines;
-    let what = format!(
+    let message = format!(
         "{lines} lines, and {MAX_FILE_LINES} is the most: make a folder of files by concern"
     );
     if lines > MAX_FILE_LINES {
-        vec![source.finding(MAX_FILE_LINES + 1, what)]
+        vec![source.finding(MAX_FILE_LINES + 1, message)]
     } else {
         Vec::new()
     }
 }
 
-/// Unlike Clippy's `too_many_lines`, this counts the signature, comments and blank lines.
-pub(super) fn of_functions(source: &Source) -> Vec<Finding> {
+/// Reports functions that exceed the line limit. Unlike Clippy's `too_many_lines`, this counts the signature, comments and blank lines.
+pub(super) fn check_functions(source: &Source) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
         let rest = strip(tokens, &["fn"])?;
         let name = &rest.iter().find(|token| token.text != "$")?.text;
@@ -50,9 +50,9 @@ mod tests {
     }
 
     #[test]
-    fn a_function_of_seventy_lines_is_the_longest() {
-        assert_eq!(of_functions(&with_body(68)), []);
-        let findings = of_functions(&with_body(69));
+    fn functions_are_limited_to_seventy_lines() {
+        assert_eq!(check_functions(&with_body(68)), []);
+        let findings = check_functions(&with_body(69));
         assert_eq!((findings.len(), findings[0].line), (1, 2));
         assert!(findings[0].what.starts_with("`long` has 71 lines"));
     }
@@ -61,12 +61,12 @@ mod tests {
     fn a_function_in_a_macro_counts_and_a_pointer_type_does_not() {
         let body = "\n".repeat(MAX_FUNCTION_LINES);
         let text = format!("macro_rules! m {{ () => {{ fn $long() -> fn() {{{body}}} }} }}");
-        assert_eq!(of_functions(&Source::new("a.rs", &text)).len(), 1);
+        assert_eq!(check_functions(&Source::new("a.rs", &text)).len(), 1);
     }
 
     #[test]
-    fn a_file_of_six_hundred_lines_is_the_longest() {
-        assert_eq!(of_file(&Source::new("a.rs", &"\n".repeat(600))), []);
-        assert_eq!(of_file(&Source::new("a.rs", &"\n".repeat(601))).len(), 1);
+    fn files_are_limited_to_six_hundred_lines() {
+        assert_eq!(check_file(&Source::new("a.rs", &"\n".repeat(600))), []);
+        assert_eq!(check_file(&Source::new("a.rs", &"\n".repeat(601))).len(), 1);
     }
 }

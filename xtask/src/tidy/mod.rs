@@ -1,4 +1,4 @@
-//! The rules of the code base that no compiler checks, as functions from text to findings.
+//! Project rules that the compiler does not check. Each rule is a function from source code to findings.
 
 mod dependencies;
 mod imports;
@@ -48,7 +48,7 @@ impl fmt::Display for Finding {
 
 /// A Rust source file.
 struct Source {
-    /// From the root of the checkout, with `/`.
+    /// The path relative to the checkout root, with `/` as the separator.
     path: String,
     lines: usize,
     tokens: Vec<Token>,
@@ -101,7 +101,11 @@ type Rule = fn(&Source) -> Vec<Finding>;
 const RULES: [(&str, &[Rule]); 4] = [
     (
         "",
-        &[length::of_file, length::of_functions, names::of_modules],
+        &[
+            length::check_file,
+            length::check_functions,
+            names::check_modules,
+        ],
     ),
     ("core/scenario/src/", &[layers::imports_point_down]),
     ("core/machines/src/", &[matches::no_catch_all]),
@@ -134,8 +138,8 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
     let mut findings = Vec::new();
     let (mut sources, mut manifests) = (Vec::new(), Vec::new());
     for file in files(root)? {
-        let path = relative(root, &file);
-        findings.extend(names::of_path(&path));
+        let path = relative_path(root, &file);
+        findings.extend(names::check_path(&path));
         if file.extension().is_some_and(|extension| extension == "rs") {
             sources.push(Source::parse(&path, &read(&file)?)?);
         } else if file.ends_with("Cargo.toml") {
@@ -146,62 +150,66 @@ fn findings(root: &Path) -> Outcome<Vec<Finding>> {
         findings.extend(apply(folder, rules, &sources)?);
     }
     for (folder, banned) in dependencies::BANNED {
-        for (path, text) in under(folder, &manifests, |(path, _)| path)? {
-            findings.extend(dependencies::of_manifest(path, text, banned));
+        for (path, text) in files_under(folder, &manifests, |(path, _)| path)? {
+            findings.extend(dependencies::check_manifest(path, text, banned));
         }
     }
-    findings.extend(pattern_locality::named_elsewhere(&sources)?);
+    findings.extend(pattern_locality::check_outside_imports(&sources)?);
     Ok(findings)
 }
 
 fn apply(folder: &str, rules: &[Rule], sources: &[Source]) -> Outcome<Vec<Finding>> {
-    let sources = under(folder, sources, |source| &source.path)?.into_iter();
+    let sources = files_under(folder, sources, |source| &source.path)?.into_iter();
     let findings = sources.flat_map(|source| rules.iter().flat_map(|rule| rule(source)));
     Ok(findings.collect())
 }
 
 /// The files under a folder; an error if there are none.
-fn under<'a, T>(folder: &str, files: &'a [T], path: fn(&T) -> &String) -> Outcome<Vec<&'a T>> {
-    let found: Vec<_> = files
+fn files_under<'a, T>(
+    folder: &str,
+    files: &'a [T],
+    path: fn(&T) -> &String,
+) -> Outcome<Vec<&'a T>> {
+    let matching_files: Vec<_> = files
         .iter()
         .filter(|file| path(file).starts_with(folder))
         .collect();
-    if found.is_empty() {
-        return Err(no_input(folder));
+    if matching_files.is_empty() {
+        return Err(no_input_error(folder));
     }
-    Ok(found)
+    Ok(matching_files)
 }
 
-/// The error of a rule that would check nothing.
-fn no_input(path: &str) -> String {
+/// Builds the error for a rule whose path matches no files.
+fn no_input_error(path: &str) -> String {
     format!("a tidy rule expects files at `{path}`, found none: update its path in xtask/src/tidy")
 }
 
-/// Every file of the crates, in the order of their names.
+/// Returns every file in the crates, sorted by path.
 fn files(root: &Path) -> Outcome<Vec<PathBuf>> {
-    let mut found = Vec::new();
+    let mut file_paths = Vec::new();
     for folder in CRATES {
-        collect(&root.join(folder), &mut found)?;
+        collect(&root.join(folder), &mut file_paths)?;
     }
-    found.sort();
-    Ok(found)
+    file_paths.sort();
+    Ok(file_paths)
 }
 
-fn collect(folder: &Path, found: &mut Vec<PathBuf>) -> Outcome {
+fn collect(folder: &Path, file_paths: &mut Vec<PathBuf>) -> Outcome {
     let entries = fs::read_dir(folder)
         .map_err(|cause| format!("{} cannot be read: {cause}", folder.display()))?;
     for entry in entries.flatten() {
         let path = entry.path();
         if !path.is_dir() {
-            found.push(path);
+            file_paths.push(path);
         } else if !IGNORED_FOLDERS.contains(&&*entry.file_name().to_string_lossy()) {
-            collect(&path, found)?;
+            collect(&path, file_paths)?;
         }
     }
     Ok(())
 }
 
-fn relative(root: &Path, file: &Path) -> String {
+fn relative_path(root: &Path, file: &Path) -> String {
     file.strip_prefix(root)
         .unwrap_or(file)
         .to_string_lossy()
@@ -245,7 +253,7 @@ mod tests {
         let files = files(&paths::root()).expect("the checkout can be read");
         let paths: Vec<String> = files
             .iter()
-            .map(|file| relative(&paths::root(), file))
+            .map(|file| relative_path(&paths::root(), file))
             .collect();
         assert!(paths.iter().any(|path| path == "xtask/src/tidy/mod.rs"));
         assert!(!paths.iter().any(|path| path.contains("node_modules")));

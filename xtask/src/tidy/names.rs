@@ -10,21 +10,21 @@ const VAGUE_NAMES: [&str; 7] = [
 const VAGUE_NAME_MESSAGE: &str = "says nothing about what is inside: name it after its concept";
 
 /// Checks the file and folder names in a path.
-pub(super) fn of_path(path: &str) -> Vec<Finding> {
+pub(super) fn check_path(path: &str) -> Vec<Finding> {
     let mut parts = path
         .split('/')
         .map(|part| part.split('.').next().unwrap_or(part));
-    let empty = parts.find(|part| is_vague(part));
+    let vague_part = parts.find(|part| is_vague(part));
     let finding = |part| Finding {
         file: path.into(),
         line: 1,
         what: format!("`{part}` {VAGUE_NAME_MESSAGE}"),
     };
-    empty.map(finding).into_iter().collect()
+    vague_part.map(finding).into_iter().collect()
 }
 
 /// Checks the names of the modules that a file declares.
-pub(super) fn of_modules(source: &Source) -> Vec<Finding> {
+pub(super) fn check_modules(source: &Source) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
         let module = &strip(tokens, &["mod"])?.first()?.text;
         is_vague(module).then(|| format!("`{module}` {VAGUE_NAME_MESSAGE}"))
@@ -42,15 +42,15 @@ mod tests {
 
     #[test]
     fn files_and_folders_are_named_after_concepts() {
-        assert_eq!(of_path("core/src/luck/laws.rs"), []);
-        assert_eq!(of_path("core/src/commonly.rs"), []);
-        assert_eq!(of_path("core/src/utils/laws.rs").len(), 1);
-        assert_eq!(of_path("web/src/state_manager.rs").len(), 1);
+        assert_eq!(check_path("core/src/luck/laws.rs"), []);
+        assert_eq!(check_path("core/src/commonly.rs"), []);
+        assert_eq!(check_path("core/src/utils/laws.rs").len(), 1);
+        assert_eq!(check_path("web/src/state_manager.rs").len(), 1);
     }
 
     #[test]
     fn modules_are_named_after_concepts() {
-        let findings = of_modules(&Source::new(
+        let findings = check_modules(&Source::new(
             "a.rs",
             "mod laws;\npub(crate) mod test_helpers;\n// mod utils;\n",
         ));

@@ -1,15 +1,15 @@
-//! The page names no pattern, parses no scenario, and is layered.
+//! Checks that the web page's code mentions no specific pattern, parses no scenario, and respects its layers.
 
 use super::imports::expand;
 use super::tokens::strip;
 use super::{Finding, Source};
 
-/// Names of patterns: the page shows whatever is declared, and knows none of them.
+/// Pattern names that must not appear in the web page's code, which renders only what the core declares.
 const PATTERNS: [&str; 7] = [
     "raft", "paxos", "saga", "breaker", "bulkhead", "quorum", "outbox",
 ];
 
-/// The page names no pattern: adding one changes nothing in `web/`.
+/// Reports pattern names in the web page's code. Adding a pattern must not require changes in `web/`.
 pub(super) fn names_no_pattern(source: &Source) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
         let pattern = named_pattern(&tokens[0].text)?;
@@ -19,16 +19,16 @@ pub(super) fn names_no_pattern(source: &Source) -> Vec<Finding> {
     })
 }
 
-/// Views and state read no scenario: they hold its text, and ask a worker.
+/// Reports views and state that parse a scenario. They must hold only its text and leave parsing to a worker.
 pub(super) fn reads_no_scenario(source: &Source) -> Vec<Finding> {
-    // In `browser`, a `Document` is the DOM's.
-    let exempt = ["workers", "bin", "browser"].contains(&folder(source));
-    if exempt || source.path.starts_with("web/src/app/tests") {
+    // In the `browser` folder, `Document` refers to the DOM type.
+    let is_exempt = ["workers", "bin", "browser"].contains(&folder(source));
+    if is_exempt || source.path.starts_with("web/src/app/tests") {
         return Vec::new();
     }
-    let what = "the page must not read a scenario: ask the reader instead";
+    let message = "the page must not read a scenario: ask the reader instead";
     source.scan(&source.tokens, |tokens| {
-        tokens[0].text.contains("Document").then(|| what.into())
+        tokens[0].text.contains("Document").then(|| message.into())
     })
 }
 
@@ -50,19 +50,19 @@ const LAYERS: [&str; 14] = [
     "browser",
 ];
 
-/// A folder imports only from the layers below it.
+/// Reports imports from a higher layer.
 pub(super) fn imports_point_down(source: &Source) -> Vec<Finding> {
     let importer = folder(source);
-    let above = &LAYERS[..LAYERS
+    let higher_layers = &LAYERS[..LAYERS
         .iter()
         .position(|layer| *layer == importer)
         .unwrap_or(0)];
     source.scan(&source.tokens, |tokens| {
         let paths = expand(strip(tokens, &["crate", ":", ":"])?);
         let mut layers = paths.iter().filter_map(|path| path.first());
-        let upper = layers.find(|layer| above.contains(layer))?;
+        let higher_layer = layers.find(|layer| higher_layers.contains(layer))?;
         Some(format!(
-            "`{importer}` must not import from `{upper}`: see web/src/lib.rs"
+            "`{importer}` must not import from `{higher_layer}`: see web/src/lib.rs"
         ))
     })
 }
@@ -79,13 +79,13 @@ fn named_pattern(text: &str) -> Option<&'static str> {
     })
 }
 
-/// The words of a line in lower case, identifiers taken apart.
+/// Splits a line into lower-case words, also splitting snake-case and camel-case identifiers.
 fn words(line: &str) -> Vec<String> {
     let mut words = vec![String::new()];
-    let mut lower = false;
+    let mut after_lowercase = false;
     for letter in line.chars() {
-        let begins = !letter.is_alphabetic() || (lower && letter.is_uppercase());
-        if begins {
+        let starts_word = !letter.is_alphabetic() || (after_lowercase && letter.is_uppercase());
+        if starts_word {
             words.push(String::new());
         }
         if letter.is_alphabetic() {
@@ -94,7 +94,7 @@ fn words(line: &str) -> Vec<String> {
                 .into_iter()
                 .for_each(|word| word.extend(letter.to_lowercase()));
         }
-        lower = letter.is_lowercase();
+        after_lowercase = letter.is_lowercase();
     }
     words
 }
@@ -105,22 +105,22 @@ mod tests {
 
     #[test]
     fn an_import_from_a_higher_layer_is_reported() {
-        let store = |text| imports_point_down(&Source::new("web/src/store/a.rs", text));
+        let check_store = |text| imports_point_down(&Source::new("web/src/store/a.rs", text));
         assert_eq!(
-            store("use crate::ui::icon;\nuse crate::store::State;\n"),
+            check_store("use crate::ui::icon;\nuse crate::store::State;\n"),
             []
         );
-        assert_eq!(store("use crate::lesson::story;\n").len(), 1);
-        assert_eq!(store("use crate::{ui, lesson::story};").len(), 1);
+        assert_eq!(check_store("use crate::lesson::story;\n").len(), 1);
+        assert_eq!(check_store("use crate::{ui, lesson::story};").len(), 1);
     }
 
     #[test]
     fn a_pattern_name_in_the_page_is_reported() {
-        let page = |text| names_no_pattern(&Source::new("web/src/a.rs", text));
-        assert_eq!(page("let draft = usage(); // like a saga\n"), []);
-        assert_eq!(page("let x = CircuitBreaker::new();\n").len(), 1);
-        assert_eq!(page("html! { \"the Raft log\" }\n").len(), 1);
-        assert_eq!(page("fn show_quorums() {}\n").len(), 1);
-        assert_eq!(page("struct PaxosView;").len(), 1);
+        let check_page = |text| names_no_pattern(&Source::new("web/src/a.rs", text));
+        assert_eq!(check_page("let draft = usage(); // like a saga\n"), []);
+        assert_eq!(check_page("let x = CircuitBreaker::new();\n").len(), 1);
+        assert_eq!(check_page("html! { \"the Raft log\" }\n").len(), 1);
+        assert_eq!(check_page("fn show_quorums() {}\n").len(), 1);
+        assert_eq!(check_page("struct PaxosView;").len(), 1);
     }
 }

@@ -14,45 +14,50 @@ const FAMILIES: [&str; 3] = ["stores", "node_kinds", "policies"];
 const MAX_OUTSIDE_REFERENCES: usize = 2;
 
 /// Reports the patterns that too many files import.
-pub(super) fn named_elsewhere(sources: &[Source]) -> Outcome<Vec<Finding>> {
-    let homes: Vec<_> = sources
+pub(super) fn check_outside_imports(sources: &[Source]) -> Outcome<Vec<Finding>> {
+    let patterns: Vec<_> = sources
         .iter()
-        .filter_map(|source| home(&source.path))
+        .filter_map(|source| declared_pattern(&source.path))
         .collect();
     for family in FAMILIES {
-        if !homes.iter().any(|(home_family, _)| *home_family == family) {
-            return Err(super::no_input(&format!("{FOLDER}{family}/*/params.rs")));
+        if !patterns
+            .iter()
+            .any(|(pattern_family, _)| *pattern_family == family)
+        {
+            return Err(super::no_input_error(&format!(
+                "{FOLDER}{family}/*/params.rs"
+            )));
         }
     }
-    let imported: Vec<_> = sources
+    let imports_by_file: Vec<_> = sources
         .iter()
         .map(|source| (source, foreign_imports(source)))
         .collect();
-    let crowded = homes.into_iter().filter_map(|(family, pattern)| {
+    let findings = patterns.into_iter().filter_map(|(family, pattern)| {
         let is_pattern = |path: &Vec<String>| path[1..3] == [family, pattern];
-        let files: Vec<_> = imported
+        let files: Vec<_> = imports_by_file
             .iter()
             .filter_map(|(source, paths)| paths.iter().any(is_pattern).then_some(source))
             .collect();
         let paths: Vec<_> = files.iter().map(|source| source.path.as_str()).collect();
-        let what = format!(
+        let message = format!(
             "{} files name `{family}::{pattern}`, allowed are {MAX_OUTSIDE_REFERENCES} outside of `{family}`: ask for what it can do instead ({})",
             files.len(),
             paths.join(", ")
         );
-        (files.len() > MAX_OUTSIDE_REFERENCES).then(|| files[0].finding(1, what))
+        (files.len() > MAX_OUTSIDE_REFERENCES).then(|| files[0].finding(1, message))
     });
-    Ok(crowded.collect())
+    Ok(findings.collect())
 }
 
 /// Family and name of the pattern whose parameters a file declares.
-fn home(path: &str) -> Option<(&str, &str)> {
+fn declared_pattern(path: &str) -> Option<(&str, &str)> {
     let folder = path.strip_prefix(FOLDER)?.strip_suffix("/params.rs")?;
     let (family, pattern) = folder.split_once('/')?;
     FAMILIES.contains(&family).then_some((family, pattern))
 }
 
-/// The paths into the model's top-level modules that a file names, except those into its own.
+/// Returns the paths that a file imports from the model's top-level modules, excluding the module that contains the file.
 fn foreign_imports(source: &Source) -> Vec<Vec<String>> {
     let Some(importer) = module(&source.path) else {
         return Vec::new();
@@ -66,12 +71,12 @@ fn foreign_imports(source: &Source) -> Vec<Vec<String>> {
 mod tests {
     use super::*;
 
-    fn found(files: &[(&str, &str)]) -> usize {
+    fn count_findings(files: &[(&str, &str)]) -> usize {
         let sources: Vec<_> = files
             .iter()
             .map(|(path, text)| Source::new(path, text))
             .collect();
-        named_elsewhere(&sources)
+        check_outside_imports(&sources)
             .expect("every family has a pattern")
             .len()
     }
@@ -79,37 +84,40 @@ mod tests {
     #[test]
     fn a_family_without_patterns_is_an_error() {
         let sources = [Source::new("core/scenario/src/stores/raft/params.rs", "")];
-        let error = named_elsewhere(&sources).unwrap_err();
+        let error = check_outside_imports(&sources).unwrap_err();
         assert!(error.contains("node_kinds/*/params.rs"), "{error}");
     }
 
     #[test]
     fn a_pattern_imported_by_too_many_files_is_reported() {
-        let naming = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
-        let two = [
+        let importing_file = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
+        let files_at_limit = [
             (
                 "core/src/plan.rs",
                 "pub use netsplit_model::stores::quorum::Quorum;",
             ),
             ("core/scenario/src/node_kinds/cache/params.rs", ""),
             ("core/scenario/src/policies/breaker/params.rs", ""),
-            naming("core/scenario/src/stores/quorum/params.rs"),
-            naming("core/scenario/src/stores/mod.rs"),
-            naming("core/scenario/src/scenario/store.rs"),
-            naming("core/scenario/src/planner/mod.rs"),
-            naming("core/scenario/src/planner/tests/stores.rs"),
+            importing_file("core/scenario/src/stores/quorum/params.rs"),
+            importing_file("core/scenario/src/stores/mod.rs"),
+            importing_file("core/scenario/src/scenario/store.rs"),
+            importing_file("core/scenario/src/planner/mod.rs"),
+            importing_file("core/scenario/src/planner/tests/stores.rs"),
             (
                 "core/scenario/src/a.rs",
                 "// crate::stores::quorum\nuse crate::consensus::quorum;",
             ),
         ];
-        assert_eq!(found(&two), 0);
+        assert_eq!(count_findings(&files_at_limit), 0);
         let facade = (
             "core/session/src/editor/mod.rs",
             "use netsplit_model::stores::quorum;",
         );
-        for third in [naming("core/scenario/src/runner/mod.rs"), facade] {
-            assert_eq!(found(&[&two[..], &[third]].concat()), 1);
+        for extra_importer in [importing_file("core/scenario/src/runner/mod.rs"), facade] {
+            assert_eq!(
+                count_findings(&[&files_at_limit[..], &[extra_importer]].concat()),
+                1
+            );
         }
     }
 }

@@ -46,7 +46,7 @@ pub(super) fn of(stream: TokenStream) -> Vec<Token> {
     tokens
 }
 
-/// Visits every token at any depth, in source order, as a slice that starts with the token and ends with its group.
+/// Visits every token at any depth, in source order. `visit` receives the slice from that token to the end of its enclosing group.
 pub(super) fn walk<'a>(mut tokens: &'a [Token], visit: &mut impl FnMut(&'a [Token])) {
     while let [first, rest @ ..] = tokens {
         visit(tokens);
@@ -55,7 +55,7 @@ pub(super) fn walk<'a>(mut tokens: &'a [Token], visit: &mut impl FnMut(&'a [Toke
     }
 }
 
-/// The tokens after a prefix, if they start with it.
+/// Returns the tokens after `prefix`, or `None` if `tokens` does not start with it.
 pub(super) fn strip<'a>(tokens: &'a [Token], prefix: &[&str]) -> Option<&'a [Token]> {
     match (tokens, prefix) {
         (_, []) => Some(tokens),
@@ -66,8 +66,9 @@ pub(super) fn strip<'a>(tokens: &'a [Token], prefix: &[&str]) -> Option<&'a [Tok
 
 /// The tokens of a file up to its inline `tests` module.
 pub(super) fn before_tests(tokens: &[Token]) -> &[Token] {
-    let is_tests = |at: &usize| strip(&tokens[*at..], &["#", "[", "mod", "tests", "{"]).is_some();
-    &tokens[..(0..tokens.len()).find(is_tests).unwrap_or(tokens.len())]
+    let starts_tests =
+        |index: &usize| strip(&tokens[*index..], &["#", "[", "mod", "tests", "{"]).is_some();
+    &tokens[..(0..tokens.len()).find(starts_tests).unwrap_or(tokens.len())]
 }
 
 #[cfg(test)]

@@ -29,7 +29,7 @@ pub struct Case {
     pub line: usize,
     /// The `expect` assertions to check on this case.
     pub expectations: Vec<Expectation>,
-    /// Has an SLO for each statement, because some verdicts are computed only on request.
+    /// The plan to run. It includes an SLO for each statement, because some verdicts are computed only on request.
     plan: Plan,
 }
 
@@ -45,29 +45,29 @@ pub struct Expectation {
 
 /// An entry of `expect`.
 struct Statement<'a> {
-    /// The design that it addresses; `None` for all.
+    /// The design that the statement applies to, or `None` if it applies to all designs.
     design: Option<&'a str>,
     text: &'a str,
     path: Path,
 }
 
-/// Lists the statements of an `expect`: a statement, a list, or a map from design names to either.
+/// Flattens an `expect` value into a list of statements. The value is a statement, a list, or a map from design names to either.
 fn flatten<'a>(
     value: &'a Value,
     (design, path): (Option<&'a str>, Path),
     variants: &[Variant],
     out: &mut (Vec<Statement<'a>>, Issues),
 ) {
-    let names = || variants.iter().map(|variant| variant.name.as_str());
+    let design_names = || variants.iter().map(|variant| variant.name.as_str());
     match value {
         Value::Null if design.is_none() => {}
         Value::String(text) => {
-            // In quotes, `Name: statement` is a string to YAML.
-            let addressed = text
+            // YAML parses a quoted `Name: statement` as one string, so split off the design name here.
+            let design_and_text = text
                 .rsplit_once(": ")
-                .filter(|(name, _)| design.is_none() && names().any(|known| known == *name));
+                .filter(|(name, _)| design.is_none() && design_names().any(|known| known == *name));
             let (design, text) =
-                addressed.map_or((design, text.as_str()), |(name, rest)| (Some(name), rest));
+                design_and_text.map_or((design, text.as_str()), |(name, rest)| (Some(name), rest));
             out.0.push(Statement { design, text, path });
         }
         Value::Array(items) => {
@@ -82,11 +82,11 @@ fn flatten<'a>(
         }
         Value::Object(entries) if design.is_none() && !variants.is_empty() => {
             for (name, nested) in entries {
-                if names().any(|known| known == name) {
+                if design_names().any(|known| known == name) {
                     flatten(nested, (Some(name), path.child(name)), variants, out);
                 } else {
                     out.1
-                        .add(&path.child(name), unknown("design", name, names()));
+                        .add(&path.child(name), unknown("design", name, design_names()));
                 }
             }
         }
@@ -100,7 +100,7 @@ fn flatten<'a>(
 }
 
 impl Case {
-    /// The cases of the block or step at `path`: one for each compared design, or else one.
+    /// Builds the cases for the block or step at `path`: one per compared design, or a single case if there is no `compare`.
     pub(super) fn all(
         document: &Document,
         variants: &[Variant],
@@ -126,7 +126,7 @@ impl Case {
                 text,
             )?]);
         }
-        let case = |variant: &Variant| {
+        let build_case = |variant: &Variant| {
             Self::new(
                 variant.apply(document)?,
                 Some(&variant.name),
@@ -135,7 +135,7 @@ impl Case {
                 text,
             )
         };
-        variants.iter().map(case).collect()
+        variants.iter().map(build_case).collect()
     }
 
     fn new(
@@ -147,21 +147,22 @@ impl Case {
     ) -> Result<Self, Issues> {
         let (scenario, catalogue) = (document.scenario()?, runner::catalogue());
         let (mut expectations, mut issues) = (Vec::new(), Issues::default());
-        let applies =
+        let applies_to_design =
             |statement: &&Statement<'_>| statement.design.is_none() || statement.design == design;
-        for statement in statements.iter().filter(applies) {
+        for statement in statements.iter().filter(applies_to_design) {
             let path = &statement.path;
             let expectation = Expectation {
                 text: statement.text.trim().to_owned(),
                 line: text.position(path.as_str()).0,
             };
-            let checked = Goal::parse(expectation.slo(), &catalogue).and_then(|goal| match goal {
-                Goal::Metric { id, .. } => {
-                    check_type(&id, scenario.requests.keys().map(String::as_str))
-                }
-                Goal::Verdict(_) => Ok(()),
-            });
-            match checked {
+            let validation =
+                Goal::parse(expectation.slo(), &catalogue).and_then(|goal| match goal {
+                    Goal::Metric { id, .. } => {
+                        check_type(&id, scenario.requests.keys().map(String::as_str))
+                    }
+                    Goal::Verdict(_) => Ok(()),
+                });
+            match validation {
                 Ok(()) => expectations.push(expectation),
                 Err(problem) => issues.add(path, problem),
             }
@@ -196,7 +197,7 @@ impl Case {
     }
 }
 
-/// Like [`Case::run`], with the caveats of the run and of each expectation. An expectation that an SLO fails has none.
+/// Like [`Case::run`], but also returns the caveats of the run and of each expectation. Negated expectations have no caveats.
 pub fn run_case(
     case: &Case,
     seed: u32,
@@ -205,7 +206,7 @@ pub fn run_case(
     let (plan, recording) = case.record(seed, limits);
     let facts = Facts::new(&plan, &recording);
     skip_fault_free_run(&facts);
-    let ((summary, of_run), slo_caveats) = (evaluate(&facts), Caveats::of_slos(&facts));
+    let ((summary, run_caveats), slo_caveats) = (evaluate(&facts), Caveats::of_slos(&facts));
     let caveats = case.expectations.iter().map(|expectation| {
         let index = plan
             .goals
@@ -224,12 +225,12 @@ pub fn run_case(
             recording,
             summary,
         },
-        of_run,
+        run_caveats,
         caveats,
     )
 }
 
-/// A caveat if the limits of a browser tab truncate a case, which has run to its end with this summary.
+/// Returns a caveat if a browser tab's limits would truncate `case`. `summary` comes from a complete run of the case.
 pub fn page_truncation(case: &Case, seed: u32, summary: &Summary) -> Option<Caveat> {
     let limits = RunLimits::default();
     // Every event records less than a kilobyte, so a run with few events cannot reach the limit.

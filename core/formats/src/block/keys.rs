@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 
 use super::Source;
 
-/// Steps and expectations are limited, because each is checked against the whole scenario.
+/// The maximum number of steps or expectations. There is a limit because each item is checked against the whole scenario.
 const MAX_ITEMS: usize = 100;
 
 declare! {
@@ -87,7 +87,7 @@ declare! {
 /// Splits a block into its own keys, its source and the keys of an inline scenario.
 pub(super) fn read(value: Value) -> Result<(Keys, Source, Value), Issues> {
     let Value::Object(mut block_keys) = value else {
-        return Err(no_source());
+        return Err(missing_source_error());
     };
     let has_any = |keys: &[&str]| keys.iter().any(|key| block_keys.contains_key(*key));
     let mut inline = Map::new();
@@ -98,63 +98,65 @@ pub(super) fn read(value: Value) -> Result<(Keys, Source, Value), Issues> {
     }
     expand_short_forms(&mut block_keys);
     let keys: Keys = params::read(&block_keys.into())?;
-    let refuse = |path: &str, problem: String| {
+    let error_at = |path: &str, problem: String| {
         let path = path.to_owned();
         Err(Issue { path, problem }.into())
     };
     if keys.controls.is_some() && keys.sliders.is_some() {
         let problem = "expected control names in `controls` or in `sliders`, found both";
-        return refuse("sliders", problem.into());
+        return error_at("sliders", problem.into());
     }
-    let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    let is_id_char = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     let source = match (&keys.lab, &keys.src) {
-        (Some(_), Some(_)) => return refuse("src", "expected `lab` or `src`, found both".into()),
-        (Some(id), None) if id.is_empty() || !id.chars().all(is_id) => {
+        (Some(_), Some(_)) => return error_at("src", "expected `lab` or `src`, found both".into()),
+        (Some(id), None) if id.is_empty() || !id.chars().all(is_id_char) => {
             let problem = format!(
                 "expected a lab id such as raft-election, found \"{}\"",
                 shorten(id)
             );
-            return refuse("lab", problem);
+            return error_at("lab", problem);
         }
         (Some(id), None) => Source::Lab(id.clone()),
         (None, Some(path)) => Source::File(path.clone()),
-        (None, None) if inline.is_empty() => return Err(no_source()),
+        (None, None) if inline.is_empty() => return Err(missing_source_error()),
         (None, None) => Source::Inline,
     };
     Ok((keys, source, inline.into()))
 }
 
-fn no_source() -> Issues {
+fn missing_source_error() -> Issues {
     Issue::whole("expected `lab: ID`, `src: FILE` or a whole scenario, found none of them").into()
 }
 
-fn names() -> Vec<&'static str> {
+fn block_key_names() -> Vec<&'static str> {
     Keys::DECLARED.iter().map(|key| key.identifier).collect()
 }
 
-/// True if a key beside an inline scenario belongs to the block. A scenario defines `controls`, and a block lists their names.
+/// Returns true if `key` belongs to the block rather than to its inline scenario. Both have `controls`: the scenario defines controls, and the block
+/// lists their names.
 fn is_block_key(key: &str, value: &Value) -> bool {
     match (key, value) {
         ("title", _) => false,
         ("controls", Value::Array(items)) => !items.iter().any(Value::is_object),
-        _ => names().contains(&key),
+        _ => block_key_names().contains(&key),
     }
 }
 
-/// Suggests a key of the block for each unknown key of an inline scenario that has no suggestion.
+/// Suggests a similar block key for each unknown scenario key that has no suggestion yet.
 pub(super) fn suggest(mut issues: Issues) -> Issues {
-    let names = names();
+    let names = block_key_names();
     for issue in &mut issues.0 {
         let hint = issue.key_hint();
-        let is_unknown = hint.is_some_and(|hint| !matches!(hint, params::KeyHint::Nearest(_)));
-        if is_unknown && !issue.path.contains('.') && nearest(&issue.path, &names).is_some() {
+        let lacks_suggestion =
+            hint.is_some_and(|hint| !matches!(hint, params::KeyHint::Nearest(_)));
+        if lacks_suggestion && !issue.path.contains('.') && nearest(&issue.path, &names).is_some() {
             issue.problem = params::unknown_key(&issue.path, &names);
         }
     }
     issues
 }
 
-/// Accepts options as attributes spell them: `a,b` for a list, 0 or 1 for a boolean.
+/// Expands the short forms used in HTML attributes: `a,b` for a list, and 0 or 1 for a boolean.
 fn expand_short_forms(keys: &mut Map<String, Value>) {
     for (key, value) in keys {
         *value = match (key.as_str(), value.take()) {
@@ -169,13 +171,13 @@ fn expand_short_forms(keys: &mut Map<String, Value>) {
 }
 
 impl Keys {
-    /// The key that lists the controls to show, and its list.
+    /// Returns the key that lists the controls to show (`sliders` or `controls`), and the control names.
     pub(super) fn listed_controls(&self) -> Option<(&'static str, &[String])> {
         let sliders = self.sliders.as_deref().map(|names| ("sliders", names));
         sliders.or(self.controls.as_deref().map(|names| ("controls", names)))
     }
 
-    /// The steps that the block lists, if it has a list.
+    /// Parses the block's steps. Returns `None` if `steps` is absent or a boolean.
     pub(super) fn listed_steps(&self) -> Result<Option<Vec<Step>>, Issues> {
         let (path, mut issues) = (Path::root().child("steps"), Issues::default());
         let steps = match &self.steps {
@@ -205,7 +207,7 @@ pub(super) fn check_length(length: usize, path: &Path) -> Result<(), Issues> {
     issues.or(())
 }
 
-/// A step may be plain text, and may use `says` as a lab does and `t` as a block does.
+/// Normalizes a step: plain text becomes a map, and the aliases `says` and `t` become `text` and `at`.
 fn canonical_step(step: &Value) -> Value {
     let mut keys = match step {
         Value::String(text) => return serde_json::json!({ "text": text }),

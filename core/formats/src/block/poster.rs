@@ -4,14 +4,14 @@ use netsplit_engine::ENGINE;
 
 use super::text::dedent;
 
-/// The name of the poster, without extension, for a block's text and the text of its lab or `src` file.
+/// Returns the poster's file name, without extension, given the text of a block and of its lab or `src` file.
 ///
-/// It is a hash of everything that determines the run, so an outdated poster is never found.
+/// The name is a hash of everything that determines the run, so it never matches an outdated poster.
 pub fn poster_name(block: &str, source: &str) -> String {
     hash(&format!("{ENGINE}{}{}", hash(block), hash(source)))
 }
 
-/// FNV-1a of a text without the white space that site generators change.
+/// Hashes `text` with FNV-1a, ignoring the white space that site generators may change.
 fn hash(text: &str) -> String {
     let text = dedent(text.trim_start_matches('\u{feff}'));
     let lines = text.lines().map(|line| line.trim_end_matches([' ', '\t']));

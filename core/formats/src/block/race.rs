@@ -25,26 +25,26 @@ pub struct Variant {
 }
 
 impl Variant {
-    /// Applies the settings. Issues get the path of the design in the block.
+    /// Applies this design's settings. Issues are reported at the design's path in the block.
     pub(super) fn apply(&self, document: &Document) -> Result<Document, Issues> {
         let path = Path::root().child("compare").child(&self.name);
         with_settings(document, &self.settings, &path)
     }
 }
 
-/// The values of a `set` as text.
+/// Converts a `set` map to pairs of name and value text.
 pub(super) fn as_settings(set: &BTreeMap<String, Value>) -> Vec<(String, String)> {
-    let text = |value: &Value| {
+    let to_text = |value: &Value| {
         value
             .as_str()
             .map_or_else(|| value.to_string(), str::to_owned)
     };
     set.iter()
-        .map(|(name, value)| (name.clone(), text(value)))
+        .map(|(name, value)| (name.clone(), to_text(value)))
         .collect()
 }
 
-/// The designs of a block whose settings give `document`, in the order in which they are written.
+/// Returns the block's compared designs in source order. `document` is the scenario with the block's settings applied.
 pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant>, Issues> {
     let Some(compare) = &block.keys.compare else {
         return Ok(Vec::new());
@@ -90,7 +90,7 @@ fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
     states.into_iter().map(|control| control.name).collect()
 }
 
-/// Refuses a slider or a step's setting that a design would override.
+/// Reports an issue if a compared design would override the slider or step setting `name`.
 pub(super) fn check_shared(variants: &[Variant], name: &String, path: &Path, issues: &mut Issues) {
     if let Some(variant) = variants.iter().find(|variant| variant.fixed.contains(name)) {
         let design = &variant.name;

@@ -16,26 +16,27 @@ use super::race::{self, as_settings, check_shared};
 use super::{Block, Case, Resolved, Source, Variant};
 use crate::input;
 
-/// The parts of an embed that `hide` names.
-const PARTS: [&str; 4] = ["title", "timeline", "verdict", "sentence"];
+/// The parts of an embedded simulation that `hide` can remove.
+const HIDEABLE_PARTS: [&str; 4] = ["title", "timeline", "verdict", "sentence"];
 
 pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     let (keys, root) = (&block.keys, Path::root());
-    let listed = keys.listed_steps()?;
+    let listed_steps = keys.listed_steps()?;
     let original = load(block, source)?;
     let mut document = with_settings(&original, &as_settings(&keys.set), &root.child("set"))?;
-    if let Some(steps) = &listed {
-        document.set("story.tries", steps.iter().map(to_try).collect())?;
+    if let Some(steps) = &listed_steps {
+        document.set("story.tries", steps.iter().map(to_story_step).collect())?;
         if keys.lab.is_some() {
-            // The lab's introduction leads to its own steps, and quotes its default settings.
+            // Drop the lab's introduction, because it refers to the lab's own steps and default settings.
             document.set("question", Value::Null)?;
             document.set("story.claim", "".into())?;
         }
     }
     let scenario = document.scenario()?;
-    let shows_steps = (keys.steps.as_bool()).unwrap_or(listed.is_some() || keys.lab.is_none());
-    let tries = scenario.story.tries.0.as_slice();
-    let steps = if shows_steps { tries } else { &[] };
+    let shows_steps =
+        (keys.steps.as_bool()).unwrap_or(listed_steps.is_some() || keys.lab.is_none());
+    let story_steps = scenario.story.tries.0.as_slice();
+    let steps = if shows_steps { story_steps } else { &[] };
 
     let mut issues = Issues::default();
     if keys.steps == true && steps.is_empty() {
@@ -46,10 +47,10 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     }
     let variants = race::variants(block, &document)?;
     check_options(keys, &document, &variants, &mut issues)?;
-    let opening = keys
+    let initial_step = keys
         .step
-        .and_then(|step| tries.get((step as usize).checked_sub(1)?));
-    let opened = opening.map_or_else(
+        .and_then(|step| story_steps.get((step as usize).checked_sub(1)?));
+    let initial_document = initial_step.map_or_else(
         || Ok(document.clone()),
         |step| {
             with_settings(
@@ -59,25 +60,25 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
             )
         },
     );
-    let first =
-        opened.and_then(|opened| Case::all(&opened, &variants, &keys.expect, &root, &block.text));
-    let others = steps.iter().enumerate().map(|(index, step)| {
-        let expect = listed
+    let initial_cases = initial_document
+        .and_then(|opened| Case::all(&opened, &variants, &keys.expect, &root, &block.text));
+    let cases_per_step = steps.iter().enumerate().map(|(index, step)| {
+        let expect = listed_steps
             .as_ref()
             .map_or(&Value::Null, |steps| &steps[index].expect);
         step_cases(block, &document, &variants, (index, step), expect)
     });
     let mut cases = Vec::new();
-    for case in [first].into_iter().chain(others) {
+    for case in [initial_cases].into_iter().chain(cases_per_step) {
         match case {
             Ok(step_cases) => cases.extend(step_cases),
             Err(errors) => issues.0.extend(errors.0.into_iter().take(issues.room())),
         }
     }
     issues.or(())?;
-    let shown = with_headline(keys, &document, &cases)?;
+    let displayed_document = with_headline(keys, &document, &cases)?;
     Ok(Resolved {
-        link: link(keys, &original, shown, !steps.is_empty())?,
+        link: link(keys, &original, displayed_document, !steps.is_empty())?,
         title: keys.title.as_ref().unwrap_or(&scenario.title).clone(),
         height: keys.height,
         max_height: keys.max_height,
@@ -88,28 +89,31 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     })
 }
 
-/// If the scenario names no key metrics, headlines the metric that the block has an expectation on.
+/// If the scenario names no key metrics, makes a metric from the block's expectations the key metric.
 fn with_headline(keys: &Keys, document: &Document, cases: &[Case]) -> Result<Document, Issues> {
-    let (scenario, mut shown) = (document.scenario()?, document.clone());
-    let is_open = keys.lab.is_none() && keys.tiles.is_none() && scenario.story.tiles.is_empty();
-    if let Some(id) = expected_metric(cases, scenario.objectives.is_empty()).filter(|_| is_open) {
-        shown.set("story.tiles", vec![id].into())?;
+    let (scenario, mut updated_document) = (document.scenario()?, document.clone());
+    let needs_headline =
+        keys.lab.is_none() && keys.tiles.is_none() && scenario.story.tiles.is_empty();
+    if let Some(id) =
+        expected_metric(cases, scenario.objectives.is_empty()).filter(|_| needs_headline)
+    {
+        updated_document.set("story.tiles", vec![id].into())?;
     }
-    Ok(shown)
+    Ok(updated_document)
 }
 
-/// The metric of the first SLO that the block expects to fail. With `any`, falls back to the metric of its first SLO.
-fn expected_metric(cases: &[Case], any: bool) -> Option<&str> {
+/// Returns the metric of the first SLO that the block expects to fail. With `allow_passing`, falls back to the metric of the block's first SLO.
+fn expected_metric(cases: &[Case], allow_passing: bool) -> Option<&str> {
     let catalogue = runner::catalogue();
     let expectations = cases
         .iter()
         .flat_map(|case| &case.expectations)
         .map(|expectation| expectation.text.trim());
-    let failing = expectations
+    let failing_slos = expectations
         .clone()
         .filter_map(|text| text.strip_prefix("not "));
-    let mut ids = failing
-        .chain(expectations.filter(|_| any))
+    let mut ids = failing_slos
+        .chain(expectations.filter(|_| allow_passing))
         .filter_map(|bound| bound.split(COMPARISON_SIGNS).next())
         .map(str::trim);
     ids.find_map(
@@ -120,26 +124,26 @@ fn expected_metric(cases: &[Case], any: bool) -> Option<&str> {
     )
 }
 
-/// The scenario before the block's settings.
+/// Loads and validates the scenario, without applying the block's settings.
 fn load(block: &Block, source: &str) -> Result<Document, Issues> {
-    let planned = |document: Document| runner::plan(&document).map(|_| document);
+    let validate = |document: Document| runner::plan(&document).map(|_| document);
     let (Source::Lab(name) | Source::File(name)) = &block.source else {
-        let document = Document::from_value(block.inline.clone()).and_then(planned);
+        let document = Document::from_value(block.inline.clone()).and_then(validate);
         return document.map_err(keys::suggest);
     };
-    let refuse = |problem: String| block.source_issue(format!("in {name}: {problem}"));
-    let json = input::scenario_json(source).map_err(|refusal| refuse(refusal.problem))?;
-    Document::parse(&json).and_then(planned).map_err(|issues| {
+    let source_error = |problem: String| block.source_issue(format!("in {name}: {problem}"));
+    let json = input::scenario_json(source).map_err(|refusal| source_error(refusal.problem))?;
+    Document::parse(&json).and_then(validate).map_err(|issues| {
         let issues = located(&json, issues).0.into_iter();
         Issues(
             issues
-                .flat_map(|issue| refuse(issue.to_string()).0)
+                .flat_map(|issue| source_error(issue.to_string()).0)
                 .collect(),
         )
     })
 }
 
-/// Applies the settings at `path`.
+/// Applies `settings` to a copy of `document`, and reports issues under `path`.
 pub(super) fn with_settings(
     document: &Document,
     settings: &[(String, String)],
@@ -162,7 +166,7 @@ pub(super) fn with_settings(
         })
 }
 
-fn to_try(step: &Step) -> Value {
+fn to_story_step(step: &Step) -> Value {
     let step = step.clone();
     let lab_step = Try {
         says: step.text,
@@ -175,7 +179,7 @@ fn to_try(step: &Step) -> Value {
     lab_step.write()
 }
 
-/// As on the page, a step's settings apply to the block's scenario, whichever steps came before.
+/// Builds the test cases for one step. As on the web page, the step's settings apply to the block's scenario, regardless of earlier steps.
 fn step_cases(
     block: &Block,
     document: &Document,
@@ -183,12 +187,12 @@ fn step_cases(
     (index, step): (usize, &Try),
     expect: &Value,
 ) -> Result<Vec<Case>, Issues> {
-    let list = if block.keys.steps.is_null() {
+    let steps_key = if block.keys.steps.is_null() {
         "story.tries"
     } else {
         "steps"
     };
-    let path = Path::root().child(list).child(&index.to_string());
+    let path = Path::root().child(steps_key).child(&index.to_string());
     let document = with_settings(document, &as_settings(&step.set), &path.child("set"))?;
     let (scenario, mut issues) = (document.scenario()?, Issues::default());
     for name in step.set.keys() {
@@ -218,7 +222,7 @@ fn step_cases(
     Ok(cases)
 }
 
-/// Checks the options that name a part of the scenario. Opening the link checks the others.
+/// Checks the options that refer to a part of the scenario. The remaining options are checked when the link is opened.
 fn check_options(
     keys: &Keys,
     document: &Document,
@@ -232,20 +236,22 @@ fn check_options(
     for id in keys.tiles.iter().flatten() {
         check_metric(id, &scenario, &root.child("tiles"), issues);
     }
-    let global = global_controls(document, document);
-    let declared = scenario
+    let global_states = global_controls(document, document);
+    let declared_names = scenario
         .controls
         .iter()
         .map(|control| control.name.as_str());
-    let known: Vec<_> = declared
-        .chain(global.iter().map(|state| state.name.as_str()))
+    let control_names: Vec<_> = declared_names
+        .chain(global_states.iter().map(|state| state.name.as_str()))
         .collect();
     let (key, names) = keys.listed_controls().unwrap_or_default();
     for name in names {
-        if !known.contains(&name.as_str()) && path_control(document, document, name).is_none() {
+        if !control_names.contains(&name.as_str())
+            && path_control(document, document, name).is_none()
+        {
             issues.add(
                 &root.child(key),
-                unknown("control", name, known.iter().copied()),
+                unknown("control", name, control_names.iter().copied()),
             );
         }
         check_shared(variants, name, &root.child(key), issues);
@@ -253,9 +259,9 @@ fn check_options(
     for part in keys
         .hide
         .iter()
-        .filter(|part| !PARTS.contains(&part.as_str()))
+        .filter(|part| !HIDEABLE_PARTS.contains(&part.as_str()))
     {
-        issues.add(&root.child("hide"), unknown("part", part, PARTS));
+        issues.add(&root.child("hide"), unknown("part", part, HIDEABLE_PARTS));
     }
     if let Some((min, max)) = keys
         .height
@@ -303,16 +309,16 @@ fn check_figure(
     };
     let names = figures::names(&runner::plan(document)?);
     if !names.iter().any(|name| name.matches(id)) {
-        let known = names.iter().map(|name| name.id.as_str());
+        let figure_ids = names.iter().map(|name| name.id.as_str());
         issues.add(
             &parent.child("figure"),
-            unknown("figure", id, known.chain([figures::DIAGRAM])),
+            unknown("figure", id, figure_ids.chain([figures::DIAGRAM])),
         );
     }
     Ok(())
 }
 
-/// The link of the block. It is opened once here, so that the page cannot find a problem in it.
+/// Builds the block's link and opens it once, so that errors are reported here rather than on the web page.
 fn link(
     keys: &Keys,
     original: &Document,
@@ -320,9 +326,9 @@ fn link(
     has_steps: bool,
 ) -> Result<Link, Issues> {
     // A step starts from the link's original scenario, which must then include the block's settings.
-    let is_whole = (has_steps || keys.step.is_some()) && document != *original;
+    let needs_full_scenario = (has_steps || keys.step.is_some()) && document != *original;
     let mut link = Link::to(document);
-    if keys.lab.is_some() && !is_whole {
+    if keys.lab.is_some() && !needs_full_scenario {
         link.lab.clone_from(&keys.lab);
         link.original = original.clone();
     } else if !keys.set.is_empty() {
@@ -350,8 +356,8 @@ fn link(
         ("theme", keys.theme.clone()),
         ("autoplay", keys.autoplay.map(|on| u8::from(on).to_string())),
     ];
-    let given = |(name, value): (&str, Option<String>)| Some((name.to_owned(), value?));
-    link.view = options.into_iter().filter_map(given).collect();
+    let entry_if_set = |(name, value): (&str, Option<String>)| Some((name.to_owned(), value?));
+    link.view = options.into_iter().filter_map(entry_if_set).collect();
     Link::follow_with(&link.address(), |_| Ok(original.clone()))?;
     Ok(link)
 }

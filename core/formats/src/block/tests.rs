@@ -1,4 +1,4 @@
-//! The links that blocks resolve to. The CLI's tests cover errors and expectations.
+//! Tests the links that blocks resolve to. The CLI's tests cover errors and expectations.
 
 use netsplit_model::presets;
 
@@ -25,7 +25,7 @@ fn a_lab_without_steps_has_a_readable_link() {
 }
 
 #[test]
-fn the_scenario_that_steps_start_from_has_the_settings_of_the_block() {
+fn steps_start_from_the_block_settings() {
     for keys in ["steps: [{ says: Look., t: 3s }]", "steps: true", "step: 2"] {
         let block = resolve(&format!("lab: start\nset: {{ replicas: 5 }}\n{keys}"));
         let original = Link::follow(&block.link.address()).unwrap().original;
@@ -35,8 +35,8 @@ fn the_scenario_that_steps_start_from_has_the_settings_of_the_block() {
             "{keys}"
         );
         assert_eq!(original.get("story.cues"), None);
-        let first = &original.scenario().unwrap().story.tries.0[0];
-        assert_eq!(first.says == "Look.", keys.contains("Look."));
+        let first_step = &original.scenario().unwrap().story.tries.0[0];
+        assert_eq!(first_step.says == "Look.", keys.contains("Look."));
     }
 }
 
@@ -78,16 +78,16 @@ expect:
 #[test]
 fn a_poster_name_ignores_only_layout() {
     use poster::poster_name as name;
-    let plain = name("lab: start\nset:\n  attempts: 2", "a");
+    let base_name = name("lab: start\nset:\n  attempts: 2", "a");
     assert_eq!(
-        plain,
+        base_name,
         name(
             "\u{feff}\r\n\tlab: start \r\n\r\n\tset:\r\n\t  attempts: 2\r\n",
             "a\n"
         )
     );
-    assert_ne!(plain, name("lab: start\nset:\nattempts: 2", "a"));
-    assert_ne!(plain, name("lab: start\nset:\n  attempts: 2", "b"));
+    assert_ne!(base_name, name("lab: start\nset:\nattempts: 2", "a"));
+    assert_ne!(base_name, name("lab: start\nset:\n  attempts: 2", "b"));
 }
 
 #[test]
@@ -98,12 +98,16 @@ fn a_written_block_runs_the_design_of_its_link() {
         text,
         "lab: start\nset:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n"
     );
-    let mut crashed = lab.clone();
-    crashed
+    let mut link_with_crash = lab.clone();
+    link_with_crash
         .document
         .intervene(serde_json::json!({ "fault": "crash", "at": "2s", "target": "db" }));
-    let custom = Link::to(lab.document.clone());
-    for (link, steps) in [(&lab, false), (&crashed, false), (&custom, true)] {
+    let inline_link = Link::to(lab.document.clone());
+    for (link, steps) in [
+        (&lab, false),
+        (&link_with_crash, false),
+        (&inline_link, true),
+    ] {
         let block = resolve(&write::block_text(link));
         for path in ["nodes", "calls", "workload", "faults"] {
             assert_eq!(
@@ -114,14 +118,14 @@ fn a_written_block_runs_the_design_of_its_link() {
         }
         assert_eq!((block.link.seed, block.steps > 0), (link.seed, steps));
     }
-    let race = resolve(&write::block_text(
+    let comparison = resolve(&write::block_text(
         &lab.clone().compared_with(&lab.original, 7),
     ));
-    let sizes = race
+    let setting_counts = comparison
         .variants
         .iter()
         .map(|variant| (variant.name.as_str(), variant.settings.len()));
-    assert_eq!(sizes.collect::<Vec<_>>(), [("A", 0), ("B", 2)]);
+    assert_eq!(setting_counts.collect::<Vec<_>>(), [("A", 0), ("B", 2)]);
 }
 
 #[test]

@@ -28,27 +28,27 @@ impl fmt::Display for BlockError {
 
 impl std::error::Error for BlockError {}
 
-/// Maps the paths of a block to lines.
+/// Maps the key paths in a block to source positions.
 #[derive(Clone, Debug)]
 pub(super) struct Text {
     /// The block as JSON with source positions.
     json: String,
-    /// The first line that is not blank. Errors of the whole block are reported there.
+    /// The first non-blank line, where errors about the block as a whole are reported.
     first_line: usize,
 }
 
 impl Text {
     pub(super) fn parse(text: &str) -> Result<(Self, Value), Vec<BlockError>> {
         let text = dedent(text.trim_start_matches('\u{feff}'));
-        let blank = text.lines().take_while(|line| line.is_empty()).count();
-        let first_line = (blank + 1).min(text.lines().count().max(1));
-        let refuse = |message: String| vec![syntax_error(message, first_line)];
+        let blank_lines = text.lines().take_while(|line| line.is_empty()).count();
+        let first_line = (blank_lines + 1).min(text.lines().count().max(1));
+        let to_errors = |message: String| vec![syntax_error(message, first_line)];
         let json = match text.trim() {
             "" => "{}".to_owned(),
-            _ => scenario_json(&text).map_err(|refusal| refuse(refusal.problem))?,
+            _ => scenario_json(&text).map_err(|refusal| to_errors(refusal.problem))?,
         };
         let value = read_json(strict_json(&json).as_bytes());
-        let value = value.map_err(|issues| refuse(issues.to_string()))?;
+        let value = value.map_err(|issues| to_errors(issues.to_string()))?;
         Ok((Self { json, first_line }, value))
     }
 
@@ -59,19 +59,19 @@ impl Text {
 
     /// Like [`Self::position`], for a key that may contain dots.
     pub(super) fn key_position(&self, parent: &str, key: &str) -> (usize, usize) {
-        let plain = key.replace('.', "_");
-        let [quoted, replacement] = [key, &plain].map(|key| Value::from(key).to_string());
+        let dotless_key = key.replace('.', "_");
+        let [quoted, replacement] = [key, &dotless_key].map(|key| Value::from(key).to_string());
         let json = self.json.replace(&quoted, &replacement);
-        position_of(&json, &format!("{parent}.{plain}")).max(self.position(parent))
+        position_of(&json, &format!("{parent}.{dotless_key}")).max(self.position(parent))
     }
 
     /// The position of an issue. The keys of `set` and of a compared design may contain dots.
     fn issue_position(&self, path: &str) -> (usize, usize) {
-        let design = path
+        let design_name_len = path
             .strip_prefix("compare.")
             .and_then(|rest| rest.find('.'));
-        let end = design.map(|at| at + "compare.".len());
-        match end.or(path.find("set.").map(|at| at + "set".len())) {
+        let parent_end = design_name_len.map(|at| at + "compare.".len());
+        match parent_end.or(path.find("set.").map(|at| at + "set".len())) {
             Some(end) => self.key_position(&path[..end], &path[end + 1..]),
             None => self.position(path),
         }
@@ -90,7 +90,7 @@ impl Text {
     }
 }
 
-/// The YAML and JSON parsers give the position as part of their message.
+/// Builds an error from a YAML or JSON parser message, taking the line and column from the message text.
 fn syntax_error(message: String, first_line: usize) -> BlockError {
     let number_after = |word: &str| {
         message.rmatch_indices(word).find_map(|(at, _)| {
@@ -109,9 +109,15 @@ fn syntax_error(message: String, first_line: usize) -> BlockError {
 pub(super) fn dedent(text: &str) -> String {
     let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
     let is_blank = |line: &str| indentation(line) == line.len();
-    let filled = text.lines().filter(|line| !is_blank(line));
-    let shared = filled.map(indentation).min().unwrap_or(0);
+    let non_blank_lines = text.lines().filter(|line| !is_blank(line));
+    let common_indent = non_blank_lines.map(indentation).min().unwrap_or(0);
     let lines = text.lines();
-    let lines = lines.map(|line| if is_blank(line) { "" } else { &line[shared..] });
+    let lines = lines.map(|line| {
+        if is_blank(line) {
+            ""
+        } else {
+            &line[common_indent..]
+        }
+    });
     lines.flat_map(|line| [line, "\n"]).collect()
 }

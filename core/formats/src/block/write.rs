@@ -7,17 +7,17 @@ use serde_json::{Map, Value, json};
 use crate::input::print_map;
 
 /// The view settings that are also keys of a block.
-const OPTIONS: [&str; 10] = [
+const VIEW_OPTIONS: [&str; 10] = [
     "t", "step", "figure", "view", "chart", "controls", "tiles", "theme", "autoplay", "height",
 ];
 
-/// The YAML of a block that shows the run of `link`: a lab with its settings if that is enough, and otherwise the whole scenario.
-/// A baseline becomes a `compare`.
+/// Returns the YAML for a block that reproduces the run of `link`. The block names a lab and its settings if possible, and otherwise contains the
+/// whole scenario. A baseline is written as `compare`.
 pub fn block_text(link: &Link) -> String {
     let lab = link
         .lab
         .as_ref()
-        .zip(settings(&link.original, &link.document));
+        .zip(settings_diff(&link.original, &link.document));
     let base = if lab.is_some() {
         &link.original
     } else {
@@ -25,11 +25,11 @@ pub fn block_text(link: &Link) -> String {
     };
     let baseline = link.baseline();
     let pinned = baseline.as_ref().filter(|(_, seed)| *seed == link.seed);
-    let pinned = pinned.and_then(|(document, _)| settings(base, document));
-    let is_race = pinned.is_some();
+    let pinned = pinned.and_then(|(document, _)| settings_diff(base, document));
+    let is_comparison = pinned.is_some();
     let (mut text, mut block_settings) = match &lab {
-        Some((id, set)) => (entry("lab", id.as_str()), set.clone()),
-        None => (scenario(link, !is_race), Map::new()),
+        Some((id, set)) => (yaml_entry("lab", id.as_str()), set.clone()),
+        None => (scenario_yaml(link, !is_comparison), Map::new()),
     };
     if let Some(pinned) = pinned {
         text += "compare:\n";
@@ -44,45 +44,49 @@ pub fn block_text(link: &Link) -> String {
             .into_iter()
             .zip([pinned, std::mem::take(&mut block_settings)])
         {
-            text.extend(entry(name, set).lines().flat_map(|line| ["  ", line, "\n"]));
+            text.extend(
+                yaml_entry(name, set)
+                    .lines()
+                    .flat_map(|line| ["  ", line, "\n"]),
+            );
         }
     } else if baseline.is_some() {
         text += "# The pinned run is left out: `compare` needs designs that differ only in settings, on one seed.\n";
     }
     if !block_settings.is_empty() {
-        text += &entry("set", block_settings);
+        text += &yaml_entry("set", block_settings);
     }
     if link.seed != DEFAULT_SEED {
-        text += &entry("seed", link.seed);
+        text += &yaml_entry("seed", link.seed);
     }
-    for (key, value) in OPTIONS
+    for (key, value) in VIEW_OPTIONS
         .iter()
         .filter_map(|key| Some((*key, link.shown(key)?)))
     {
-        let list = || {
+        let as_list = || {
             value
                 .split(',')
                 .filter(|name| !name.is_empty())
                 .collect::<Value>()
         };
         text += &match key {
-            // A race shows the controls that its designs share.
-            "controls" if is_race => continue,
-            "controls" if lab.is_none() => entry("sliders", list()),
-            "controls" | "tiles" => entry(key, list()),
-            "autoplay" => entry(key, value == "1"),
-            _ => entry(key, scalar(value)),
+            // A comparison always shows the controls that its designs share.
+            "controls" if is_comparison => continue,
+            "controls" if lab.is_none() => yaml_entry("sliders", as_list()),
+            "controls" | "tiles" => yaml_entry(key, as_list()),
+            "autoplay" => yaml_entry(key, value == "1"),
+            _ => yaml_entry(key, parse_scalar(value)),
         };
     }
     text
 }
 
-fn entry(key: &str, value: impl Into<Value>) -> String {
+fn yaml_entry(key: &str, value: impl Into<Value>) -> String {
     print_map(&json!({ key: value.into() }))
 }
 
-/// A number or a boolean needs no quotes.
-fn scalar(text: &str) -> Value {
+/// Parses `text` as an integer or a boolean if possible, so that it is printed without quotes.
+fn parse_scalar(text: &str) -> Value {
     let integer = text
         .parse::<u32>()
         .ok()
@@ -94,8 +98,8 @@ fn scalar(text: &str) -> Value {
         .unwrap_or_else(|| text.into())
 }
 
-/// The `set` that turns `base` into `document`, if there is one.
-fn settings(base: &Document, document: &Document) -> Option<Map<String, Value>> {
+/// Returns the `set` map that turns `base` into `document`, or `None` if settings cannot express the difference.
+fn settings_diff(base: &Document, document: &Document) -> Option<Map<String, Value>> {
     let link = Link {
         lab: Some(String::new()),
         original: base.clone(),
@@ -108,14 +112,14 @@ fn settings(base: &Document, document: &Document) -> Option<Map<String, Value>> 
         match &*name {
             "lab" | "e" => {}
             "x" => return None,
-            name => _ = set.insert(name.to_owned(), scalar(&value)),
+            name => _ = set.insert(name.to_owned(), parse_scalar(&value)),
         }
     }
     fragment.is_empty().then_some(set)
 }
 
-/// The whole scenario, followed by its steps. The text of a lab is left out, because it describes the lab's own runs.
-fn scenario(link: &Link, has_steps: bool) -> String {
+/// Prints the whole scenario, followed by its steps. A lab's prose is omitted, because it describes the lab's own runs.
+fn scenario_yaml(link: &Link, has_steps: bool) -> String {
     let mut keys = link
         .document
         .value()
@@ -134,19 +138,19 @@ fn scenario(link: &Link, has_steps: bool) -> String {
             ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())
         });
     }
-    let tries = story.remove("tries").filter(|_| has_steps);
-    let mut steps = tries
+    let story_steps = story.remove("tries").filter(|_| has_steps);
+    let mut steps = story_steps
         .and_then(|tries| tries.as_array().cloned())
         .unwrap_or_default();
     for step in steps.iter_mut().filter_map(Value::as_object_mut) {
         let text = step.remove("says").unwrap_or_default();
         step.insert("text".to_owned(), text);
-        // An embed applies all settings of a step.
+        // An embedded simulation applies all of a step's settings, so it does not need these keys.
         step.retain(|key, _| !["control", "from", "cause"].contains(&key.as_str()));
     }
     if !story.is_empty() {
         keys.insert("story".to_owned(), story.into());
     }
-    let steps = (!steps.is_empty()).then(|| entry("steps", steps));
+    let steps = (!steps.is_empty()).then(|| yaml_entry("steps", steps));
     print_map(&keys.into()) + &steps.unwrap_or_default()
 }

@@ -1,17 +1,17 @@
-//! Bytes to text: the one decoding step of every input.
+//! Decodes bytes to text. Every input passes through this step.
 
 use std::io::{self, ErrorKind, Read};
 
 use super::Refusal;
 
 /// Bytes read from the source at a time.
-const CHUNK: u64 = 64 * 1024;
+const CHUNK_BYTES: u64 = 64 * 1024;
 
-/// Bytes at the start of a file that decide whether it is UTF-16 without a byte order mark.
-const SAMPLE: usize = 512;
+/// The number of leading bytes inspected to detect UTF-16 without a byte order mark.
+const DETECTION_BYTES: usize = 512;
 
-/// Most consecutive non-ASCII bytes in Windows-1252 text. Longer runs are words of another script in another code page.
-const MAX_RUN: usize = 3;
+/// The maximum number of consecutive non-ASCII bytes accepted as Windows-1252. A longer run suggests another script and code page.
+const MAX_NON_ASCII_RUN: usize = 3;
 
 /// Windows-1252 from 0x80 to 0x9F, with NUL for unassigned bytes. All other bytes are their own code points.
 const WINDOWS_1252: [char; 32] = [
@@ -19,7 +19,7 @@ const WINDOWS_1252: [char; 32] = [
     '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\0', 'ž', 'Ÿ',
 ];
 
-/// The first bytes of files that are mistaken for text.
+/// Magic numbers of formats that users may mistake for text, each with its error message.
 const SIGNATURES: [(&[u8], &str); 9] = [
     (b"\x1f\x8b", "a gzip archive; decompress it first"),
     (b"\x28\xb5\x2f\xfd", "a zstd archive; decompress it first"),
@@ -40,7 +40,7 @@ const SIGNATURES: [(&[u8], &str); 9] = [
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Encoding {
-    /// Only ASCII so far: the first other byte decides between UTF-8 and Windows-1252.
+    /// The input has been ASCII so far. The first non-ASCII byte decides between UTF-8 and Windows-1252.
     Ascii,
     Utf8,
     Windows1252,
@@ -56,14 +56,14 @@ enum Encoding {
 #[derive(Debug)]
 pub struct Decoder<R> {
     source: R,
-    /// Unknown until the first read.
+    /// The detected encoding, or `None` before the first read.
     encoding: Option<Encoding>,
     /// Bytes that were read and not yet decoded.
     pending: Vec<u8>,
     output: Output,
     /// Bytes of the output that the caller has already read.
     delivered: usize,
-    /// How the stream ended, once it has.
+    /// The stream's final result, or `None` until the stream ends.
     end: Option<Result<(), Refusal>>,
 }
 
@@ -82,8 +82,8 @@ impl<R: Read> Decoder<R> {
 
     /// Replaces the output with the next chunk of the source.
     fn refill(&mut self) -> io::Result<()> {
-        let mut chunk = self.source.by_ref().take(CHUNK);
-        let is_last = (chunk.read_to_end(&mut self.pending)? as u64) < CHUNK;
+        let mut chunk = self.source.by_ref().take(CHUNK_BYTES);
+        let is_last = (chunk.read_to_end(&mut self.pending)? as u64) < CHUNK_BYTES;
         self.output.text.clear();
         self.delivered = 0;
         if let Err(found) = self.decode_pending(is_last) {
@@ -98,15 +98,15 @@ impl<R: Read> Decoder<R> {
         Ok(())
     }
 
-    /// Decodes all but a character that the next chunk may complete. The error says what was found.
+    /// Decodes the pending bytes, except for a trailing character that the next chunk may complete. An error describes the invalid input.
     fn decode_pending(&mut self, is_last: bool) -> Result<(), String> {
         let mut encoding = match self.encoding {
             Some(encoding) => encoding,
-            None => detect(&self.pending)?,
+            None => detect_encoding(&self.pending)?,
         };
         let mut rest = self.pending.as_slice();
-        let reserve = if is_last { 0 } else { 3 };
-        while rest.len() > reserve {
+        let held_back_bytes = if is_last { 0 } else { 3 };
+        while rest.len() > held_back_bytes {
             let length = match encoding {
                 Encoding::Utf16 { big_endian } => self.output.push_utf16(rest, big_endian)?,
                 _ if rest[0].is_ascii() => self.output.push_ascii(rest)?,
@@ -149,8 +149,8 @@ pub fn decode(bytes: &[u8]) -> Result<String, Refusal> {
     }
 }
 
-/// The encoding that the start of a file shows.
-fn detect(start: &[u8]) -> Result<Encoding, String> {
+/// Detects the encoding from the first bytes of a file.
+fn detect_encoding(start: &[u8]) -> Result<Encoding, String> {
     if let Some((_, kind)) = SIGNATURES
         .iter()
         .find(|(magic, _)| start.starts_with(magic))
@@ -158,16 +158,17 @@ fn detect(start: &[u8]) -> Result<Encoding, String> {
         return Err((*kind).to_owned());
     }
     // In UTF-16, every ASCII character has a zero byte on the same side.
-    let units = || start[..start.len().min(SAMPLE)].chunks_exact(2);
-    let ascii = |high: usize| {
+    let units = || start[..start.len().min(DETECTION_BYTES)].chunks_exact(2);
+    let count_ascii = |high: usize| {
         units()
             .filter(|unit| unit[high] == 0 && unit[1 - high] != 0)
             .count()
     };
-    // Text in another script has fewer of them, so nearly all zero bytes must be on one side.
+    // Text in a non-Latin script has fewer ASCII characters. It is accepted if nearly all zero bytes are on one side.
     let is_utf16 = |high: usize| {
-        let (this_side, other, total) = (ascii(high), ascii(1 - high), units().len());
-        2 * this_side > total || (4 * this_side >= total && this_side >= 8 * (other + 1))
+        let (this_side, other_side, total) =
+            (count_ascii(high), count_ascii(1 - high), units().len());
+        2 * this_side > total || (4 * this_side >= total && this_side >= 8 * (other_side + 1))
     };
     Ok(match start {
         [0xff, 0xfe, ..] => Encoding::Utf16 { big_endian: false },
@@ -182,7 +183,7 @@ fn detect(start: &[u8]) -> Result<Encoding, String> {
 #[derive(Default, Debug)]
 struct Output {
     text: Vec<u8>,
-    /// Counted from 0, as is the column.
+    /// The current line. Lines and columns are counted from 0.
     line: u64,
     column: u64,
     after_carriage_return: bool,
@@ -231,24 +232,25 @@ impl Output {
     fn push_non_ascii(&mut self, bytes: &[u8], encoding: &mut Encoding) -> Result<usize, String> {
         let byte = bytes[0];
         let chunk = bytes[..bytes.len().min(4)].utf8_chunks().next();
-        let invalid = |cause: &str| format!("the byte 0x{byte:02X}{cause}; save the file as UTF-8");
+        let invalid_byte_error =
+            |cause: &str| format!("the byte 0x{byte:02X}{cause}; save the file as UTF-8");
         match (
             chunk.and_then(|chunk| chunk.valid().chars().next()),
             *encoding,
         ) {
-            (Some(_), Encoding::Windows1252) | (None, Encoding::Utf8) => {
-                Err(invalid(" in a mix of UTF-8 and another encoding"))
-            }
+            (Some(_), Encoding::Windows1252) | (None, Encoding::Utf8) => Err(invalid_byte_error(
+                " in a mix of UTF-8 and another encoding",
+            )),
             (Some(character), _) => {
                 *encoding = Encoding::Utf8;
                 self.push(character).map(|()| character.len_utf8())
             }
             (None, _) => {
-                let special = WINDOWS_1252.get(usize::from(byte - 0x80));
-                let character = special.copied().unwrap_or(char::from(byte));
+                let table_entry = WINDOWS_1252.get(usize::from(byte - 0x80));
+                let character = table_entry.copied().unwrap_or(char::from(byte));
                 self.run += 1;
-                if character == '\0' || self.run > MAX_RUN {
-                    return Err(invalid(" of an unknown encoding"));
+                if character == '\0' || self.run > MAX_NON_ASCII_RUN {
+                    return Err(invalid_byte_error(" of an unknown encoding"));
                 }
                 *encoding = Encoding::Windows1252;
                 self.push(character).map(|()| 1)
@@ -257,12 +259,14 @@ impl Output {
     }
 
     fn push_utf16(&mut self, bytes: &[u8], big_endian: bool) -> Result<usize, String> {
-        let unit = if big_endian {
+        let to_code_unit = if big_endian {
             u16::from_be_bytes
         } else {
             u16::from_le_bytes
         };
-        let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
+        let units = bytes
+            .chunks_exact(2)
+            .map(|pair| to_code_unit([pair[0], pair[1]]));
         match char::decode_utf16(units).next() {
             Some(Ok(character)) => self.push(character).map(|()| 2 * character.len_utf16()),
             Some(Err(_)) => Err("an unpaired UTF-16 surrogate".to_owned()),
@@ -283,13 +287,14 @@ mod tests {
     #[ignore = "slow: cargo xtask test"]
     fn every_encoding_and_line_end_gives_the_same_text() {
         // Chunk boundaries fall inside characters, surrogate pairs and line ends.
-        let plain = "µ🙂\n".repeat(30_000);
-        for end in ["\n", "\r\n", "\r"] {
-            for mark in ["", "\u{feff}"] {
-                let text = format!("{mark}{}", plain.replace('\n', end));
-                let wide = [u16::to_le_bytes, u16::to_be_bytes].map(|order| utf16(&text, order));
-                for bytes in [text.as_bytes(), &wide[0], &wide[1]] {
-                    assert!(decode(bytes).unwrap() == plain, "{end:?} {mark:?}");
+        let expected = "µ🙂\n".repeat(30_000);
+        for line_end in ["\n", "\r\n", "\r"] {
+            for bom in ["", "\u{feff}"] {
+                let text = format!("{bom}{}", expected.replace('\n', line_end));
+                let utf16_encodings =
+                    [u16::to_le_bytes, u16::to_be_bytes].map(|order| utf16(&text, order));
+                for bytes in [text.as_bytes(), &utf16_encodings[0], &utf16_encodings[1]] {
+                    assert!(decode(bytes).unwrap() == expected, "{line_end:?} {bom:?}");
                 }
             }
         }
@@ -303,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn other_bytes_are_refused_with_position_and_cause() {
+    fn invalid_bytes_are_rejected_with_position_and_cause() {
         let cases: [(&[u8], &str); 8] = [
             (
                 b"\xc2\xb5s\r\nab\xb5s",

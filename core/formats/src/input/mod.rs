@@ -1,5 +1,5 @@
-//! Steps that all readers share: decoding, YAML, and refusals. [`scenario()`] reads a scenario in any format.
-//! [`update_source`] writes a change back into its text.
+//! Decoding, YAML parsing and the error type that all readers share. [`scenario()`] reads a scenario in any format, and [`update_source`] writes a
+//! change back into the scenario's text.
 
 mod decode;
 pub(crate) mod refusal;

@@ -48,7 +48,7 @@ impl fmt::Display for Refusal {
 
 impl std::error::Error for Refusal {}
 
-/// The refusal of an ambiguous file, which one of `values` for `option` would settle.
+/// Builds the error for an ambiguous file. The user resolves it by setting `option` to one of `values`.
 pub fn ambiguous(problem: String, option: &'static str, values: Vec<String>) -> Refusal {
     let choice = Some(Choice { option, values });
     Refusal { problem, choice }

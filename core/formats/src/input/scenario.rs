@@ -21,8 +21,8 @@ use super::{Refusal, yaml};
 /// Every issue, with its line and column in `text`.
 pub fn scenario(text: &str) -> Result<Document, Issues> {
     let json = scenario_json(text).map_err(|refusal| Issue::whole(refusal.problem))?;
-    let checked = |document: Document| document.scenario().map(|_| document.clone());
-    let document = Document::parse(&json).and_then(checked);
+    let validate = |document: Document| document.scenario().map(|_| document.clone());
+    let document = Document::parse(&json).and_then(validate);
     document.map_err(|issues| located(&json, issues))
 }
 
@@ -132,9 +132,9 @@ faults:
         let expected = scenario(JSON).unwrap();
         assert_eq!(expected.get("nodes.copy.read"), Some(&Value::from("3ms")));
         for text in [YAML, JSON] {
-            let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+            let windows_text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
             assert_eq!(scenario(text).unwrap(), expected);
-            assert_eq!(scenario(&windows).unwrap(), expected);
+            assert_eq!(scenario(&windows_text).unwrap(), expected);
         }
     }
 
@@ -153,7 +153,7 @@ faults:
 
     #[test]
     fn issues_have_their_position_in_the_original_text() {
-        for (text, right, wrong, expected) in [
+        for (text, valid_text, invalid_text, expected) in [
             (YAML, "2ms", "fast", "(line 7, column 5)"),
             (YAML, "3ms", "fast", "(line 8, column 22)"),
             (YAML, "at: 1s", "at: soon", "(line 13, column 5)"),
@@ -169,10 +169,10 @@ faults:
             (JSON, "\"nodes\"", "\"knots\"", "(line 2, column 24)"),
             (JSON, "3ms", "fast", "(line 5, column 30)"),
         ] {
-            let issues = scenario(&text.replace(right, wrong))
+            let issues = scenario(&text.replace(valid_text, invalid_text))
                 .unwrap_err()
                 .to_string();
-            assert!(issues.contains(expected), "{wrong}: {issues}");
+            assert!(issues.contains(expected), "{invalid_text}: {issues}");
         }
     }
 }

@@ -1,5 +1,5 @@
-//! YAML as a tree with source positions. Aliases and merge keys are resolved within limits, because a few lines of aliases can
-//! expand to more than any memory holds.
+//! Parses YAML into a tree with source positions. The expansion of aliases and merge keys is limited, because a few lines of aliases could otherwise
+//! exhaust memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -19,10 +19,10 @@ const MAX_ALIASED_VALUES: usize = 100_000;
 /// Maximum bytes of text that all aliases of a file expand to.
 const MAX_ALIASED_BYTES: usize = 2_000_000;
 
-const TAB: &str = ":\t";
-const PADDED_TAB: &str = ": \t";
+const COLON_TAB: &str = ":\t";
+const COLON_SPACE_TAB: &str = ": \t";
 
-/// A line and a column, both from 1.
+/// A line and a column, both counted from 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Position {
     pub(super) line: usize,
@@ -42,7 +42,7 @@ impl fmt::Display for Position {
     }
 }
 
-/// A value. An alias shares the content of its anchor.
+/// A YAML value. An alias shares its content with its anchor.
 #[derive(Clone)]
 pub(super) struct Node {
     pub(super) position: Position,
@@ -69,10 +69,10 @@ impl MergeTag {
 }
 
 pub(super) enum Content {
-    /// Its text, and whether it is plain: without quotes or a string tag.
+    /// The scalar's text, and true if it is plain (unquoted and without a string tag).
     Scalar(String, bool),
     List(Vec<Node>),
-    /// In the order of the file.
+    /// The map's entries in source order.
     Map(Vec<Entry>),
 }
 
@@ -106,14 +106,14 @@ impl Node {
             Content::Scalar(text, false) => Value::from(text.as_str()),
             Content::List(items) => items.iter().map(Self::to_value).collect(),
             Content::Map(entries) => {
-                let pair = |entry: &Entry| (entry.key.clone(), entry.value.to_value());
+                let to_pair = |entry: &Entry| (entry.key.clone(), entry.value.to_value());
                 let is_kept = |entry: &&Entry| entry.value.tag != Some(MergeTag::Reset);
-                Value::Object(entries.iter().filter(is_kept).map(pair).collect())
+                Value::Object(entries.iter().filter(is_kept).map(to_pair).collect())
             }
         }
     }
 
-    /// Nested maps that lead to `true` at each value with a [`MergeTag`]; null if there is none.
+    /// Returns a mask of nested maps with `true` wherever a value has a [`MergeTag`], or null if no value has a tag.
     pub(super) fn replaced(&self) -> Value {
         if self.tag.is_some() {
             return Value::Bool(true);
@@ -124,7 +124,7 @@ impl Node {
         let mask: Map<_, _> = entries
             .iter()
             .map(|entry| (entry.key.clone(), entry.value.replaced()))
-            .filter(|(_, inner)| !inner.is_null())
+            .filter(|(_, child_mask)| !child_mask.is_null())
             .collect();
         if mask.is_empty() {
             Value::Null
@@ -134,7 +134,7 @@ impl Node {
     }
 }
 
-/// A scalar without quotes may be a number, a boolean or null.
+/// Parses an unquoted scalar as null, a boolean, a number or a string.
 fn plain_scalar(text: &str) -> Value {
     match text {
         "" | "~" | "null" | "Null" | "NULL" => Value::Null,
@@ -144,7 +144,7 @@ fn plain_scalar(text: &str) -> Value {
     }
 }
 
-/// A JSON number, or `+1` or `.5`. `010` stays text, because YAML 1.1 reads it as 8 and YAML 1.2 as 10.
+/// Parses a JSON number, also accepting `+1` and `.5`. `010` stays text, because YAML 1.1 reads it as 8 and YAML 1.2 as 10.
 fn number(text: &str) -> Option<Value> {
     let number = match text.as_bytes() {
         [b'+', b'0'..=b'9', ..] => text[1..].parse(),
@@ -155,7 +155,7 @@ fn number(text: &str) -> Option<Value> {
     number.ok().map(Value::Number)
 }
 
-/// A list or a map whose end is still to come. The children of a map are its keys and values in turn.
+/// A list or map that is still being parsed. A map's children alternate between keys and values.
 struct OpenCollection {
     position: Position,
     anchor: usize,
@@ -171,15 +171,15 @@ struct Builder {
     documents: Vec<Node>,
 }
 
-/// The documents of a text.
+/// Parses all YAML documents in `text`.
 ///
 /// # Errors
 /// A sentence with the line and column, if the text is not YAML or exceeds a limit.
 pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
-    // The parser refuses a tab alone after a colon. A space is inserted before it, and removed from the scalars again.
-    let is_padded = text.contains(TAB) && !text.contains(PADDED_TAB);
-    let padded = is_padded.then(|| text.replace(TAB, PADDED_TAB));
-    let text = padded.as_deref().unwrap_or(text);
+    // The parser rejects a tab directly after a colon, so insert a space before the tab and remove it from the parsed scalars.
+    let is_padded = text.contains(COLON_TAB) && !text.contains(COLON_SPACE_TAB);
+    let padded_text = is_padded.then(|| text.replace(COLON_TAB, COLON_SPACE_TAB));
+    let text = padded_text.as_deref().unwrap_or(text);
     let mut parser = Parser::new_from_str(text.trim_start_matches('\u{feff}'));
     let mut builder = Builder::default();
     loop {
@@ -188,17 +188,19 @@ pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
             .map_err(|error| syntax_error(text, &error))?;
         match &mut event {
             Event::StreamEnd => return Ok(builder.documents),
-            Event::Scalar(text, ..) if is_padded => *text = text.replace(PADDED_TAB, TAB),
+            Event::Scalar(text, ..) if is_padded => {
+                *text = text.replace(COLON_SPACE_TAB, COLON_TAB)
+            }
             _ => {}
         }
         builder.accept(event, marker.into())?;
     }
 }
 
-/// Describes an error of the parser, which reports some invisible characters at a neighbouring line or not by name.
+/// Builds the message for a parser error. It searches nearby lines for invisible characters, which the parser may misplace or fail to name.
 fn syntax_error(text: &str, error: &ScanError) -> String {
-    let reported = Position::from(*error.marker());
-    let culprit = |(index, line): (usize, &str)| {
+    let reported_position = Position::from(*error.marker());
+    let find_cause = |(index, line): (usize, &str)| {
         let rest = line.trim_start_matches(' ');
         let (offset, cause) = if rest.starts_with("```") {
             (
@@ -212,7 +214,7 @@ fn syntax_error(text: &str, error: &ScanError) -> String {
             )
         } else if error.info().starts_with("':' must be followed") {
             (
-                line.find(TAB)? + 1,
+                line.find(COLON_TAB)? + 1,
                 "expected a space after the colon, found a tab",
             )
         } else {
@@ -224,51 +226,53 @@ fn syntax_error(text: &str, error: &ScanError) -> String {
         let (line, column) = (index + 1, line[..offset].chars().count() + 1);
         Some((cause, Position { line, column }))
     };
-    let mut nearby = text
+    let mut nearby_lines = text
         .lines()
         .enumerate()
-        .skip(reported.line.saturating_sub(2))
+        .skip(reported_position.line.saturating_sub(2))
         .take(3);
-    let (cause, position) = nearby
-        .find_map(culprit)
-        .or_else(|| unquoted_text(text, reported.line))
-        .or_else(|| missing_colon(text, error))
-        .unwrap_or((error.info(), reported));
+    let (cause, position) = nearby_lines
+        .find_map(find_cause)
+        .or_else(|| find_unquoted_text(text, reported_position.line))
+        .or_else(|| find_missing_colon(text, error))
+        .unwrap_or((error.info(), reported_position));
     format!("invalid YAML: {cause} at {position}")
 }
 
-/// Finds prose that YAML takes for syntax on a line: it starts with a Markdown mark, or the `text` of a step has a colon.
-fn unquoted_text(text: &str, line: usize) -> Option<(&'static str, Position)> {
-    let written = text.lines().nth(line.checked_sub(1)?)?;
-    let (key, value) = written
+/// Detects unquoted prose on `line` that YAML misreads as syntax, such as leading Markdown markup or a colon in a step's `text`.
+fn find_unquoted_text(text: &str, line: usize) -> Option<(&'static str, Position)> {
+    let line_text = text.lines().nth(line.checked_sub(1)?)?;
+    let (key, value) = line_text
         .split_once(": ")
-        .or_else(|| written.split_once("- "))?;
+        .or_else(|| line_text.split_once("- "))?;
     let value = value.trim_start();
     let is_prose = ["text", "title", "caption"]
         .iter()
         .any(|name| key.ends_with(name));
-    let is_marked = value.starts_with("**")
+    let starts_with_markup = value.starts_with("**")
         || value.starts_with('`')
         || value.starts_with('[') && value.contains("](");
     let has_syntax = value.starts_with(['*', '[', '>', '|', '!', '&', '@', '%', '-'])
         || value.contains(": ") && !key.contains('{');
-    let column = written.chars().count() - value.chars().count() + 1;
+    let column = line_text.chars().count() - value.chars().count() + 1;
     let cause = "expected quotes around text that starts with a mark or contains \": \", as in \"**One** replica\"; found unquoted text";
-    (is_marked || is_prose && has_syntax && !value.starts_with(['"', '\'']))
+    (starts_with_markup || is_prose && has_syntax && !value.starts_with(['"', '\'']))
         .then_some((cause, Position { line, column }))
 }
 
-/// The parser notices a key without a colon only at the next token, which may be lines later.
-fn missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Position)> {
+/// Locates a key that lacks its colon. The parser reports this error only at the next token, which may be several lines later.
+fn find_missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Position)> {
     if !error.info().starts_with("simple key") {
         return None;
     }
-    let code = text
+    let code_lines = text
         .lines()
         .map(|line| line.split('#').next().unwrap_or_default().trim_end());
     let lacks_colon = |line: &str| !(line.is_empty() || line.contains(": ") || line.ends_with(':'));
-    let before = (1..=error.marker().line()).zip(code);
-    let (line, key) = before.filter(|(_, line)| lacks_colon(line)).last()?;
+    let preceding_lines = (1..=error.marker().line()).zip(code_lines);
+    let (line, key) = preceding_lines
+        .filter(|(_, line)| lacks_colon(line))
+        .last()?;
     let column = key.chars().count() + 1;
     let cause = "expected a colon and a space after the key, found the end of the line";
     Some((cause, Position { line, column }))
@@ -319,7 +323,7 @@ impl Builder {
 
     fn check_depth(&self, depth: usize, position: Position) -> Result<(), String> {
         if self.open.len() + depth > MAX_DEPTH {
-            return Err(format!("{} at {position}", too_deep()));
+            return Err(format!("{} at {position}", too_deep_message()));
         }
         Ok(())
     }
@@ -341,38 +345,41 @@ impl Builder {
         Ok(())
     }
 
-    fn close(&mut self, content: fn(Vec<Node>) -> Result<Content, String>) -> Result<(), String> {
-        let Some(open) = self.open.pop() else {
+    fn close(
+        &mut self,
+        build_content: fn(Vec<Node>) -> Result<Content, String>,
+    ) -> Result<(), String> {
+        let Some(collection) = self.open.pop() else {
             return Ok(());
         };
         let mut size = Size {
             values: 1,
             ..Size::default()
         };
-        for child in &open.children {
+        for child in &collection.children {
             size.add(child.size);
         }
         size.depth += 1;
         // The parser marks a block map at its first colon, which follows its first key.
-        let first = open
+        let first_child_position = collection
             .children
             .first()
-            .map_or(open.position, |child| child.position);
-        let position = open.position.min(first);
-        let content = Rc::new(content(open.children)?);
+            .map_or(collection.position, |child| child.position);
+        let position = collection.position.min(first_child_position);
+        let content = Rc::new(build_content(collection.children)?);
         self.add(
             Node {
                 position,
                 content,
                 size,
-                tag: open.tag,
+                tag: collection.tag,
             },
-            open.anchor,
+            collection.anchor,
         );
         Ok(())
     }
 
-    /// Adds a complete value to its parent. Anchor 0 means none.
+    /// Adds a complete value to its parent. An `anchor` of 0 means that the value has no anchor.
     fn add(&mut self, node: Node, anchor: usize) {
         if anchor != 0 {
             self.anchors.insert(anchor, node.clone());
@@ -384,13 +391,13 @@ impl Builder {
     }
 }
 
-pub(super) fn too_deep() -> String {
+pub(super) fn too_deep_message() -> String {
     format!("nesting is too deep: at most {MAX_DEPTH} levels are allowed")
 }
 
-/// The entries of a map. Its own keys override merged keys (`<<`), and an earlier merged map overrides a later one.
+/// Builds a map's entries. The map's own keys override merged keys (`<<`), and an earlier merged map overrides a later one.
 fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
-    let (mut entries, mut merged, mut keys) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let (mut entries, mut merged_maps, mut keys) = (Vec::new(), Vec::new(), BTreeSet::new());
     for pair in children.chunks_exact(2) {
         let (position, value) = (pair[0].position, &pair[1]);
         let Content::Scalar(key, is_plain) = &*pair[0].content else {
@@ -400,8 +407,8 @@ fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
         };
         if *is_plain && key == "<<" {
             match &*value.content {
-                Content::List(maps) => merged.extend(maps),
-                _ => merged.push(value),
+                Content::List(maps) => merged_maps.extend(maps),
+                _ => merged_maps.push(value),
             }
         } else if keys.insert(key.as_str()) {
             let (key, value) = (key.clone(), value.clone());
@@ -415,17 +422,17 @@ fn entries(children: &[Node]) -> Result<Vec<Entry>, String> {
             return Err(format!("duplicate key `{key}` at {position}"));
         }
     }
-    for map in merged {
+    for map in merged_maps {
         let Content::Map(inherited) = &*map.content else {
             return Err(format!(
                 "the YAML merge key (<<) needs a map, but the value at {} is not a map",
                 map.position
             ));
         };
-        let is_new = inherited
+        let new_entries = inherited
             .iter()
             .filter(|entry| keys.insert(entry.key.as_str()));
-        entries.extend(is_new.cloned());
+        entries.extend(new_entries.cloned());
     }
     Ok(entries)
 }

@@ -1,4 +1,4 @@
-//! YAML, and JSON with comments and trailing commas, as plain values.
+//! Parses YAML, or JSON with comments and trailing commas, into plain values.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,7 +13,7 @@ use super::tree::{self, MAX_DEPTH, Node};
 /// Maximum size of a text, in bytes.
 const MAX_BYTES: usize = 2_000_000;
 
-/// The documents of a text.
+/// Parses all documents in `text`.
 ///
 /// # Errors
 /// A sentence with the line and column, if the text is neither YAML nor JSON, or exceeds a limit.
@@ -23,25 +23,26 @@ pub fn read(text: &str) -> Result<Vec<Value>, String> {
     Ok(documents.into_iter().map(|(value, _)| value).collect())
 }
 
-/// Like [`read`], but pairs each document with a mask: nested maps that lead to `true` at each `!override` or `!reset` tag.
-/// The caller limits the size of the text.
+/// Like [`read`], but pairs each document with a mask of nested maps, which has `true` at each `!override` or `!reset` tag. The caller must limit the
+/// size of the text.
 ///
 /// # Errors
 /// If the text is not valid YAML.
 pub fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
     let text = text.trim_start_matches('\u{feff}');
-    let document = |node: &Node| (node.to_value(), node.replaced());
-    let yaml = || tree::parse(text).map(|documents| documents.iter().map(document).collect());
+    let with_mask = |node: &Node| (node.to_value(), node.replaced());
+    let parse_as_yaml =
+        || tree::parse(text).map(|documents| documents.iter().map(with_mask).collect());
     let json = strict_json(text);
-    let Some(inside) = json.trim_start().strip_prefix(['{', '[']) else {
-        return yaml();
+    let Some(after_bracket) = json.trim_start().strip_prefix(['{', '[']) else {
+        return parse_as_yaml();
     };
-    // YAML's flow style also starts with a bracket. It would read a JSON comment as part of a key.
+    // Flow-style YAML also starts with a bracket. Try JSON first, because YAML would read a JSON comment as part of a key.
     match read_json(&json) {
         Ok(value) => Ok(vec![(value, Value::Null)]),
-        Err(_) if !inside.trim_start().starts_with(['"', '{']) => yaml(),
+        Err(_) if !after_bracket.trim_start().starts_with(['"', '{']) => parse_as_yaml(),
         Err(problem) if json.matches('/').count() < text.matches('/').count() => Err(problem),
-        Err(problem) => yaml().map_err(|_| problem),
+        Err(problem) => parse_as_yaml().map_err(|_| problem),
     }
 }
 
@@ -69,7 +70,7 @@ fn read_json(json: &str) -> Result<Value, String> {
         })
 }
 
-/// Refuses duplicate keys, of which [`Value`] keeps the last, and deep nesting.
+/// Rejects excessive nesting and duplicate keys. [`Value`] alone would silently keep the last duplicate.
 #[derive(Clone, Copy)]
 struct JsonValidator {
     depth: usize,
@@ -78,7 +79,7 @@ struct JsonValidator {
 impl JsonValidator {
     fn nested<E: Error>(self) -> Result<Self, E> {
         if self.depth == MAX_DEPTH {
-            return Err(E::custom(tree::too_deep()));
+            return Err(E::custom(tree::too_deep_message()));
         }
         Ok(Self {
             depth: self.depth + 1,
@@ -180,8 +181,12 @@ mod tests {
 
     #[test]
     fn refusals_give_the_cause_and_the_position() {
-        let level = |n: usize| format!("a{n}: &a{n} [{}]\n", format!("*a{},", n - 1).repeat(9));
-        let expanding = format!("a0: &a0 x\n{}", (1..12).map(level).collect::<String>());
+        let alias_level =
+            |n: usize| format!("a{n}: &a{n} [{}]\n", format!("*a{},", n - 1).repeat(9));
+        let alias_bomb = format!(
+            "a0: &a0 x\n{}",
+            (1..12).map(alias_level).collect::<String>()
+        );
         let (open, close) = ("[".repeat(40), "]".repeat(40));
         let deep_alias = format!("a: &a {open}{close}\nb: {open}*a{close}");
         for (text, expected) in [
@@ -197,7 +202,7 @@ mod tests {
             ("a:\u{a0}1\nb: 2", "no-break space at line 1, column 3"),
             ("a: \tb\nc:\td", "found a tab at line 2, column 3"),
             ("a: b: c", "at line 1, column 5"),
-            (&expanding, "at most 100000 values"),
+            (&alias_bomb, "at most 100000 values"),
             (&deep_alias, "at most 60 levels"),
             (&"[".repeat(100), "at most 60 levels"),
             (&" ".repeat(MAX_BYTES + 1), "at most 2000000 bytes"),

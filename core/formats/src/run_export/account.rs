@@ -8,14 +8,17 @@ use netsplit_base::summary::{Better, Metric, Summary};
 pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let faults = faults.flat_map(|fault| {
-        let over = (fault.to < summary.duration)
+        let end_event = (fault.to < summary.duration)
             .then(|| (fault.to, format!("Fault ended: {}.", fault.label)));
-        [Some((fault.from, format!("{}.", fault.label))), over]
+        [Some((fault.from, format!("{}.", fault.label))), end_event]
     });
     let violations = summary.verdicts.iter().filter_map(|verdict| {
         let evidence = verdict.evidence.as_ref()?;
-        let says = evidence.says.trim_end_matches('.');
-        Some((evidence.at, format!("Failed: {}. {says}.", verdict.name)))
+        let description = evidence.says.trim_end_matches('.');
+        Some((
+            evidence.at,
+            format!("Failed: {}. {description}.", verdict.name),
+        ))
     });
     let worst = ["availability", "p99"].map(|id| worst(summary, summary.metric(id)?));
     let mut events: Vec<_> = faults.chain(worst).flatten().chain(violations).collect();
@@ -43,8 +46,8 @@ fn worst(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
             // Ties go to the earliest value.
             order.then(right_index.cmp(left_index))
         })?;
-    let differs = values.clone().any(|(_, other)| other != value);
+    let has_variation = values.clone().any(|(_, other)| other != value);
     let (name, value) = (&metric.name, chart.unit.print(*value));
-    let at = (index as f64 * chart.bin).min(summary.duration);
-    differs.then(|| (at, format!("{name} reaches its worst value: {value}.")))
+    let seconds = (index as f64 * chart.bin).min(summary.duration);
+    has_variation.then(|| (seconds, format!("{name} reaches its worst value: {value}.")))
 }

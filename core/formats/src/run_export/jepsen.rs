@@ -5,11 +5,11 @@
 //! {:type :ok,     :f :write, :value [7 3], :process 0, :time 2500000}
 //! ```
 //!
-//! Values are pairs of a key and a value, as in `jepsen.independent`. A process is a user, and has one operation at a time. After an unknown
-//! outcome, or for overlapping operations, the user gets another process, whose `session` names the first.
+//! Values are key-value pairs, as in `jepsen.independent`. A process represents a user and runs one operation at a time. After an unknown outcome, or
+//! when operations overlap, the user gets an extra process, whose `session` field names the user's first process.
 //!
-//! If the run checks session guarantees and its requests differ from the store's calls, the requests are added as `end-to-end` events of the
-//! nemesis, which is not a client to other checkers. Source: the documentation of `jepsen.history`.
+//! If the run checks session guarantees and its requests differ from the store's calls, the requests are added as `end-to-end` events. They belong to
+//! the nemesis, so other checkers do not treat them as client operations. Source: the documentation of `jepsen.history`.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +43,7 @@ pub(super) struct Event {
 }
 
 /// Exports the history that the run's consistency verdicts checked, one event per line. Checking the export gives the same verdicts.
-pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, Issue> {
+pub(super) fn history(run: &Run, format_event: fn(&Event) -> String) -> Result<String, Issue> {
     let facts = Facts::new(&run.plan, &run.recording);
     let mut requests = session_history(&facts).filter(|requests| !requests.is_empty());
     let Some(calls) = deciding_history(&facts).or_else(|| requests.take()) else {
@@ -52,27 +52,35 @@ pub(super) fn history(run: &Run, line: fn(&Event) -> String) -> Result<String, I
         ));
     };
     let is_violated = run.summary.violated().any(|name| name == "linearizable");
-    if let Some(why) = run.summary.truncated.as_ref().filter(|_| !is_violated) {
+    if let Some(reason) = run.summary.truncated.as_ref().filter(|_| !is_violated) {
         return Err(Issue::whole(format!(
-            "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {why}"
+            "cannot export the history of a truncated run, because it could pass a check that the complete run would fail. {reason}"
         )));
     }
     let mut history = events(run, &calls, false);
-    if let Some(first) = history.first_mut() {
-        first.declares_order = true;
+    if let Some(first_event) = history.first_mut() {
+        first_event.declares_order = true;
     }
-    let seen = |call: &StoreCall| StoreCall {
+    let client_view = |call: &StoreCall| StoreCall {
         store: 0,
         attempts: 0,
         ..*call
     };
-    if let Some(requests) =
-        requests.filter(|requests| requests.iter().map(seen).ne(calls.iter().map(seen)))
-    {
+    if let Some(requests) = requests.filter(|requests| {
+        requests
+            .iter()
+            .map(client_view)
+            .ne(calls.iter().map(client_view))
+    }) {
         history.extend(events(run, &requests, true));
     }
     sort::by_key(&mut history, |event| (event.at, event.kind != "invoke"));
-    Ok(history.iter().map(line).collect::<Vec<_>>().join("\n") + "\n")
+    Ok(history
+        .iter()
+        .map(format_event)
+        .collect::<Vec<_>>()
+        .join("\n")
+        + "\n")
 }
 
 fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
@@ -81,17 +89,21 @@ fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
     let (mut events, mut extra_processes) = (Vec::new(), BTreeMap::new());
     let mut lanes: BTreeMap<u32, Lanes> = BTreeMap::new();
     for (call, user) in calls.iter().zip(users) {
-        let end = completion_type(call);
-        // Operations that touch at one instant are concurrent, so they need different processes.
-        let until = if end == "info" || call.completed == Instant::NEVER {
+        let completion_kind = completion_type(call);
+        // An operation that starts exactly when another ends is concurrent with it, so the two need different processes.
+        let busy_until = if completion_kind == "info" || call.completed == Instant::NEVER {
             Instant::NEVER
         } else {
             call.completed + Span(1)
         };
-        let next = user_count + extra_processes.len() as u32;
-        let process = match lanes.entry(user).or_default().give(0, call.invoked, until) {
+        let next_process = user_count + extra_processes.len() as u32;
+        let process = match lanes
+            .entry(user)
+            .or_default()
+            .give(0, call.invoked, busy_until)
+        {
             0 => user,
-            lane => *extra_processes.entry((user, lane)).or_insert(next),
+            lane => *extra_processes.entry((user, lane)).or_insert(next_process),
         };
         let event = |at, kind, value| Event {
             at,
@@ -104,25 +116,25 @@ fn events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
             declares_order: false,
             error: None,
         };
-        let asked = match call.kind {
+        let argument = match call.kind {
             Verb::Read => Value::Null,
             Verb::Write | Verb::Event => value_or_null(call.value),
             Verb::CompareAndSet => json!([value_or_null(call.expected), value_or_null(call.value)]),
         };
-        events.push(event(call.invoked, "invoke", asked.clone()));
+        events.push(event(call.invoked, "invoke", argument.clone()));
         if call.completed < Instant::NEVER {
-            let is_successful_read = (end, call.kind) == ("ok", Verb::Read);
+            let is_successful_read = (completion_kind, call.kind) == ("ok", Verb::Read);
             let value = if is_successful_read {
                 value_or_null(call.value)
             } else {
-                asked
+                argument
             };
             let outcome = call
                 .outcome
-                .filter(|_| end == "fail" && !call.is_conflict());
+                .filter(|_| completion_kind == "fail" && !call.is_conflict());
             events.push(Event {
                 error: outcome.map(Outcome::word),
-                ..event(call.completed, end, value)
+                ..event(call.completed, completion_kind, value)
             });
         }
     }
@@ -156,7 +168,7 @@ fn value_or_null(value: u32) -> Value {
     }
 }
 
-/// An event in EDN.
+/// Formats an event as EDN.
 pub(super) fn edn(event: &Event) -> String {
     let Event {
         at,
@@ -166,9 +178,9 @@ pub(super) fn edn(event: &Event) -> String {
         ..
     } = event;
     let value = edn_value(&event.value);
-    let error = event.error.map(|why| format!(", :error \"{why}\""));
+    let error = event.error.map(|reason| format!(", :error \"{reason}\""));
     let error = error.unwrap_or_default();
-    let session = event.session.map(|first| format!(", :session {first}"));
+    let session = event.session.map(|id| format!(", :session {id}"));
     let order = if event.declares_order {
         ", :write-order :real-time"
     } else {
@@ -200,17 +212,17 @@ fn edn_value(value: &Value) -> String {
     }
 }
 
-/// An event in JSON.
+/// Formats an event as JSON.
 pub(super) fn json(event: &Event) -> String {
     let mut line = json!({ "type": event.kind, "f": event.function, "value": event.value, "process": event.process, "time": event.at.0 });
-    if let Some(why) = event.error {
-        line["error"] = why.into();
+    if let Some(reason) = event.error {
+        line["error"] = reason.into();
     }
     if event.declares_order {
         line["write-order"] = "real-time".into();
     }
-    if let Some(first) = event.session {
-        line["session"] = first.into();
+    if let Some(session_id) = event.session {
+        line["session"] = session_id.into();
     }
     if event.is_end_to_end {
         line = json!({ "type": "info", "f": "request", "process": "nemesis", "time": event.at.0, "end-to-end": line });

@@ -4,18 +4,18 @@ use std::fmt::Write;
 
 use netsplit_base::topology::{NodeShape, Topology};
 
-/// A flowchart from left to right.
+/// Renders the topology as a left-to-right flowchart.
 pub(super) fn flowchart(topology: &Topology) -> String {
     let mut text = "flowchart LR\n".to_owned();
     for (index, node) in topology.nodes.iter().enumerate() {
         let (open, close) = shape_brackets(node);
-        let words = format!(
+        let label = format!(
             "{}<br/>{}",
             escape_label(&node.label),
             escape_label(&node.detail)
         );
         // Writing to a `String` never fails.
-        let _ = writeln!(text, "  n{index}{open}\"{words}\"{close}");
+        let _ = writeln!(text, "  n{index}{open}\"{label}\"{close}");
     }
     for route in &topology.routes {
         let _ = writeln!(text, "  n{} --> n{}", route.from, route.to);
@@ -32,17 +32,17 @@ fn shape_brackets(node: &NodeShape) -> (&'static str, &'static str) {
     }
 }
 
-/// Text for a quoted label. Characters that Mermaid reads as HTML, Markdown, maths, an icon or a directive become entity codes.
+/// Escapes text for a quoted label. Characters that Mermaid reads as HTML, Markdown, maths, an icon or a directive become entity codes.
 fn escape_label(text: &str) -> String {
     let mut label = String::new();
-    for (index, letter) in text.char_indices() {
-        let starts_directive = letter == '%' && text[index + 1..].starts_with('%');
-        if letter.is_control() {
+    for (index, character) in text.char_indices() {
+        let starts_directive = character == '%' && text[index + 1..].starts_with('%');
+        if character.is_control() {
             label.push(' ');
-        } else if starts_directive || "\"#&<>`*_~$\\:[]".contains(letter) {
-            let _ = write!(label, "#{};", u32::from(letter));
+        } else if starts_directive || "\"#&<>`*_~$\\:[]".contains(character) {
+            let _ = write!(label, "#{};", u32::from(character));
         } else {
-            label.push(letter);
+            label.push(character);
         }
     }
     label
@@ -51,7 +51,7 @@ fn escape_label(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn labels_stay_text() {
+    fn markup_in_labels_is_escaped() {
         assert_eq!(
             super::escape_label("`a` #7; <b>\n\"%%{"),
             "#96;a#96; #35;7; #60;b#62; #34;#37;%{"

@@ -36,13 +36,13 @@ fn track_names(run: &Run) -> impl Iterator<Item = Value> {
 /// The begin and end events of a span that may overlap others.
 fn span(
     node: usize,
-    group: &str,
+    category: &str,
     id: usize,
     name: &str,
     (from, to): (Instant, Instant),
     end: Instant,
 ) -> [Value; 2] {
-    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": group, "id": id, "pid": track(node), "tid": 0, "name": name, "ts": micros(at) });
+    let event = |phase: &str, at: Instant| json!({ "ph": phase, "cat": category, "id": id, "pid": track(node), "tid": 0, "name": name, "ts": micros(at) });
     [event("b", from), event("e", to.min(end))]
 }
 
@@ -84,7 +84,7 @@ fn calls(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     })
 }
 
-/// Busy and waiting requests of each process, as counters.
+/// Returns counter events for each process's active and queued requests.
 fn load_counters(run: &Run) -> impl Iterator<Item = Value> {
     let topology = &run.summary.topology;
     run.recording.entries.iter().filter_map(|entry| {

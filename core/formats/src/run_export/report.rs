@@ -13,21 +13,21 @@ const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', 
 /// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     let mut text = format!("## {}\n\n", markdown_text(title));
-    if let Some(why) = &summary.truncated {
-        let _ = writeln!(text, "{}\n", markdown_text(why));
+    if let Some(reason) = &summary.truncated {
+        let _ = writeln!(text, "{}\n", markdown_text(reason));
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for slo in &summary.objectives {
-        let (mut mark, mut says) = (mark(slo.holds), markdown_text(&slo.says));
+        let (mut status, mut details) = (status_label(slo.holds), markdown_text(&slo.says));
         for warning in slo_warnings(summary, &slo.want) {
-            mark = "passed, with a **warning**";
-            let _ = write!(says, " **Warning:** {}", with_code(&warning));
+            status = "passed, with a **warning**";
+            let _ = write!(details, " **Warning:** {}", format_caveat(&warning));
         }
-        let want = markdown_text(&slo.want);
-        let _ = writeln!(text, "| {mark} | {want} | {says} |");
+        let slo_text = markdown_text(&slo.want);
+        let _ = writeln!(text, "| {status} | {slo_text} | {details} |");
     }
     for notice in run_notices(summary) {
-        let _ = writeln!(text, "\n**Notice:** {}", with_code(&notice));
+        let _ = writeln!(text, "\n**Notice:** {}", format_caveat(&notice));
     }
     text += "\n| Metric | Value |\n|---|---|\n";
     for metric in &summary.metrics {
@@ -41,21 +41,21 @@ pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
     {
         let _ = writeln!(text, "\n{}", markdown_text(note));
     }
-    for (index, (at, says)) in account(summary).into_iter().enumerate() {
+    for (index, (seconds, description)) in account(summary).into_iter().enumerate() {
         if index == 0 {
             text += "\nTimeline:\n\n";
         }
-        let _ = writeln!(text, "- {at:.3} s: {}", markdown_text(&says));
+        let _ = writeln!(text, "- {seconds:.3} s: {}", markdown_text(&description));
     }
     let _ = writeln!(text, "\nSeed {seed}, engine {}.", summary.engine);
     text
 }
 
-fn with_code(caveat: &Caveat) -> String {
+fn format_caveat(caveat: &Caveat) -> String {
     format!("{} ({})", markdown_text(&caveat.text), caveat.code)
 }
 
-fn mark(holds: Holds) -> &'static str {
+fn status_label(holds: Holds) -> &'static str {
     match holds {
         Holds::Yes => "passed",
         Holds::No => "**failed**",
@@ -68,9 +68,9 @@ pub fn markdown_text(text: &str) -> String {
     let one_line = text
         .replace(['\n', '\r', '\t'], " ")
         .replace(char::is_control, "\u{fffd}");
-    let escaped = one_line.chars().flat_map(|letter| {
-        let escape = MARKUP_CHARACTERS.contains(&letter).then_some('\\');
-        escape.into_iter().chain([letter])
+    let escaped = one_line.chars().flat_map(|character| {
+        let escape = MARKUP_CHARACTERS.contains(&character).then_some('\\');
+        escape.into_iter().chain([character])
     });
     escaped.collect()
 }

@@ -1,4 +1,4 @@
-//! Each export parses in its target format.
+//! Tests that each export is valid in its target format.
 
 use netsplit_base::summary::Holds;
 use netsplit_checker::history;
@@ -15,7 +15,7 @@ fn run(id: &str, seed: u32) -> Run {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_exported_history_gets_the_same_verdict_as_its_run() {
-    let mut seen = Vec::new();
+    let mut verdicts = Vec::new();
     for (id, seed) in [
         ("start", 1),
         ("quorum", 1),
@@ -26,16 +26,16 @@ fn an_exported_history_gets_the_same_verdict_as_its_run() {
     ] {
         let run = run(id, seed);
         let verdict = run.summary.verdict("linearizable").unwrap().holds;
-        let read = [Format::Edn, Format::Jsonl]
+        let histories = [Format::Edn, Format::Jsonl]
             .map(|format| history::read(format.write(&run).unwrap().as_bytes()).unwrap());
-        assert_eq!(read[0], read[1], "{id}");
-        let judged = linearizability::check(&read[0], &Options::default()).unwrap();
-        assert_eq!(judged.holds, verdict, "{id} on seed {seed}");
-        seen.push(verdict);
+        assert_eq!(histories[0], histories[1], "{id}");
+        let check_result = linearizability::check(&histories[0], &Options::default()).unwrap();
+        assert_eq!(check_result.holds, verdict, "{id} on seed {seed}");
+        verdicts.push(verdict);
     }
     assert!(
-        seen.contains(&Holds::Yes) && seen.contains(&Holds::No),
-        "{seen:?}"
+        verdicts.contains(&Holds::Yes) && verdicts.contains(&Holds::No),
+        "{verdicts:?}"
     );
 }
 

@@ -11,17 +11,17 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// One service publishes orders and another consumes them. `topic` overrides the topic's settings.
-fn system(topic: &Value, keeps: &str, faults: &Value) -> Document {
-    let mut jobs = json!({ "to": ["worker"], "pause": "100ms" });
+fn system(topic: &Value, storage: &str, faults: &Value) -> Document {
+    let mut topic_config = json!({ "to": ["worker"], "pause": "100ms" });
     for (name, value) in topic.as_object().into_iter().flatten() {
-        jobs[name] = value.clone();
+        topic_config[name] = value.clone();
     }
     let value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
         "nodes": {
             "users": { "kind": "client" },
             "shop": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }, { "publish": "jobs", "to": "events" }] } },
-            "events": { "kind": "broker", "keeps": keeps, "topics": { "jobs": jobs } },
+            "events": { "kind": "broker", "keeps": storage, "topics": { "jobs": topic_config } },
             "worker": { "kind": "service", "handlers": { "jobs": [{ "work": "exp(10ms)" }] } }
         },
         "calls": { "events->worker": { "timeout": "1s" } },
@@ -59,26 +59,27 @@ fn events_are_delivered_once_and_in_order() {
 
 #[test]
 fn a_subscriber_crash_loses_events_only_with_at_most_once_delivery() {
-    let crashed = |acknowledge: &str| {
+    let run_with_crash = |acknowledge: &str| {
         let topic = json!({ "acknowledge": acknowledge, "delivery": "queue" });
         run(&system(&topic, "disk", &crash("worker")))
     };
-    let (before, after) = (crashed("before"), crashed("after"));
-    assert!(!holds(&before, "no-event-lost") && holds(&before, "no-event-twice"));
-    // 200 events a second for two seconds.
-    assert!((350.0..450.0).contains(&value(&before, "events_lost")));
-    assert!(holds(&after, "no-event-lost"));
-    assert!(value(&after, "redelivered") > 0.0);
-    assert_eq!(value(&before, "availability"), 1.0);
+    let (at_most_once, at_least_once) = (run_with_crash("before"), run_with_crash("after"));
+    assert!(!holds(&at_most_once, "no-event-lost") && holds(&at_most_once, "no-event-twice"));
+    // The outage loses 200 events per second for two seconds.
+    assert!((350.0..450.0).contains(&value(&at_most_once, "events_lost")));
+    assert!(holds(&at_least_once, "no-event-lost"));
+    assert!(value(&at_least_once, "redelivered") > 0.0);
+    assert_eq!(value(&at_most_once, "availability"), 1.0);
 }
 
 #[test]
 fn a_broker_crash_loses_events_that_are_only_in_memory() {
-    let slow = json!([
+    let faults = json!([
         { "fault": "slow", "at": "6s", "lasts": "5s", "target": "worker", "factor": 20 },
         { "fault": "crash", "at": "8s", "lasts": "1s", "target": "events" }
     ]);
-    let [memory, disk] = ["memory", "disk"].map(|keeps| run(&system(&json!({}), keeps, &slow)));
+    let [memory, disk] =
+        ["memory", "disk"].map(|storage| run(&system(&json!({}), storage, &faults)));
     assert!(value(&memory, "events_lost") > 50.0);
     assert!(holds(&disk, "no-event-lost"));
     assert!(value(&disk, "events_twice") > 0.0, "what was under way");
@@ -95,8 +96,8 @@ fn a_broker_crash_loses_committed_but_undelivered_events() {
     let topic = json!({ "acknowledge": "before", "delivery": "queue", "parallel": 1000 });
     let run = run(&system(&topic, "disk", &faults));
     // The loss is 200 events per second times the delivery latency.
-    let lost = value(&run, "events_lost");
-    assert!((40.0..90.0).contains(&lost), "{lost}");
+    let lost_events = value(&run, "events_lost");
+    assert!((40.0..90.0).contains(&lost_events), "{lost_events}");
 }
 
 #[test]
@@ -117,19 +118,21 @@ fn a_lost_acknowledgement_causes_a_redelivery() {
     assert!(holds(&run, "no-event-lost"));
     assert!(!holds(&run, "no-event-twice"));
     // A fifth of the 1,000 events are redelivered, and so are a fifth of the redeliveries.
-    let twice = value(&run, "events_twice");
-    assert!((150.0..260.0).contains(&twice), "{twice}");
+    let duplicates = value(&run, "events_twice");
+    assert!((150.0..260.0).contains(&duplicates), "{duplicates}");
 }
 
 #[test]
 fn a_poison_message_is_dead_lettered() {
     let mut document = system(&json!({ "deliveries": 3 }), "disk", &json!([]));
-    let poison = json!([{ "fail": { "400": "2%" } }, { "work": "1ms" }]);
-    document.set("nodes.worker.handlers.jobs", poison).unwrap();
+    let failing_handler = json!([{ "fail": { "400": "2%" } }, { "work": "1ms" }]);
+    document
+        .set("nodes.worker.handlers.jobs", failing_handler)
+        .unwrap();
     let run = run(&document);
     assert!(holds(&run, "no-event-lost"));
-    let dead = value(&run, "dead_letters");
-    assert!((1.0..200.0).contains(&dead), "{dead}");
+    let dead_letters = value(&run, "dead_letters");
+    assert!((1.0..200.0).contains(&dead_letters), "{dead_letters}");
 }
 
 #[test]
@@ -139,7 +142,7 @@ fn a_queue_may_reorder_events() {
 }
 
 #[test]
-fn events_may_flow_back_and_reach_each_subscriber() {
+fn events_reach_every_subscriber_including_the_publisher() {
     let mut document = system(&json!({ "to": ["worker", "shop"] }), "disk", &json!([]));
     document
         .set("nodes.shop.handlers.jobs", json!([{ "work": "1ms" }]))
@@ -162,7 +165,7 @@ fn events_may_flow_back_and_reach_each_subscriber() {
 
 #[test]
 fn event_cycles_are_reported() {
-    let noticed = |path: &str, value: Value| {
+    let notices_for = |path: &str, value: Value| {
         let mut document = system(&json!({}), "disk", &json!([]));
         document.set(path, value).unwrap();
         let plan = runner::plan(&document).unwrap();
@@ -171,23 +174,23 @@ fn event_cycles_are_reported() {
     };
     let publish = json!({ "publish": "jobs", "to": "events" });
     let fail = |status: &str| json!({ "fail": { status: "50%" } });
-    let another = "each event triggers another event in an endless cycle: jobs -> jobs";
+    let cycle_notice = "each event triggers another event in an endless cycle: jobs -> jobs";
     for (steps, expected) in [
-        (json!([publish]), Some(another)),
+        (json!([publish]), Some(cycle_notice)),
         // The event is redelivered until its handler succeeds.
-        (json!([fail("500"), publish]), Some(another)),
+        (json!([fail("500"), publish]), Some(cycle_notice)),
         // Half of the events fail each time.
         (json!([fail("400"), publish]), None),
-        (json!([fail("400"), publish, publish]), Some(another)),
+        (json!([fail("400"), publish, publish]), Some(cycle_notice)),
     ] {
-        let noticed = noticed("nodes.worker.handlers.jobs", steps.clone());
-        assert_eq!(noticed, Vec::from_iter(expected), "{steps}");
+        let notices = notices_for("nodes.worker.handlers.jobs", steps.clone());
+        assert_eq!(notices, Vec::from_iter(expected), "{steps}");
     }
 }
 
 #[test]
 fn events_expire_while_their_subscriber_is_down() {
-    let lost = |retention: &str| {
+    let count_lost = |retention: &str| {
         let topic = json!({ "delivery": "queue", "parallel": 100, "retention": retention });
         let run = run(&system(&topic, "disk", &crash("worker")));
         assert_eq!(
@@ -197,9 +200,9 @@ fn events_expire_while_their_subscriber_is_down() {
         value(&run, "events_lost")
     };
     // Retention keeps the last 500 ms of the 2 s outage, minus events whose delivery fails again.
-    let lost_most = lost("500ms");
-    assert!((280.0..330.0).contains(&lost_most), "{lost_most}");
-    assert_eq!(lost("4s"), 0.0);
+    let lost_events = count_lost("500ms");
+    assert!((280.0..330.0).contains(&lost_events), "{lost_events}");
+    assert_eq!(count_lost("4s"), 0.0);
 }
 
 #[test]
@@ -209,16 +212,16 @@ fn a_restarted_broker_drops_expired_events() {
         { "fault": "crash", "at": "8s", "lasts": "3s", "target": "events" }
     ]);
     let run = run(&system(&json!({ "retention": "2s" }), "disk", &faults));
-    // The lost events are those of the second between the worker's crash and the broker's.
-    let lost = value(&run, "events_lost");
-    assert!((170.0..230.0).contains(&lost), "{lost}");
+    // The lost events were published in the second between the worker's crash and the broker's crash.
+    let lost_events = value(&run, "events_lost");
+    assert!((170.0..230.0).contains(&lost_events), "{lost_events}");
 }
 
 #[test]
 fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["shop"], "share": "20%" }]);
-    let twice = |keeps: &str, idempotent: bool| {
-        let mut document = system(&json!({}), keeps, &loss);
+    let count_duplicates = |storage: &str, idempotent: bool| {
+        let mut document = system(&json!({}), storage, &loss);
         for (path, value) in [
             (
                 "network.links",
@@ -236,18 +239,18 @@ fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
         assert_eq!(value(&run, "availability"), 1.0);
         value(&run, "published_twice")
     };
-    for keeps in ["disk", "memory"] {
+    for storage in ["disk", "memory"] {
         // A fifth of the 1,000 events are published again.
-        let duplicates = twice(keeps, false);
+        let duplicates = count_duplicates(storage, false);
         assert!(
             (150.0..250.0).contains(&duplicates),
-            "{keeps}: {duplicates}"
+            "{storage}: {duplicates}"
         );
-        assert_eq!(twice(keeps, true), 0.0, "{keeps}");
+        assert_eq!(count_duplicates(storage, true), 0.0, "{storage}");
     }
 }
 
-/// A log cleanup during the run loses no event, and redelivers none that was processed long ago.
+/// Log cleanup neither loses events nor redelivers events that were processed long ago.
 #[test]
 fn log_cleanup_keeps_unacknowledged_events() {
     let mut document = system(
@@ -263,13 +266,13 @@ fn log_cleanup_keeps_unacknowledged_events() {
     }
     let run = run(&document);
     assert!(holds(&run, "no-event-lost"));
-    let again = value(&run, "redelivered");
-    assert!((1.0..200.0).contains(&again), "{again}");
+    let redeliveries = value(&run, "redelivered");
+    assert!((1.0..200.0).contains(&redeliveries), "{redeliveries}");
 }
 
 #[test]
 fn invalid_topics_are_rejected() {
-    let refused = |path: &str, value: Value| {
+    let error_for = |path: &str, value: Value| {
         let mut document = system(&json!({}), "disk", &json!([]));
         document.set(path, value).unwrap();
         runner::run(&document, 1).unwrap_err().to_string()
@@ -322,7 +325,7 @@ fn invalid_topics_are_rejected() {
             "found the name of a request type",
         ),
     ] {
-        let error = refused(path, value);
+        let error = error_for(path, value);
         assert!(error.contains(message), "{path}: {error}");
     }
 }

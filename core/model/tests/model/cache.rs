@@ -8,8 +8,8 @@ use crate::measured::value;
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Clients read and write through a service; `handler` says how it uses the cache.
-fn system(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> Run {
+/// Runs clients that read and write through a service. `handler` defines how the service uses the cache.
+fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "20s", "warm_up": "2s", "cool_down": "2s",
         "nodes": {
@@ -24,14 +24,18 @@ fn system(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> Run {
     });
     let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
-        let expected = verdict.id != "nothing-lost";
-        assert!(!expected || verdict.holds == Holds::Yes, "{}", verdict.says);
+        let must_pass = verdict.id != "nothing-lost";
+        assert!(
+            !must_pass || verdict.holds == Holds::Yes,
+            "{}",
+            verdict.says
+        );
     }
     run
 }
 
-/// Calls to the store in the whole run.
-fn loads(run: &Run) -> usize {
+/// Counts the calls to the store during the whole run.
+fn store_calls(run: &Run) -> usize {
     run.recording.store_calls.len()
 }
 
@@ -39,15 +43,24 @@ fn cache_aside(on_write: &str) -> Value {
     json!([{ "cached": "cache", "load": [{ "call": "db" }], "on_write": on_write }])
 }
 
-fn reads() -> Value {
+fn read_only_mix() -> Value {
     json!({ "reads": "100%", "keys": 10 })
 }
 
 #[test]
 fn cache_aside_serves_repeated_reads_without_the_store() {
     let cache = json!({ "kind": "cache" });
-    let run = system(&cache, &cache_aside("invalidate"), &json!([]), &reads());
-    assert!((10..=30).contains(&loads(&run)), "{}", loads(&run));
+    let run = run_scenario(
+        &cache,
+        &cache_aside("invalidate"),
+        &json!([]),
+        &read_only_mix(),
+    );
+    assert!(
+        (10..=30).contains(&store_calls(&run)),
+        "{}",
+        store_calls(&run)
+    );
     assert_eq!(value(&run, "hit_ratio"), 1.0);
     assert!(value(&run, "p50") < 0.006);
 }
@@ -55,25 +68,35 @@ fn cache_aside_serves_repeated_reads_without_the_store() {
 #[test]
 fn an_expired_entry_is_reloaded() {
     let cache = json!({ "kind": "cache", "ttl": "1s" });
-    let run = system(&cache, &cache_aside("invalidate"), &json!([]), &reads());
+    let run = run_scenario(
+        &cache,
+        &cache_aside("invalidate"),
+        &json!([]),
+        &read_only_mix(),
+    );
     // Each of the ten keys is reloaded about once per second.
-    assert!((180..=280).contains(&loads(&run)), "{}", loads(&run));
+    assert!(
+        (180..=280).contains(&store_calls(&run)),
+        "{}",
+        store_calls(&run)
+    );
 }
 
 #[test]
 fn a_cache_without_invalidation_serves_stale_reads() {
     let mix = json!({ "reads": "90%", "keys": 10 });
     let cache = json!({ "kind": "cache" });
-    let stale = |on_write| {
-        let run = system(&cache, &cache_aside(on_write), &json!([]), &mix);
+    let stale_ratio = |on_write| {
+        let run = run_scenario(&cache, &cache_aside(on_write), &json!([]), &mix);
         value(&run, "stale_answers")
     };
-    let [invalidated, updated, forgotten] = ["invalidate", "update", "nothing"].map(stale);
+    let [invalidated, updated, never_invalidated] =
+        ["invalidate", "update", "nothing"].map(stale_ratio);
     assert!(
         invalidated < 0.03 && updated < 0.03,
         "{invalidated} {updated}"
     );
-    assert!(forgotten > 0.9, "{forgotten}");
+    assert!(never_invalidated > 0.9, "{never_invalidated}");
 }
 
 #[test]
@@ -83,29 +106,38 @@ fn a_crash_and_a_flush_leave_a_cold_cache() {
         { "fault": "flush", "at": "5s", "target": "cache" },
         { "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }
     ]);
-    let run = system(&cache, &cache_aside("invalidate"), &faults, &reads());
+    let run = run_scenario(
+        &cache,
+        &cache_aside("invalidate"),
+        &faults,
+        &read_only_mix(),
+    );
     assert_eq!(
         value(&run, "availability"),
         1.0,
         "the store answers meanwhile"
     );
     // Each of the ten keys is loaded three times, and every read misses for one second.
-    assert!((200..=320).contains(&loads(&run)), "{}", loads(&run));
+    assert!(
+        (200..=320).contains(&store_calls(&run)),
+        "{}",
+        store_calls(&run)
+    );
 }
 
 #[test]
 fn concurrent_misses_share_one_load_when_coalesced() {
-    let hot = json!({ "reads": "100%", "keys": 1 });
-    let loads_of = |coalesce: bool| {
+    let hot_key_mix = json!({ "reads": "100%", "keys": 1 });
+    let count_loads = |coalesce: bool| {
         let cache = json!({ "kind": "cache", "ttl": "2s", "coalesce": coalesce });
-        loads(&system(
+        store_calls(&run_scenario(
             &cache,
             &cache_aside("invalidate"),
             &json!([]),
-            &hot,
+            &hot_key_mix,
         ))
     };
-    let (uncoalesced, coalesced) = (loads_of(false), loads_of(true));
+    let (uncoalesced, coalesced) = (count_loads(false), count_loads(true));
     assert_eq!(coalesced, 10);
     // Each expiry causes about 1 + 200/s * 24 ms loads.
     assert!((35..=80).contains(&uncoalesced), "{uncoalesced}");
@@ -116,48 +148,48 @@ fn a_waiter_loads_the_key_itself_when_a_coalesced_load_fails() {
     let cache = json!({ "kind": "cache", "ttl": "2s", "coalesce": true, "lease": "50ms" });
     let faults =
         json!([{ "fault": "errors", "at": "5s", "lasts": "3s", "target": "db", "share": "100%" }]);
-    let hot = json!({ "reads": "100%", "keys": 1 });
-    let run = system(&cache, &cache_aside("invalidate"), &faults, &hot);
+    let hot_key_mix = json!({ "reads": "100%", "keys": 1 });
+    let run = run_scenario(&cache, &cache_aside("invalidate"), &faults, &hot_key_mix);
     let availability = value(&run, "availability");
     assert!((0.95..0.995).contains(&availability), "{availability}");
 }
 
-/// A cache in front of the store, with this write policy.
-fn inline_cache(write: &str, faults: &Value) -> Run {
-    let cache = json!({ "kind": "cache", "store": "db", "write": write, "delay": "500ms" });
+/// Runs a cache in front of the store with the given write policy.
+fn inline_cache(write_policy: &str, faults: &Value) -> Run {
+    let cache = json!({ "kind": "cache", "store": "db", "write": write_policy, "delay": "500ms" });
     let mix = json!({ "reads": "50%", "keys": 100 });
-    system(&cache, &json!([{ "call": "cache" }]), faults, &mix)
+    run_scenario(&cache, &json!([{ "call": "cache" }]), faults, &mix)
 }
 
 #[test]
 fn an_inline_cache_reads_and_writes_its_store() {
-    for write in ["through", "around", "behind"] {
-        let run = inline_cache(write, &json!([]));
-        assert_eq!(value(&run, "availability"), 1.0, "{write}");
-        let stale = value(&run, "stale_answers");
-        assert!(stale < 0.02, "{write}: {stale}");
-        assert!(value(&run, "hit_ratio") > 0.3, "{write}");
+    for write_policy in ["through", "around", "behind"] {
+        let run = inline_cache(write_policy, &json!([]));
+        assert_eq!(value(&run, "availability"), 1.0, "{write_policy}");
+        let stale_ratio = value(&run, "stale_answers");
+        assert!(stale_ratio < 0.02, "{write_policy}: {stale_ratio}");
+        assert!(value(&run, "hit_ratio") > 0.3, "{write_policy}");
     }
 }
 
 #[test]
 fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     let crash = json!([{ "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }]);
-    let (through, behind) = (
+    let (write_through, write_behind) = (
         inline_cache("through", &crash),
         inline_cache("behind", &crash),
     );
-    assert!(loads(&behind) < loads(&through));
-    assert!(value(&behind, "mean") < value(&through, "mean"));
+    assert!(store_calls(&write_behind) < store_calls(&write_through));
+    assert!(value(&write_behind, "mean") < value(&write_through, "mean"));
     assert_eq!(
-        behind.summary.metric("writes_lost").unwrap().value,
-        Some(value(&behind, "writes_lost"))
+        write_behind.summary.metric("writes_lost").unwrap().value,
+        Some(value(&write_behind, "writes_lost"))
     );
     // 100 writes per second are buffered for 0.5 s each, with at most one pending write for each of the 100 keys.
-    let lost = value(&behind, "writes_lost");
-    assert!((20.0..=60.0).contains(&lost), "{lost}");
-    assert!(through.summary.metric("writes_lost").is_none());
-    let mut verdicts = behind.summary.verdicts.iter();
+    let lost_writes = value(&write_behind, "writes_lost");
+    assert!((20.0..=60.0).contains(&lost_writes), "{lost_writes}");
+    assert!(write_through.summary.metric("writes_lost").is_none());
+    let mut verdicts = write_behind.summary.verdicts.iter();
     let verdict = verdicts
         .find(|verdict| verdict.id == "nothing-lost")
         .unwrap();
@@ -171,7 +203,7 @@ fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
 
 #[test]
 fn a_cache_or_store_of_the_wrong_node_kind_is_rejected() {
-    let refused = |nodes: Value, faults: Value| {
+    let error_for = |nodes: Value, faults: Value| {
         let value = json!({
             "v": 1, "nodes": nodes, "faults": faults,
             "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s" } }
@@ -179,50 +211,51 @@ fn a_cache_or_store_of_the_wrong_node_kind_is_rejected() {
         let run = runner::run(&Document::from_value(value).unwrap(), 1);
         run.unwrap_err().to_string()
     };
-    let nodes = |cached: &str, store: &str| {
+    let nodes = |cache_name: &str, store: &str| {
         json!({
             "users": { "kind": "client" },
-            "app": { "kind": "service", "handlers": { "any": [{ "cached": cached, "load": [{ "call": "db" }] }] } },
+            "app": { "kind": "service", "handlers": { "any": [{ "cached": cache_name, "load": [{ "call": "db" }] }] } },
             "cache": { "kind": "cache", "store": store },
             "aside": { "kind": "cache" },
             "db": { "kind": "store" }
         })
     };
-    let message = refused(nodes("db", "db"), json!([]));
+    let message = error_for(nodes("db", "db"), json!([]));
     assert!(
         message.contains("expected a cache without a backing `store`, found db (kind store)"),
         "{message}"
     );
-    let message = refused(nodes("cache", "db"), json!([]));
+    let message = error_for(nodes("cache", "db"), json!([]));
     assert!(
         message.contains("without a backing `store`, found cache"),
         "{message}"
     );
-    let message = refused(nodes("aside", "app"), json!([]));
+    let message = error_for(nodes("aside", "app"), json!([]));
     assert!(
         message.contains("expected a store, found app (kind service)"),
         "{message}"
     );
     let flush = json!([{ "fault": "flush", "at": "1s", "target": "db" }]);
-    let message = refused(nodes("aside", "db"), flush);
+    let message = error_for(nodes("aside", "db"), flush);
     assert!(message.contains("expected a cache, found db"), "{message}");
 }
 
 #[test]
-fn the_settings_of_a_run_share_the_warm_keys() {
+fn warm_keys_are_shared_across_setting_changes() {
     let cache = json!({ "kind": "cache", "warm": true });
-    let set = json!([{ "fault": "set", "at": "5s", "path": "nodes.cache.capacity", "value": 5 }]);
-    let run = system(
+    let resize_fault =
+        json!([{ "fault": "set", "at": "5s", "path": "nodes.cache.capacity", "value": 5 }]);
+    let run = run_scenario(
         &cache,
         &cache_aside("invalidate"),
-        &set,
+        &resize_fault,
         &json!({ "keys": 20 }),
     );
     let node = usize::from(run.plan.shape.node("cache").unwrap());
-    let [first, later] = [0, 1].map(|index| {
+    let [keys_before, keys_after] = [0, 1].map(|index| {
         let settings = &run.plan.settings[index].nodes[node];
         &settings.machine_as::<Settings>().unwrap().warm
     });
-    assert_eq!(first[0].len(), 20);
-    assert!(std::sync::Arc::ptr_eq(first, later));
+    assert_eq!(keys_before[0].len(), 20);
+    assert!(std::sync::Arc::ptr_eq(keys_before, keys_after));
 }

@@ -1,4 +1,4 @@
-//! Transactions in whole runs: from a scenario to a verdict.
+//! End-to-end tests of database transactions and their verdicts.
 
 use crate::measured::Counts;
 use netsplit_base::summary::Holds;
@@ -10,9 +10,9 @@ use netsplit_model::node_kinds::database::params;
 use netsplit_model::runner::{Run, plan, run};
 use netsplit_model::scenario::Document;
 
-/// Couples with two accounts and a wallet each. Ann uses one account and Bob the other; the bank lets an account be overdrawn as
-/// long as both together are not.
-fn couples(changes: &[(&str, Value)]) -> Document {
+/// A bank in which each row holds a couple's two accounts and two wallets. Ann uses one account and Bob uses the other. An account may be overdrawn as
+/// long as the combined balance is not negative.
+fn bank_scenario(changes: &[(&str, Value)]) -> Document {
     let withdraw = |account: &str, wallet: &str| {
         json!([
             { "require": "checking + savings >= 100" },
@@ -27,13 +27,13 @@ fn couples(changes: &[(&str, Value)]) -> Document {
             { "write": { account: format!("{account} + 100"), wallet: format!("{wallet} - 100") } }
         ])
     };
-    let kinds = [
+    let request_types = [
         "ann-deposits",
         "ann-withdraws",
         "bob-deposits",
         "bob-withdraws",
     ];
-    let handlers: Value = kinds
+    let handlers: Value = request_types
         .map(|kind| {
             (
                 kind.to_owned(),
@@ -42,7 +42,7 @@ fn couples(changes: &[(&str, Value)]) -> Document {
         })
         .into_iter()
         .collect();
-    let requests: Value = kinds
+    let requests: Value = request_types
         .map(|kind| (kind.to_owned(), json!({ "does": "write", "keys": 20 })))
         .into_iter()
         .collect();
@@ -63,7 +63,7 @@ fn couples(changes: &[(&str, Value)]) -> Document {
             }
         },
         "network": { "latency": "1ms" },
-        "workload": { "users": { "loop": "open", "to": "app", "rate": "200/s", "mix": { "requests": kinds } } }
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "200/s", "mix": { "requests": request_types } } }
     }))
     .unwrap();
     for (path, value) in changes {
@@ -81,7 +81,7 @@ fn verdict(run: &Run, id: &str) -> (Holds, String) {
 
 #[test]
 fn each_isolation_level_keeps_its_guarantees() {
-    for (isolation, serializable, anomaly, broken) in [
+    for (isolation, serializable, anomaly, broken_invariant) in [
         ("read-committed", Holds::No, "a lost update", ""),
         (
             "snapshot",
@@ -103,13 +103,13 @@ fn each_isolation_level_keeps_its_guarantees() {
         ),
     ] {
         let changes = [("nodes.bank.isolation", json!(isolation))];
-        let run = run(&couples(&changes), 1).unwrap();
+        let run = run(&bank_scenario(&changes), 1).unwrap();
         let (holds, message) = verdict(&run, "serializable");
         assert_eq!(holds, serializable, "{isolation}: {message}");
         assert!(message.contains(anomaly), "{isolation}: {message}");
         let (holds, message) = verdict(&run, "rules-hold");
         assert_eq!(holds, serializable, "{isolation}: {message}");
-        assert!(message.contains(broken), "{isolation}: {message}");
+        assert!(message.contains(broken_invariant), "{isolation}: {message}");
         assert_eq!(value(&run, "anomalies") > 0.0, serializable == Holds::No);
         assert_eq!(verdict(&run, "conservation").0, Holds::Yes);
         assert!(run.ended(Outcome::Declined) > 100, "{isolation}");
@@ -120,9 +120,10 @@ fn each_isolation_level_keeps_its_guarantees() {
 fn a_conflict_aborts_and_callers_may_retry() {
     let retry = json!({ "retry": { "attempts": 5, "on": ["conflict"] } });
     let changes = [("calls", json!({ "app->bank": retry }))];
-    let [once, again] = [&[][..], &changes].map(|changes| run(&couples(changes), 1).unwrap());
-    assert!(value(&once, "aborts") > 0.0);
-    let conflicts = [&once, &again].map(|run| run.ended(Outcome::Conflict));
+    let [without_retry, with_retry] =
+        [&[][..], &changes].map(|changes| run(&bank_scenario(changes), 1).unwrap());
+    assert!(value(&without_retry, "aborts") > 0.0);
+    let conflicts = [&without_retry, &with_retry].map(|run| run.ended(Outcome::Conflict));
     assert!(conflicts[0] > 10 && conflicts[1] == 0, "{conflicts:?}");
 }
 
@@ -137,7 +138,7 @@ fn acknowledged_commits_survive_a_crash() {
             ("nodes.bank.concurrency", json!(1)),
             ("faults", crash),
         ];
-        let run = run(&couples(&changes), 1).unwrap();
+        let run = run(&bank_scenario(&changes), 1).unwrap();
         for id in ["serializable", "rules-hold", "conservation"] {
             let (holds, message) = verdict(&run, id);
             assert_eq!(holds, Holds::Yes, "{isolation}: {message}");
@@ -148,28 +149,28 @@ fn acknowledged_commits_survive_a_crash() {
 
 #[test]
 fn invalid_statements_are_rejected_with_their_path() {
-    let at = "nodes.bank.transactions.ann-deposits";
-    refuses(&[
+    let prefix = "nodes.bank.transactions.ann-deposits";
+    assert_rejected(&[
         (
-            format!("{at}.0"),
+            format!("{prefix}.0"),
             json!({ "require": "ann + >= 100" }),
             "0.require",
             "expected a number, a name, - or (, found \">\" at character 7",
         ),
         (
-            format!("{at}.0"),
+            format!("{prefix}.0"),
             json!({ "require": "carl >= 100" }),
             "0.require",
             "found the unknown column \"carl\"; expected one of ann, bob, checking, savings",
         ),
         (
-            format!("{at}.2"),
+            format!("{prefix}.2"),
             json!({ "write": { "ann": "9223372036854775807 + checking" } }),
             "2.write.ann",
             "overflows with the initial values",
         ),
         (
-            format!("{at}.2"),
+            format!("{prefix}.2"),
             json!({ "write": { "carl": "ann" } }),
             "2.write.carl",
             "found the unknown column \"carl\"",
@@ -179,7 +180,7 @@ fn invalid_statements_are_rejected_with_their_path() {
 
 #[test]
 fn unknown_database_references_are_rejected_with_their_path() {
-    refuses(&[
+    assert_rejected(&[
         (
             "nodes.bank.rules".to_owned(),
             json!(["ann == 1"]),
@@ -213,16 +214,16 @@ fn unknown_database_references_are_rejected_with_their_path() {
     ]);
 }
 
-/// Asserts that each value at its path is rejected with this path suffix and message.
-fn refuses(cases: &[(String, Value, &str, &str)]) {
-    for (path, value, place, message) in cases {
-        let issues = plan(&couples(&[(path, value.clone())]))
+/// Each case is a path, a value, an error path suffix and a message. Asserts that setting the value produces that error.
+fn assert_rejected(cases: &[(String, Value, &str, &str)]) {
+    for (path, value, path_suffix, message) in cases {
+        let issues = plan(&bank_scenario(&[(path, value.clone())]))
             .map(drop)
             .unwrap_err();
-        let found = issues
+        let is_reported = issues
             .0
             .iter()
-            .any(|issue| issue.path.ends_with(place) && issue.problem.contains(message));
-        assert!(found, "{path}: {issues:?}");
+            .any(|issue| issue.path.ends_with(path_suffix) && issue.problem.contains(message));
+        assert!(is_reported, "{path}: {issues:?}");
     }
 }

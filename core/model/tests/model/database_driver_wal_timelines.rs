@@ -4,7 +4,7 @@ use netsplit_scenario::internal::tested::timelines::Timelines;
 use netsplit_scenario::internal::tested::wal::Lsn;
 
 #[test]
-fn jumps_find_the_same_fork_point_as_a_walk() {
+fn fork_point_matches_a_linear_search() {
     let parent = |timeline: usize| {
         timeline
             .checked_sub(1 + timeline * timeline % 7 / 2)

@@ -16,14 +16,14 @@ const COLUMNS: [&str; 3] = ["a", "b", "c"];
 struct Rng(u64);
 
 impl Rng {
-    fn roll(&mut self, below: usize) -> usize {
+    fn roll(&mut self, upper_bound: usize) -> usize {
         let step = self.0.wrapping_mul(6_364_136_223_846_793_005);
         self.0 = step.wrapping_add(1);
-        (self.0 >> 33) as usize % below
+        (self.0 >> 33) as usize % upper_bound
     }
 }
 
-/// Reads a column, or writes one from another.
+/// Generates a random statement that reads a column or writes a value computed from a column.
 fn statement(rng: &mut Rng) -> Statement {
     let column = rng.roll(3) as u32;
     if rng.roll(2) == 0 {
@@ -33,7 +33,7 @@ fn statement(rng: &mut Rng) -> Statement {
     Statement::Write(vec![(column, Formula::new(sum, &COLUMNS).unwrap())])
 }
 
-/// A running transaction and its position.
+/// A running transaction and its remaining statements.
 struct OpenTransaction {
     number: u32,
     execution: Execution,
@@ -52,35 +52,35 @@ fn advance(
     match transaction.execution.carry_out(statement, database) {
         Ok(()) => drop(transaction.statements.pop()),
         Err(Stop::Waits) => transaction.waits = true,
-        Err(Stop::Aborted(why)) => {
+        Err(Stop::Aborted(reason)) => {
             database.abort(transaction.number);
-            return Some(Err(why));
+            return Some(Err(reason));
         }
     }
     None
 }
 
-/// Six randomly interleaved transactions on one row, at most four at a time.
+/// Runs six randomly interleaved transactions on one row, at most four at a time.
 fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
     let log: [Vec<(u32, i64)>; 0] = [];
     let mut database = Database::recover(isolation, vec![0; 3], &log);
-    let (mut open, mut ended, mut begun) = (Vec::<OpenTransaction>::new(), Vec::new(), 0);
+    let (mut open, mut ended, mut started_count) = (Vec::<OpenTransaction>::new(), Vec::new(), 0);
     while ended.len() < 6 {
-        while open.len() < 4 && begun < 6 {
-            begun += 1;
-            database.begin(begun);
+        while open.len() < 4 && started_count < 6 {
+            started_count += 1;
+            database.begin(started_count);
             open.push(OpenTransaction {
-                number: begun,
-                execution: Execution::new(begun, 0, 3),
+                number: started_count,
+                execution: Execution::new(started_count, 0, 3),
                 statements: (0..4).map(|_| statement(rng)).collect(),
                 waits: false,
             });
         }
-        let place = rng.roll(open.len());
-        if open[place].waits {
+        let index = rng.roll(open.len());
+        if open[index].waits {
             continue;
         }
-        let end = advance(&mut database, &mut open[place]);
+        let end = advance(&mut database, &mut open[index]);
         while let Some(woken) = database.next_woken() {
             let mut open = open.iter_mut();
             open.find(|waiter| waiter.number == woken).unwrap().waits = false;
@@ -90,7 +90,7 @@ fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
             ended.push(Ended {
                 at: Instant::ZERO,
                 process: 0,
-                request: open.remove(place).number,
+                request: open.remove(index).number,
                 reads: commit.reads,
                 writes: commit.writes,
                 end: end.map(|commit| commit.number),
@@ -105,15 +105,15 @@ fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
 #[test]
 fn random_interleavings_show_the_anomalies_that_each_level_allows() {
     use Anomaly::{AntiDependencyCycle, LostUpdate, ReadSkew, WriteSkew};
-    let (none, skews): (&[_], &[_]) = (&[], &[WriteSkew, AntiDependencyCycle]);
+    let (no_anomalies, skews): (&[_], &[_]) = (&[], &[WriteSkew, AntiDependencyCycle]);
     for (isolation, allowed) in [
         (
             Isolation::ReadCommitted,
             &[LostUpdate, ReadSkew, WriteSkew, AntiDependencyCycle][..],
         ),
         (Isolation::Snapshot, skews),
-        (Isolation::Serializable, none),
-        (Isolation::SerializableSnapshot, none),
+        (Isolation::Serializable, no_anomalies),
+        (Isolation::SerializableSnapshot, no_anomalies),
     ] {
         let (mut rng, mut seen_anomalies) = (Rng(1), Vec::new());
         for _ in 0..2_000 {

@@ -1,4 +1,4 @@
-//! Definitions have unique ids and valid chart lines, and verdicts apply only where there is something to check.
+//! Tests that metrics and verdicts have unique ids, that their chart lines exist, and that only applicable verdicts are checked.
 
 use std::collections::BTreeSet;
 
@@ -22,10 +22,14 @@ fn no_two_metrics_share_a_name() {
 #[test]
 fn general_metrics_are_listed_first() {
     let ids: Vec<_> = metrics().map(|metric| metric.id).collect();
-    let first = ["availability", "goodput", "p50", "p99", "amplification"];
-    assert_eq!(ids[..first.len()], first);
-    let later = metrics().skip_while(|metric| metric.shown == Shown::First);
-    assert!(later.into_iter().all(|metric| metric.shown == Shown::Later));
+    let general_ids = ["availability", "goodput", "p50", "p99", "amplification"];
+    assert_eq!(ids[..general_ids.len()], general_ids);
+    let other_metrics = metrics().skip_while(|metric| metric.shown == Shown::First);
+    assert!(
+        other_metrics
+            .into_iter()
+            .all(|metric| metric.shown == Shown::Later)
+    );
 }
 
 #[test]
@@ -49,7 +53,7 @@ fn the_chart_line_of_every_metric_exists() {
     }
 }
 
-/// The verdicts of a run in which nothing happened, by name.
+/// Returns the ids of the verdicts that are checked on an empty run.
 fn verdict_ids(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
     let workload = json!({ "users": { "loop": "open", "to": to, "rate": "1/s" } });
     let value = json!({ "v": 1, "nodes": nodes, "calls": calls, "workload": workload });
@@ -74,17 +78,20 @@ fn only_applicable_verdicts_are_checked() {
         "users": { "kind": "client" },
         "web": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
     });
-    let always = ["conservation", "littles-law"];
-    assert_eq!(verdict_ids(&service, &json!({}), "web"), always);
-    let guarded = json!({ "users->web": { "breaker": { "failures": 2 } } });
-    let checked = verdict_ids(&service, &guarded, "web");
-    assert_eq!(checked, [&["breaker-legal"][..], &always].concat());
+    let universal_ids = ["conservation", "littles-law"];
+    assert_eq!(verdict_ids(&service, &json!({}), "web"), universal_ids);
+    let with_breaker = json!({ "users->web": { "breaker": { "failures": 2 } } });
+    let checked_ids = verdict_ids(&service, &with_breaker, "web");
+    assert_eq!(
+        checked_ids,
+        [&["breaker-legal"][..], &universal_ids].concat()
+    );
     let store = json!({
         "users": { "kind": "client" },
         "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } }
     });
-    let checked = verdict_ids(&store, &json!({}), "db");
-    let raft = [
+    let checked_ids = verdict_ids(&store, &json!({}), "db");
+    let raft_verdicts = [
         "linearizable",
         "nothing-lost",
         "election-safety",
@@ -92,21 +99,21 @@ fn only_applicable_verdicts_are_checked() {
         "state-machine-safety",
         "log-matching",
     ];
-    assert_eq!(checked, [&raft[..], &always].concat());
-    let leaders = json!({
+    assert_eq!(checked_ids, [&raft_verdicts[..], &universal_ids].concat());
+    let multi_leader = json!({
         "users": { "kind": "client" },
         "db": { "kind": "store", "replication": { "mode": "multi-leader" } }
     });
-    let checked = verdict_ids(&leaders, &json!({}), "db");
+    let checked_ids = verdict_ids(&multi_leader, &json!({}), "db");
     let store_verdicts = ["linearizable", "nothing-lost", "converges"];
-    assert_eq!(checked, [&store_verdicts[..], &always].concat());
+    assert_eq!(checked_ids, [&store_verdicts[..], &universal_ids].concat());
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 100 });
     let sagas = json!({
         "users": { "kind": "client" },
         "transfer": { "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] },
         "a": participant, "b": participant
     });
-    let checked = verdict_ids(&sagas, &json!({}), "transfer");
-    let sagas = ["all-or-compensated", "money-conserved", "nothing-stuck"];
-    assert_eq!(checked, [&sagas[..], &always].concat());
+    let checked_ids = verdict_ids(&sagas, &json!({}), "transfer");
+    let saga_verdicts = ["all-or-compensated", "money-conserved", "nothing-stuck"];
+    assert_eq!(checked_ids, [&saga_verdicts[..], &universal_ids].concat());
 }

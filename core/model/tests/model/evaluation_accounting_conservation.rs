@@ -7,10 +7,10 @@ use netsplit_scenario::internal::tested::conservation::judge;
 use netsplit_base::summary::Holds;
 use netsplit_engine::recording::{ClientRequest, Recording};
 
-fn recording(endings: &[u8], in_flight: u64) -> Recording {
-    let operation = |endings: &u8| ClientRequest {
+fn recording(completion_counts: &[u8], in_flight: u64) -> Recording {
+    let operation = |completions: &u8| ClientRequest {
         arrived: Instant(1),
-        completed: if *endings > 0 {
+        completed: if *completions > 0 {
             Instant(2)
         } else {
             Instant::NEVER
@@ -20,11 +20,11 @@ fn recording(endings: &[u8], in_flight: u64) -> Recording {
         kind: Verb::Read,
         key: 0,
         value: 0,
-        outcome: (*endings > 0).then_some(Outcome::Success),
-        endings: *endings,
+        outcome: (*completions > 0).then_some(Outcome::Success),
+        endings: *completions,
     };
     Recording {
-        operations: endings.iter().map(operation).collect(),
+        operations: completion_counts.iter().map(operation).collect(),
         in_flight,
         ..Recording::default()
     }

@@ -10,7 +10,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::NodeTotals;
 use netsplit_model::scenario::Document;
 
-/// A client, process 0, and a service of three processes.
+/// A plan with one client (process 0) and a service of three processes.
 fn plan() -> Plan {
     let value = serde_json::json!({
         "v": 1,
@@ -23,9 +23,9 @@ fn plan() -> Plan {
     netsplit_model::runner::plan(&Document::from_value(value).unwrap()).unwrap()
 }
 
-/// In ten seconds the service took 20 requests in, and each was inside for half a second.
+/// A ten-second recording in which the service handled 20 requests, each taking half a second.
 fn recording() -> Recording {
-    let served = NodeTotals {
+    let service_totals = NodeTotals {
         arrived: 20,
         left: 20,
         time_inside: 10_000_000_000,
@@ -33,7 +33,7 @@ fn recording() -> Recording {
         ..NodeTotals::default()
     };
     Recording {
-        nodes: vec![NodeTotals::default(), served],
+        nodes: vec![NodeTotals::default(), service_totals],
         end: Instant(10_000_000_000),
         ..Recording::default()
     }
@@ -43,8 +43,8 @@ fn recording() -> Recording {
 fn both_sides_of_littles_law_are_reported_for_the_busiest_node() {
     let verdict = check(&Facts::new(&plan(), &recording()));
     assert_eq!(verdict.holds, Holds::Yes);
-    let sides = "1.000 = 2.0/s x 500.000 ms.";
-    assert!(verdict.says.ends_with(sides), "{}", verdict.says);
+    let equation = "1.000 = 2.0/s x 500.000 ms.";
+    assert!(verdict.says.ends_with(equation), "{}", verdict.says);
     assert!(verdict.evidence.is_none());
 }
 

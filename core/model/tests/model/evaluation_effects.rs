@@ -7,7 +7,7 @@ use netsplit_model::runner::run;
 use netsplit_model::scenario::Document;
 
 /// Ten writes per second pass through `app` to `db`, 100 ms away. Clients make up to three attempts.
-fn duplicates(changes: &[(&str, Value)]) -> f64 {
+fn count_duplicates(changes: &[(&str, Value)]) -> f64 {
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "10s",
         "nodes": {
@@ -31,19 +31,19 @@ fn five_writes() -> (&'static str, Value) {
     ("workload.users", workload)
 }
 
-/// The round trip of 200 ms holds two writes: one before `db` and one after it. Both are executed and retried.
+/// Two writes are in flight during the 200 ms round trip: one travelling to `db` and one returning. Both are executed and retried.
 #[test]
 fn a_write_counts_if_it_arrives_after_its_caller_crashed() {
     let crash = json!([{ "fault": "crash", "at": "5.03s", "lasts": "1ms", "target": "app" }]);
-    assert_eq!(duplicates(&[]), 0.0);
-    assert_eq!(duplicates(&[("faults", crash)]), 2.0);
+    assert_eq!(count_duplicates(&[]), 0.0);
+    assert_eq!(count_duplicates(&[("faults", crash)]), 2.0);
 }
 
-/// Every attempt times out on its way to `db`, so each of five writes is executed three times.
+/// Every attempt times out before it reaches `db`, so each of the five writes is executed three times.
 #[test]
 fn a_write_counts_if_it_arrives_after_its_call_timed_out() {
     let timeout = ("calls.app->db", json!({ "timeout": "50ms" }));
-    assert_eq!(duplicates(&[five_writes(), timeout]), 10.0);
+    assert_eq!(count_duplicates(&[five_writes(), timeout]), 10.0);
 }
 
 /// The network delivers each of five writes twice, often after the response to the first packet.
@@ -51,6 +51,6 @@ fn a_write_counts_if_it_arrives_after_its_call_timed_out() {
 fn a_duplicated_packet_counts_after_its_call_succeeded() {
     let link = json!({ "latency": "exp(5ms)", "transport": "datagram" });
     let link = ("network.links.app->db", link);
-    let twice = ("network.duplicate", json!("100%"));
-    assert_eq!(duplicates(&[five_writes(), link, twice]), 5.0);
+    let duplication = ("network.duplicate", json!("100%"));
+    assert_eq!(count_duplicates(&[five_writes(), link, duplication]), 5.0);
 }

@@ -9,7 +9,7 @@ use netsplit_engine::vocabulary::{Outcome, RequestKind};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Ten genuine and five forged writes pass a load balancer and a service on their way to a store. Each hop takes 1 ms.
+/// Sends ten genuine and five forged writes through a load balancer and a service to a store. Each hop takes 1 ms.
 fn run(changes: &[(&str, Value)]) -> Run {
     let client = |requests: u32, kind: &str| json!({ "loop": "closed", "to": "lb", "users": 1, "requests": requests, "mix": { "requests": [kind] } });
     let mut document = Document::from_value(json!({
@@ -54,12 +54,12 @@ fn authentication_rejects_only_forged_requests_and_costs_its_work() {
     assert_eq!(run.recording.store_calls.len(), 10);
     assert_eq!(run.ended(Outcome::Unauthorized), 5);
     assert_eq!(value(&run, "availability of pay"), 1.0);
-    let added = value(&run, "p50 of pay") - value(&self::run(&[]), "p50 of pay");
-    assert!((added - 0.003).abs() < 2e-4, "{added}");
+    let added_latency = value(&run, "p50 of pay") - value(&self::run(&[]), "p50 of pay");
+    assert!((added_latency - 0.003).abs() < 2e-4, "{added_latency}");
 }
 
 #[test]
-fn forged_requests_that_merely_fail_are_no_pass() {
+fn the_verdict_is_inconclusive_if_forgeries_fail_for_other_reasons() {
     let run = run(&[("global", json!({ "errors": "100%" }))]);
     assert_eq!(verdict(&run, "no-forgery").holds, Holds::Undecided);
 }

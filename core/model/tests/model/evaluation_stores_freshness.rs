@@ -6,11 +6,11 @@ use netsplit_scenario::internal::tested::staleness::Read;
 
 use netsplit_base::time::Span;
 
-fn read(age: u64, behind: u32) -> Read {
+fn read(age: u64, versions_behind: u32) -> Read {
     Read {
         invoked: Instant(1000),
         completed: Instant(1005),
-        behind,
+        behind: versions_behind,
         age: Some(Span(age)),
         outdated: Span::ZERO,
     }
@@ -38,14 +38,17 @@ fn each_point_of_the_age_curve_covers_equally_many_reads() {
     assert_eq!(points.len(), POINTS);
     assert_eq!(points[0], (4.5e-9, 0.0));
     assert_eq!([points[1].1, points[2].1], [0.0, 1.0]);
-    let one_age: Vec<_> = (0..400).map(|turn| read(7, turn % 4 / 3)).collect();
-    assert_eq!(Ages::new(&one_age).points(), [(Span(7).as_secs(), 0.75)]);
+    let same_age_reads: Vec<_> = (0..400).map(|index| read(7, index % 4 / 3)).collect();
+    assert_eq!(
+        Ages::new(&same_age_reads).points(),
+        [(Span(7).as_secs(), 0.75)]
+    );
     assert_eq!(Ages::new(&[]).points(), []);
 }
 
 #[test]
 fn the_version_curve_counts_back_from_the_newest_version() {
-    let nothing_to_see = Read {
+    let unwritten_key_read = Read {
         age: None,
         ..read(0, 0)
     };
@@ -54,10 +57,10 @@ fn the_version_curve_counts_back_from_the_newest_version() {
         read(1, 1),
         read(1, 2),
         read(1, 50),
-        nothing_to_see,
+        unwritten_key_read,
     ];
     let points = by_versions(&reads);
     assert_eq!(points[..3], [(1.0, 0.25), (2.0, 0.5), (3.0, 0.75)]);
     assert_eq!(points[9], (10.0, 0.75));
-    assert_eq!(by_versions(&[nothing_to_see]), []);
+    assert_eq!(by_versions(&[unwritten_key_read]), []);
 }

@@ -117,14 +117,14 @@ fn the_non_linearizable_store_is_reported_among_several() {
         value,
         ..call(Read, Some(Outcome::Success), 1)
     };
-    for (lies, processes) in [(0, [0, 1, 2]), (1, [3, 4, 5])] {
+    for (faulty_store, processes) in [(0, [0, 1, 2]), (1, [3, 4, 5])] {
         let recording = Recording {
-            store_calls: vec![read(lies, 5), read(1 - lies, 0)],
+            store_calls: vec![read(faulty_store, 5), read(1 - faulty_store, 0)],
             ..Recording::default()
         };
         let verdict = Judged::of(&Facts::new(&plan, &recording)).0;
         assert_eq!(verdict.holds, Holds::No);
-        let label = ["left: ", "right: "][usize::from(lies)];
+        let label = ["left: ", "right: "][usize::from(faulty_store)];
         assert!(verdict.says.starts_with(label), "{}", verdict.says);
         let evidence = verdict.evidence.expect("what is wrong is shown");
         assert_eq!(

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 
-/// The two verdicts on users who read and write the same few keys at replicas that are 50 ms apart.
+/// Returns the read-your-writes and monotonic-reads verdicts for users who share a few keys on replicas 50 ms apart.
 fn session_verdicts(replication: &Value, balance: &str, workload: &Value) -> [Holds; 2] {
     verdicts_of(&scenario(replication, balance, workload))
 }
@@ -38,29 +38,29 @@ fn verdicts_of(value: &Value) -> [Holds; 2] {
     })
 }
 
-fn users() -> Value {
+fn closed_loop_users() -> Value {
     json!({ "loop": "closed", "users": 10, "think": "10ms" })
 }
 
 #[test]
 fn switching_replicas_can_violate_session_guarantees() {
-    let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
+    let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&leaders, "random", &users()),
+        session_verdicts(&multi_leader, "random", &closed_loop_users()),
         [Holds::No; 2]
     );
     assert_eq!(
-        session_verdicts(&leaders, "nearest", &users()),
+        session_verdicts(&multi_leader, "nearest", &closed_loop_users()),
         [Holds::Yes; 2]
     );
-    let followers = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
+    let follower_reads = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&followers, "random", &users()),
+        session_verdicts(&follower_reads, "random", &closed_loop_users()),
         [Holds::No; 2]
     );
-    let leader = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
+    let leader_reads = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&leader, "random", &users()),
+        session_verdicts(&leader_reads, "random", &closed_loop_users()),
         [Holds::Yes; 2]
     );
 }
@@ -74,7 +74,7 @@ fn every_replicated_store_can_provide_session_guarantees() {
         json!({ "mode": "multi-leader" }),
     ];
     for mode in modes {
-        let mut value = scenario(&mode, "random", &users());
+        let mut value = scenario(&mode, "random", &closed_loop_users());
         value["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
         assert_eq!(verdicts_of(&value), [Holds::No; 2], "{mode}");
         let replication = &mut value["nodes"]["db"]["replication"];
@@ -94,9 +94,9 @@ fn every_replicated_store_can_provide_session_guarantees() {
 
 #[test]
 fn a_state_timeline_shows_how_long_each_guarantee_held() {
-    let summary = |mode: &Value, wanted: &Value| {
-        let mut value = scenario(mode, "random", &users());
-        value["objectives"] = wanted.clone();
+    let summary = |mode: &Value, slos: &Value| {
+        let mut value = scenario(mode, "random", &closed_loop_users());
+        value["objectives"] = slos.clone();
         let document = Document::from_value(value).unwrap();
         runner::run(&document, 1).unwrap().summary
     };
@@ -106,36 +106,41 @@ fn a_state_timeline_shows_how_long_each_guarantee_held() {
         guarantees.map_or_else(Vec::new, |guarantees| guarantees.rows.clone())
     };
     let objectives = json!([{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]);
-    let late = summary(
+    let lagging_run = summary(
         &json!({ "mode": "multi-leader", "lag": "500ms" }),
         &objectives,
     );
-    assert_eq!(rows(&late).len(), 3);
-    for row in rows(&late) {
-        let mut verdicts = late.verdicts.iter();
+    assert_eq!(rows(&lagging_run).len(), 3);
+    for row in rows(&lagging_run) {
+        let mut verdicts = lagging_run.verdicts.iter();
         let verdict = verdicts.find(|verdict| verdict.name == row.label).unwrap();
-        let broken = verdict.evidence.as_ref().unwrap().at;
-        let ends: Vec<_> = row.spans.iter().map(|span| (span.from, span.to)).collect();
-        assert_eq!(ends, [(0.0, broken), (broken, 10.0)], "{}", row.label);
+        let violated_at = verdict.evidence.as_ref().unwrap().at;
+        let intervals: Vec<_> = row.spans.iter().map(|span| (span.from, span.to)).collect();
+        assert_eq!(
+            intervals,
+            [(0.0, violated_at), (violated_at, 10.0)],
+            "{}",
+            row.label
+        );
     }
-    let alone = json!({ "mode": "single" });
-    for (wanted, count) in [
+    let single_node = json!({ "mode": "single" });
+    for (slos, count) in [
         (objectives, 3),
         (json!([{ "want": "linearizable" }]), 1),
         (json!([]), 0),
     ] {
-        let rows = rows(&summary(&alone, &wanted));
-        let held = rows.iter().filter(|row| row.spans.len() == 1).count();
-        assert_eq!((rows.len(), held), (count, count), "{wanted}");
+        let rows = rows(&summary(&single_node, &slos));
+        let unbroken_rows = rows.iter().filter(|row| row.spans.len() == 1).count();
+        assert_eq!((rows.len(), unbroken_rows), (count, count), "{slos}");
     }
 }
 
 #[test]
 fn session_guarantees_are_undecided_without_sessions() {
-    let open = json!({ "loop": "open", "rate": "50/s" });
-    let leaders = json!({ "mode": "multi-leader", "lag": "500ms" });
+    let open_loop = json!({ "loop": "open", "rate": "50/s" });
+    let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
     assert_eq!(
-        session_verdicts(&leaders, "random", &open),
+        session_verdicts(&multi_leader, "random", &open_loop),
         [Holds::Undecided; 2]
     );
 }

@@ -5,14 +5,14 @@ use serde_json::{Value, json};
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 
-/// Writes to one store, and later to another.
-fn settled(later: &Value) -> f64 {
+/// Returns the time a write takes to settle when it goes to one store directly and to another asynchronously.
+fn settle_time(worker_steps: &Value) -> f64 {
     let value = json!({
         "v": 1, "duration": "10s", "cool_down": "2s", "network": { "latency": "0s" },
         "nodes": {
             "users": { "kind": "client" },
             "app": { "kind": "service", "handlers": { "any": [{ "call": "posts" }, { "async": ["worker"] }] } },
-            "worker": { "kind": "service", "handlers": { "any": later } },
+            "worker": { "kind": "service", "handlers": { "any": worker_steps } },
             "posts": { "kind": "store" },
             "feeds": { "kind": "store", "concurrency": 1, "write": "10ms", "fsync": "0s" }
         },
@@ -27,14 +27,14 @@ fn settled(later: &Value) -> f64 {
 
 #[test]
 fn a_write_is_done_when_the_last_store_has_it() {
-    let once = settled(&json!([{ "work": "30ms" }, { "call": "feeds" }]));
-    assert!((once - 0.04).abs() < 1e-9, "{once}");
-    let often = settled(&json!([{ "fan_out": "feeds", "calls": 20 }]));
-    assert!((often - 0.2).abs() < 1e-9, "{often}");
+    let single_call_time = settle_time(&json!([{ "work": "30ms" }, { "call": "feeds" }]));
+    assert!((single_call_time - 0.04).abs() < 1e-9, "{single_call_time}");
+    let fan_out_time = settle_time(&json!([{ "fan_out": "feeds", "calls": 20 }]));
+    assert!((fan_out_time - 0.2).abs() < 1e-9, "{fan_out_time}");
 }
 
 #[test]
 fn a_write_that_never_settles_counts_until_the_run_ends() {
-    let some = settled(&json!([{ "fail": { "503": "50%" } }, { "call": "feeds" }]));
-    assert!((some - 9.5).abs() < 0.6, "{some}");
+    let seconds = settle_time(&json!([{ "fail": { "503": "50%" } }, { "call": "feeds" }]));
+    assert!((seconds - 9.5).abs() < 0.6, "{seconds}");
 }

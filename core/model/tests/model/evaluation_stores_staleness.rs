@@ -30,62 +30,79 @@ fn read(mut calls: Vec<StoreCall>, value: u32, from: u64) -> Read {
     reads(&calls)[0]
 }
 
-fn stale(calls: Vec<StoreCall>, value: u32, from: u64) -> bool {
+fn is_stale_read(calls: Vec<StoreCall>, value: u32, from: u64) -> bool {
     read(calls, value, from).is_stale()
 }
 
 #[test]
 fn a_read_is_stale_if_a_newer_write_was_acknowledged_before_it_began() {
-    let two = || vec![write(1, 10, 20), write(2, 30, 40)];
-    assert!(stale(two(), 1, 41));
-    assert!(!stale(two(), 2, 41));
-    assert!(!stale(two(), 1, 40), "not yet confirmed when it began");
-    assert!(stale(two(), 0, 41), "nothing is older than any write");
-    assert!(!stale(Vec::new(), 0, 41));
+    let two_writes = || vec![write(1, 10, 20), write(2, 30, 40)];
+    assert!(is_stale_read(two_writes(), 1, 41));
+    assert!(!is_stale_read(two_writes(), 2, 41));
+    assert!(
+        !is_stale_read(two_writes(), 1, 40),
+        "not yet confirmed when it began"
+    );
+    assert!(
+        is_stale_read(two_writes(), 0, 41),
+        "nothing is older than any write"
+    );
+    assert!(!is_stale_read(Vec::new(), 0, 41));
 }
 
 #[test]
 fn version_lag_counts_the_acknowledged_writes_that_a_read_missed() {
-    let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
-    let behind = |value, from| read(three(), value, from).behind;
-    assert_eq!([0, 1, 2, 3].map(|value| behind(value, 65)), [3, 2, 1, 0]);
-    assert_eq!([0, 1, 2].map(|value| behind(value, 55)), [2, 1, 0]);
-    assert_eq!(read(three(), 2, 65).age, Some(Span(5)));
+    let three_writes = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+    let version_lag = |value, from| read(three_writes(), value, from).behind;
     assert_eq!(
-        read(three(), 2, 60).age,
+        [0, 1, 2, 3].map(|value| version_lag(value, 65)),
+        [3, 2, 1, 0]
+    );
+    assert_eq!([0, 1, 2].map(|value| version_lag(value, 55)), [2, 1, 0]);
+    assert_eq!(read(three_writes(), 2, 65).age, Some(Span(5)));
+    assert_eq!(
+        read(three_writes(), 2, 60).age,
         Some(Span(20)),
         "not yet confirmed"
     );
     assert_eq!(read(Vec::new(), 0, 60).age, None);
-    // The write that began last counts, whatever the order of the acknowledgements.
+    // Age is measured against the write that began last, regardless of the order of acknowledgements.
     let overlapping = vec![write(1, 10, 50), write(2, 20, 40)];
     assert_eq!(read(overlapping, 2, 60).age, Some(Span(20)));
 }
 
 #[test]
-fn a_value_is_out_of_date_from_the_first_newer_write_on() {
-    let outdated = |calls, value, from| read(calls, value, from).outdated;
-    let three = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
-    let of = |value| outdated(three(), value, 65);
-    assert_eq!([0, 1, 2, 3].map(of), [45, 25, 5, 0].map(Span));
+fn staleness_starts_at_the_first_newer_write() {
+    let staleness = |calls, value, from| read(calls, value, from).outdated;
+    let three_writes = || vec![write(1, 10, 20), write(2, 30, 40), write(3, 50, 60)];
+    let staleness_of = |value| staleness(three_writes(), value, 65);
+    assert_eq!([0, 1, 2, 3].map(staleness_of), [45, 25, 5, 0].map(Span));
     // The write that began later was acknowledged first.
     let overlapping = vec![write(1, 10, 20), write(2, 30, 60), write(3, 40, 50)];
-    assert_eq!(outdated(overlapping, 1, 65), Span(15));
+    assert_eq!(staleness(overlapping, 1, 65), Span(15));
 }
 
 #[test]
 fn concurrent_operations_do_not_count_as_stale() {
-    assert!(!stale(vec![write(1, 10, 30), write(2, 20, 40)], 1, 50));
-    let unconfirmed = StoreCall {
+    assert!(!is_stale_read(
+        vec![write(1, 10, 30), write(2, 20, 40)],
+        1,
+        50
+    ));
+    let timed_out_write = StoreCall {
         outcome: Some(Outcome::Timeout),
         ..write(1, 10, 20)
     };
-    assert!(!stale(vec![unconfirmed, write(2, 30, 40)], 1, 50));
-    let failed = StoreCall {
+    assert!(!is_stale_read(
+        vec![timed_out_write, write(2, 30, 40)],
+        1,
+        50
+    ));
+    let failed_write = StoreCall {
         outcome: Some(Outcome::Unavailable),
         ..write(2, 30, 40)
     };
-    assert!(!stale(vec![write(1, 10, 20), failed], 1, 50));
+    assert!(!is_stale_read(vec![write(1, 10, 20), failed_write], 1, 50));
 }
 
 #[test]

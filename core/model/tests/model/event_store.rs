@@ -7,7 +7,7 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Runs users against an event store, with these setting overrides and faults.
-fn accounts(settings: &Value, faults: &Value) -> Run {
+fn run_accounts(settings: &Value, faults: &Value) -> Run {
     let mut value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
         "nodes": {
@@ -27,7 +27,7 @@ fn accounts(settings: &Value, faults: &Value) -> Run {
 fn run(value: Value) -> Run {
     let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
     assert!(holds(&run, "littles-law"));
-    // Where a projection answers all reads, the event store has none to check.
+    // If a projection serves all reads, the event store has no reads to check.
     assert!(measured::passed_or_had_no_case(measured::verdict(
         &run,
         "linearizable"
@@ -41,52 +41,52 @@ fn crash(target: &str) -> Value {
 
 #[test]
 fn a_restart_replays_the_events_after_the_last_snapshot() {
-    let full_replay = accounts(&json!({}), &crash("accounts"));
+    let full_replay = run_accounts(&json!({}), &crash("accounts"));
     // Half of the 200 requests per second are writes, so 10 s leave about 1,000 events to replay.
     assert!((900.0..1100.0).contains(&value(&full_replay, "replayed")));
     assert!((0.9..1.1).contains(&value(&full_replay, "replay_time")));
-    let some = accounts(&json!({ "snapshots": 50 }), &crash("accounts"));
-    assert!(value(&some, "replayed") <= 60.0);
-    assert!(value(&some, "replay_time") < 0.07);
-    for run in [full_replay, some] {
+    let with_snapshots = run_accounts(&json!({ "snapshots": 50 }), &crash("accounts"));
+    assert!(value(&with_snapshots, "replayed") <= 60.0);
+    assert!(value(&with_snapshots, "replay_time") < 0.07);
+    for run in [full_replay, with_snapshots] {
         assert!(holds(&run, "replay-equals-state"));
     }
 }
 
 #[test]
 fn events_wait_while_a_snapshot_is_written() {
-    let mean = |snapshots: &Value| {
+    let mean_latency = |snapshots: &Value| {
         let settings = json!({ "snapshots": snapshots, "save": "1ms" });
-        value(&accounts(&settings, &json!([])), "mean")
+        value(&run_accounts(&settings, &json!([])), "mean")
     };
     // A snapshot of 100 entities takes 100 ms, and is written every 100 events.
-    assert!(mean(&json!(100)) > 1.5 * mean(&Value::Null));
+    assert!(mean_latency(&json!(100)) > 1.5 * mean_latency(&Value::Null));
 }
 
 /// A buggy version runs for two seconds, and a restart then replaces it.
-fn with_a_bug(settings: &Value) -> Run {
+fn run_with_bug(settings: &Value) -> Run {
     let faults = json!([
         { "fault": "set", "at": "8s", "path": "nodes.accounts.bug", "value": "20%" },
         { "fault": "set", "at": "10s", "path": "nodes.accounts.bug", "value": "0%" },
         { "fault": "restart", "at": "10s", "target": "accounts", "boot": "100ms" }
     ]);
-    accounts(settings, &faults)
+    run_accounts(settings, &faults)
 }
 
 #[test]
 fn a_full_replay_repairs_corrupt_state_but_a_snapshot_preserves_it() {
-    let mended = with_a_bug(&json!({ "snapshots": 50 }));
-    assert!(holds(&mended, "replay-equals-state"));
-    assert!(value(&mended, "wrong_answers") > 0.01);
-    assert!(value(&mended, "replayed") > 900.0);
-    let kept = with_a_bug(&json!({ "snapshots": 50, "trusts": "any" }));
-    assert!(!holds(&kept, "replay-equals-state"));
-    assert!(value(&kept, "wrong_states") > 10.0);
-    assert!(value(&kept, "replayed") <= 60.0);
+    let repaired_run = run_with_bug(&json!({ "snapshots": 50 }));
+    assert!(holds(&repaired_run, "replay-equals-state"));
+    assert!(value(&repaired_run, "wrong_answers") > 0.01);
+    assert!(value(&repaired_run, "replayed") > 900.0);
+    let corrupt_run = run_with_bug(&json!({ "snapshots": 50, "trusts": "any" }));
+    assert!(!holds(&corrupt_run, "replay-equals-state"));
+    assert!(value(&corrupt_run, "wrong_states") > 10.0);
+    assert!(value(&corrupt_run, "replayed") <= 60.0);
 }
 
-/// Users who write one thing and read it again, by way of a shop: writes go to the event store, reads to a projection.
-fn shop(workload: &Value, view: &Value, faults: &Value) -> Run {
+/// Runs users against a shop service that sends writes to the event store and reads to a projection.
+fn run_shop(workload: &Value, view: &Value, faults: &Value) -> Run {
     let mut value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
         "nodes": {
@@ -111,15 +111,15 @@ fn shop(workload: &Value, view: &Value, faults: &Value) -> Run {
 
 #[test]
 fn a_projection_lags_by_half_its_poll_interval_and_token_reads_wait() {
-    let behind = shop(&json!({}), &json!({}), &json!([]));
-    assert!((0.04..0.06).contains(&value(&behind, "projection_mean")));
-    assert!((0.095..0.105).contains(&value(&behind, "projection_lag")));
-    assert!(value(&behind, "stale_answers") > 0.05);
-    assert!(!holds(&behind, "read-your-writes"));
-    let token = shop(&json!({ "tokens": true }), &json!({}), &json!([]));
-    assert!(holds(&token, "read-your-writes"));
-    assert!(value(&token, "p99") > value(&behind, "p99") + 0.05);
-    for run in [behind, token] {
+    let without_tokens = run_shop(&json!({}), &json!({}), &json!([]));
+    assert!((0.04..0.06).contains(&value(&without_tokens, "projection_mean")));
+    assert!((0.095..0.105).contains(&value(&without_tokens, "projection_lag")));
+    assert!(value(&without_tokens, "stale_answers") > 0.05);
+    assert!(!holds(&without_tokens, "read-your-writes"));
+    let with_tokens = run_shop(&json!({ "tokens": true }), &json!({}), &json!([]));
+    assert!(holds(&with_tokens, "read-your-writes"));
+    assert!(value(&with_tokens, "p99") > value(&without_tokens, "p99") + 0.05);
+    for run in [without_tokens, with_tokens] {
         assert!(holds(&run, "projections-whole"));
         assert_eq!(value(&run, "availability"), 1.0);
     }
@@ -127,8 +127,9 @@ fn a_projection_lags_by_half_its_poll_interval_and_token_reads_wait() {
 
 #[test]
 fn projection_replicas_consume_independently() {
-    let down = json!([{ "fault": "crash", "at": "10s", "lasts": "2s", "target": "view/2" }]);
-    let run = shop(&json!({}), &json!({ "replicas": 3 }), &down);
+    let replica_crash =
+        json!([{ "fault": "crash", "at": "10s", "lasts": "2s", "target": "view/2" }]);
+    let run = run_shop(&json!({}), &json!({ "replicas": 3 }), &replica_crash);
     assert!(holds(&run, "projections-whole"));
     // Across the three replicas, one event in 25 arrived while its replica was down.
     assert!((1.0..2.0).contains(&value(&run, "projection_lag")));
@@ -136,10 +137,10 @@ fn projection_replicas_consume_independently() {
 
 #[test]
 fn an_in_memory_projection_restarts_from_the_first_event() {
-    let slow = json!({ "keeps": "memory", "apply": "1ms", "batch": 10 });
+    let memory_view = json!({ "keeps": "memory", "apply": "1ms", "batch": 10 });
     let flush = json!([{ "fault": "flush", "at": "10s", "target": "view" }]);
     for fault in [crash("view"), flush] {
-        let run = shop(&json!({}), &slow, &fault);
+        let run = run_shop(&json!({}), &memory_view, &fault);
         // Twenty users with five writes per second produce about 950 events, and each takes 1 ms to replay.
         assert!(
             (0.7..1.5).contains(&value(&run, "rebuilt")),
@@ -149,28 +150,28 @@ fn an_in_memory_projection_restarts_from_the_first_event() {
         assert!(value(&run, "availability") < 0.98);
         assert!(holds(&run, "projections-whole"));
     }
-    let disk = json!({ "keeps": "disk", "apply": "1ms", "batch": 10 });
-    let run = shop(&json!({}), &disk, &crash("view"));
+    let disk_view = json!({ "keeps": "disk", "apply": "1ms", "batch": 10 });
+    let run = run_shop(&json!({}), &disk_view, &crash("view"));
     assert!(run.summary.metric("rebuilt").unwrap().value.is_none());
 }
 
 #[test]
 fn a_partitioned_projection_falls_behind() {
-    let cut = json!([{ "fault": "cut", "at": "10s", "from": ["view"], "to": ["orders"] }]);
-    let run = shop(&json!({}), &json!({}), &cut);
+    let partition = json!([{ "fault": "cut", "at": "10s", "from": ["view"], "to": ["orders"] }]);
+    let run = run_shop(&json!({}), &json!({}), &partition);
     assert!(!holds(&run, "projections-whole"));
     assert!(value(&run, "projection_lag") > 5.0);
     let is_missed = |at: f64| (10.0..run.plan.window.1.as_secs()).contains(&at);
     let requests = run.recording.operations.iter();
-    let missed =
+    let missed_writes =
         requests.filter(|request| request.kind.mutates() && is_missed(request.arrived.as_secs()));
-    let share = value(&run, "projection_behind") / missed.count() as f64;
-    assert!((0.98..1.05).contains(&share), "{share}");
+    let ratio = value(&run, "projection_behind") / missed_writes.count() as f64;
+    assert!((0.98..1.05).contains(&ratio), "{ratio}");
 }
 
 #[test]
 fn an_invalid_projection_source_is_rejected() {
-    let refused = |view: Value, calls: Value| {
+    let error_for = |view: Value, calls: Value| {
         let value = json!({
             "v": 1,
             "nodes": {
@@ -182,18 +183,18 @@ fn an_invalid_projection_source_is_rejected() {
             "calls": calls,
             "workload": { "users": { "loop": "open", "to": "view", "rate": "1/s" } }
         });
-        let refused = runner::run(&Document::from_value(value).unwrap(), 1);
-        refused.unwrap_err().to_string()
+        let result = runner::run(&Document::from_value(value).unwrap(), 1);
+        result.unwrap_err().to_string()
     };
-    let message = refused(json!({ "kind": "projection", "follows": "db" }), json!({}));
+    let message = error_for(json!({ "kind": "projection", "follows": "db" }), json!({}));
     assert!(
         message.contains("unknown event store") && message.contains("; expected orders"),
         "{message}"
     );
-    let retries = json!({ "view->orders": { "timeout": "1s" } });
-    let message = refused(
+    let call_policy = json!({ "view->orders": { "timeout": "1s" } });
+    let message = error_for(
         json!({ "kind": "projection", "follows": "orders" }),
-        retries,
+        call_policy,
     );
     assert!(
         message.contains("polls with its own `timeout`"),
@@ -202,20 +203,20 @@ fn an_invalid_projection_source_is_rejected() {
 }
 
 #[test]
-fn a_projection_is_rebuilt_from_any_moment_that_has_passed() {
+fn a_projection_is_rebuilt_from_any_past_checkpoint() {
     let flush = json!([{ "fault": "flush", "at": "10s", "target": "view" }]);
     for fault in [crash("view"), flush] {
-        let rebuilt = |checkpoint: Option<&str>| {
+        let rebuild_time = |checkpoint: Option<&str>| {
             let view =
                 json!({ "keeps": "memory", "apply": "1ms", "batch": 10, "checkpoint": checkpoint });
-            let run = shop(&json!({ "tokens": true }), &view, &fault);
+            let run = run_shop(&json!({ "tokens": true }), &view, &fault);
             assert!(holds(&run, "projections-whole") && holds(&run, "read-your-writes"));
             value(&run, "rebuilt")
         };
-        let full_rebuild = rebuilt(None);
-        for (moment, expected) in [("3s", 0.7), ("8s", 0.2), ("15s", 1.0)] {
-            let share = rebuilt(Some(moment)) / full_rebuild;
-            assert!((share - expected).abs() < 0.1, "{moment}: {share}");
+        let full_rebuild = rebuild_time(None);
+        for (checkpoint, expected) in [("3s", 0.7), ("8s", 0.2), ("15s", 1.0)] {
+            let ratio = rebuild_time(Some(checkpoint)) / full_rebuild;
+            assert!((ratio - expected).abs() < 0.1, "{checkpoint}: {ratio}");
         }
     }
 }
@@ -226,5 +227,10 @@ fn a_projection_that_cannot_be_rebuilt_is_behind_by_all_events() {
         { "fault": "cut", "at": "17s", "from": ["view"], "to": ["orders"] },
         { "fault": "flush", "at": "17s", "target": "view" }
     ]);
-    assert!(value(&shop(&json!({}), &json!({}), &faults), "projection_behind") > 1500.0);
+    assert!(
+        value(
+            &run_shop(&json!({}), &json!({}), &faults),
+            "projection_behind"
+        ) > 1500.0
+    );
 }

@@ -39,25 +39,25 @@ fn a_split_vote_has_several_candidates_and_no_majority() {
     assert_eq!(timeouts.count(), count("candidate"));
 }
 
-/// A reset that is missed or invented would put a timeout outside the configured range of 150 to 155 ms.
+/// A missing or spurious timer reset would put a timeout outside the configured range of 150 to 155 ms.
 #[test]
 fn every_timer_that_fires_has_run_for_a_configured_timeout() {
     let replay = replay("raft-election");
-    let mut fired = 0;
-    for seen in &replay.recording().observations {
-        if seen.what.says().is_some() && seen.at.as_secs() < 9.0 {
-            let before = figure(&replay, seen.at.as_secs() - 0.001);
-            let after = figure(&replay, seen.at.as_secs() + 1e-6);
+    let mut fired_count = 0;
+    for observation in &replay.recording().observations {
+        if observation.what.says().is_some() && observation.at.as_secs() < 9.0 {
+            let before = figure(&replay, observation.at.as_secs() - 0.001);
+            let after = figure(&replay, observation.at.as_secs() + 1e-6);
             for (before, after) in before.members.iter().zip(&after.members) {
                 if after.role == "candidate" && before.term != after.term {
                     let millis = 1.0 / before.timer.unwrap();
-                    assert!(millis >= 149.9, "{millis} ms at {:?}", seen.at);
-                    fired += usize::from(millis <= 155.1);
+                    assert!(millis >= 149.9, "{millis} ms at {:?}", observation.at);
+                    fired_count += usize::from(millis <= 155.1);
                 }
             }
         }
     }
-    assert!(fired >= 10, "{fired}");
+    assert!(fired_count >= 10, "{fired_count}");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn duelling_proposers_choose_nothing() {
     );
 }
 
-/// Figure 8 of the Raft paper, with three replicas. Restarts reset the election timers, and so choose each leader.
+/// Reproduces Figure 8 of the Raft paper with three replicas. Restarts reset the election timers, which determines each leader.
 #[test]
 fn an_uncommitted_entry_on_a_majority_is_overwritten() {
     let crashes = [

@@ -1,4 +1,4 @@
-//! Each cause of consumer lag, in a scenario whose numbers can be derived by hand.
+//! Tests each cause of consumer lag in a scenario whose numbers can be derived by hand.
 
 use netsplit_base::time::Instant;
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ fn replay(scenario: Value, changes: &[(&str, Value)]) -> Replay {
 }
 
 /// 100 events per second go through four partitions to a group of two consumers.
-fn broker(changes: &[(&str, Value)]) -> Replay {
+fn broker_replay(changes: &[(&str, Value)]) -> Replay {
     let topic =
         json!({ "to": ["worker"], "parallel": 4, "pause": "100ms", "group": { "session": "2s" } });
     let scenario = json!({
@@ -50,7 +50,7 @@ fn crash(target: &str) -> (&'static str, Value) {
     )
 }
 
-fn at(replay: &Replay, seconds: f64) -> Subscription {
+fn subscription_at(replay: &Replay, seconds: f64) -> Subscription {
     let figure = replay.figure("log", Instant::from_secs(seconds)).unwrap();
     let Body::Log(mut log) = figure.body else {
         panic!("{figure:?}");
@@ -76,9 +76,9 @@ fn lag(subscription: &Subscription) -> u32 {
 
 #[test]
 fn a_fast_consumer_keeps_up() {
-    let replay = broker(&[]);
-    assert_eq!(at(&replay, 0.0).status, "no events yet");
-    let state = at(&replay, 5.0);
+    let replay = broker_replay(&[]);
+    assert_eq!(subscription_at(&replay, 0.0).status, "no events yet");
+    let state = subscription_at(&replay, 5.0);
     assert_eq!(state.status, "keeping up");
     let owners: Vec<_> = state
         .partitions
@@ -86,8 +86,8 @@ fn a_fast_consumer_keeps_up() {
         .map(|partition| partition.owner)
         .collect();
     assert_eq!(owners, [0, 1, 0, 1].map(Some));
-    let end: u32 = state.partitions.iter().map(|partition| partition.end).sum();
-    assert!((499..=500).contains(&end), "{end}");
+    let total_events: u32 = state.partitions.iter().map(|partition| partition.end).sum();
+    assert!((499..=500).contains(&total_events), "{total_events}");
     assert!(
         state
             .partitions
@@ -99,7 +99,7 @@ fn a_fast_consumer_keeps_up() {
 #[test]
 fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
     // Four partitions consume 10 events per second each, so the lag grows by 60 per second.
-    let state = at(&broker(&[work("100ms")]), 5.0);
+    let state = subscription_at(&broker_replay(&[work("100ms")]), 5.0);
     assert_eq!(state.status, "consumer slower than producer");
     assert!((300..315).contains(&lag(&state)), "{state:?}");
     assert!(
@@ -112,19 +112,19 @@ fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
 
 #[test]
 fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
-    let replay = broker(&[crash("worker/2")]);
-    let before = at(&replay, 4.0);
-    assert_eq!(before.status, "partition owner down");
-    assert_eq!(before.consumers[1].state, "down");
-    let after = at(&replay, 7.5);
+    let replay = broker_replay(&[crash("worker/2")]);
+    let before_timeout = subscription_at(&replay, 4.0);
+    assert_eq!(before_timeout.status, "partition owner down");
+    assert_eq!(before_timeout.consumers[1].state, "down");
+    let after_timeout = subscription_at(&replay, 7.5);
     assert!(
-        after
+        after_timeout
             .partitions
             .iter()
             .all(|partition| partition.owner == Some(0))
     );
     assert!(
-        after
+        after_timeout
             .counters
             .iter()
             .any(|counter| counter.0 == "1 rebalance")
@@ -132,42 +132,53 @@ fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
 }
 
 #[test]
-fn outages_are_named() {
-    assert_eq!(at(&broker(&[crash("worker")]), 4.0).status, "consumer down");
+fn the_status_describes_each_outage() {
     assert_eq!(
-        at(&broker(&[crash("events")]), 4.0).status,
+        subscription_at(&broker_replay(&[crash("worker")]), 4.0).status,
+        "consumer down"
+    );
+    assert_eq!(
+        subscription_at(&broker_replay(&[crash("events")]), 4.0).status,
         "Broker is down"
     );
-    let cut = json!([{ "fault": "cut", "at": "3s", "from": ["events"], "to": ["worker"] }]);
+    let network_partition =
+        json!([{ "fault": "cut", "at": "3s", "from": ["events"], "to": ["worker"] }]);
     assert_eq!(
-        at(&broker(&[("faults", cut)]), 4.0).status,
+        subscription_at(&broker_replay(&[("faults", network_partition)]), 4.0).status,
         "consumer unreachable"
     );
 }
 
 #[test]
 fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
-    let fails = (
+    let failing_handler = (
         "nodes.worker.handlers.jobs",
         json!([{ "fail": { "400": "2%" } }]),
     );
-    let stuck = at(&broker(std::slice::from_ref(&fails)), 9.0);
-    assert!(stuck.status.contains("poison message"), "{stuck:?}");
-    let shown = stuck.most_lagging(1)[0];
-    assert!(shown.attempts >= 3 && shown.redelivered == 1, "{shown:?}");
-    let limit = ("nodes.events.topics.jobs.deliveries", json!(2));
-    let limited = at(&broker(&[fails, limit]), 9.0);
+    let without_limit =
+        subscription_at(&broker_replay(std::slice::from_ref(&failing_handler)), 9.0);
     assert!(
-        limited.counters[0].0.ends_with("dead letters"),
-        "{limited:?}"
+        without_limit.status.contains("poison message"),
+        "{without_limit:?}"
     );
-    assert!(lag(&limited) * 5 < lag(&stuck));
+    let worst_partition = without_limit.most_lagging(1)[0];
+    assert!(
+        worst_partition.attempts >= 3 && worst_partition.redelivered == 1,
+        "{worst_partition:?}"
+    );
+    let limit = ("nodes.events.topics.jobs.deliveries", json!(2));
+    let with_limit = subscription_at(&broker_replay(&[failing_handler, limit]), 9.0);
+    assert!(
+        with_limit.counters[0].0.ends_with("dead letters"),
+        "{with_limit:?}"
+    );
+    assert!(lag(&with_limit) * 5 < lag(&without_limit));
 }
 
 #[test]
 fn one_key_makes_a_hot_partition() {
-    let state = at(
-        &broker(&[work("20ms"), ("workload.users.mix.keys", json!(1))]),
+    let state = subscription_at(
+        &broker_replay(&[work("20ms"), ("workload.users.mix.keys", json!(1))]),
         5.0,
     );
     assert_eq!(state.status, "hot partition P1");
@@ -176,16 +187,16 @@ fn one_key_makes_a_hot_partition() {
 
 #[test]
 fn consumers_beyond_the_number_of_partitions_are_idle() {
-    let state = at(
-        &broker(&[work("98ms"), ("nodes.worker.replicas", json!(6))]),
+    let state = subscription_at(
+        &broker_replay(&[work("98ms"), ("nodes.worker.replicas", json!(6))]),
         5.0,
     );
     assert_eq!(state.status, "more consumers than partitions");
-    let idle = state
+    let idle_consumers = state
         .consumers
         .iter()
         .filter(|consumer| consumer.state == "idle");
-    assert_eq!(idle.count(), 2);
+    assert_eq!(idle_consumers.count(), 2);
 }
 
 #[test]
@@ -198,8 +209,8 @@ fn an_event_store_replays_its_log_after_a_restart() {
     });
     // The replay of 400 events lasts from 5 s to 7 s.
     let replay = replay(scenario, &[]);
-    let halfway = at(&replay, 6.0);
+    let halfway = subscription_at(&replay, 6.0);
     assert_eq!(halfway.status, "replaying the log");
     assert!((195..210).contains(&lag(&halfway)), "{halfway:?}");
-    assert_eq!(lag(&at(&replay, 8.0)), 0);
+    assert_eq!(lag(&subscription_at(&replay, 8.0)), 0);
 }

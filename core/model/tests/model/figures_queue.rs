@@ -17,8 +17,8 @@ fn lab(id: &str) -> Replay {
     replay(&presets::find(id).unwrap().document())
 }
 
-/// Ten evenly spaced requests per second, to one thread that takes 1 s for each.
-fn overloaded(order: &str, call: &Value) -> Replay {
+/// Sends ten evenly spaced requests per second to a single thread that needs about 1 s per request.
+fn overload_replay(order: &str, call: &Value) -> Replay {
     let value = json!({
         "v": 1,
         "duration": "5s",
@@ -33,7 +33,7 @@ fn overloaded(order: &str, call: &Value) -> Replay {
     replay(&Document::from_value(value).unwrap())
 }
 
-fn at(replay: &Replay, id: &str, seconds: f64) -> Queue {
+fn queue_at(replay: &Replay, id: &str, seconds: f64) -> Queue {
     match replay.figure(id, Instant::from_secs(seconds)).unwrap().body {
         Body::Queue(queue) => queue,
         other => panic!("{other:?}"),
@@ -41,49 +41,52 @@ fn at(replay: &Replay, id: &str, seconds: f64) -> Queue {
 }
 
 fn gate(replay: &Replay, id: &str, seconds: f64) -> GateState {
-    at(replay, id, seconds).gate.unwrap().state
+    queue_at(replay, id, seconds).gate.unwrap().state
 }
 
 #[test]
 fn ages_follow_the_queue_discipline() {
     let call = json!({ "timeout": "1s" });
-    let app = |order| {
-        at(&overloaded(order, &call), "queue:app", 2.58)
+    let replica_state = |order| {
+        queue_at(&overload_replay(order, &call), "queue:app", 2.58)
             .node
             .replicas
             .remove(0)
     };
-    let (fifo, lifo) = (app("fifo"), app("lifo"));
+    let (fifo, lifo) = (replica_state("fifo"), replica_state("lifo"));
     assert_eq!(
         (fifo.queued, fifo.ages.len()),
         (lifo.queued, lifo.queued as usize)
     );
     // Three requests have started. FIFO took the first three; LIFO left the second one waiting.
     assert!((lifo.ages[0].0 - fifo.ages[0].0 - 0.2).abs() < 1e-6);
-    // Only the ten requests of the last second still have a caller.
+    // Only the ten requests from the last second have not timed out.
     assert_eq!((fifo.queued - fifo.expired, fifo.wasted), (10, 1));
     assert_eq!(lifo.wasted, 0);
 }
 
 #[test]
-fn gates_show_their_levels() {
-    let bulkhead = overloaded("fifo", &json!({ "bulkhead": { "permits": 3 } }));
+fn bulkheads_limiters_and_pools_show_their_usage() {
+    let bulkhead = overload_replay("fifo", &json!({ "bulkhead": { "permits": 3 } }));
     assert_eq!(
         gate(&bulkhead, "queue:users->app", 0.9),
         GateState::Permits(3, 0, 3)
     );
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "1/s", "burst": 20 } });
-    let limited = overloaded("fifo", &limit);
-    let taken = at(&limited, "queue", 0.58)
+    let limiter_replay = overload_replay("fifo", &limit);
+    let tokens_used = queue_at(&limiter_replay, "queue", 0.58)
         .node
         .total(|replica| replica.busy + replica.queued);
     assert_eq!(
-        gate(&limited, "queue", 0.58),
-        GateState::Tokens(20 - taken, 20)
+        gate(&limiter_replay, "queue", 0.58),
+        GateState::Tokens(20 - tokens_used, 20)
     );
-    assert_eq!(gate(&limited, "queue", 4.0), GateState::Tokens(0, 20));
-    let pods = lab("connection-stampede");
-    let GateState::Permits(used, idle, capacity) = gate(&pods, "queue:db", 60.0) else {
+    assert_eq!(
+        gate(&limiter_replay, "queue", 4.0),
+        GateState::Tokens(0, 20)
+    );
+    let stampede = lab("connection-stampede");
+    let GateState::Permits(used, idle, capacity) = gate(&stampede, "queue:db", 60.0) else {
         panic!("expected a pool");
     };
     assert_eq!((used + idle, capacity), (500, 500));
@@ -92,18 +95,26 @@ fn gates_show_their_levels() {
 #[test]
 fn a_breaker_goes_through_its_states() {
     let replay = lab("circuit-breaker");
-    let status = |seconds| at(&replay, "queue:a->b", seconds).gate.unwrap().status;
+    let status = |seconds| {
+        queue_at(&replay, "queue:a->b", seconds)
+            .gate
+            .unwrap()
+            .status
+    };
     assert_eq!(status(5.0), "closed, 0 of 5 failures in a row");
     assert!(status(20.0).starts_with("open, next probe in 25."));
     assert_eq!(status(48.0), "half-open, probing");
-    assert_eq!(at(&replay, "queue:a", 14.0).node.replicas[0].blocked[0], 20);
+    assert_eq!(
+        queue_at(&replay, "queue:a", 14.0).node.replicas[0].blocked[0],
+        20
+    );
 }
 
 #[test]
 fn an_expired_entry_sends_its_readers_to_the_database() {
     let replay = lab("cache-stampede");
     let state = |seconds| {
-        let queue = at(&replay, "queue:cache", seconds);
+        let queue = queue_at(&replay, "queue:cache", seconds);
         let GateState::Entries(entries) = queue.gate.unwrap().state else {
             panic!("expected a cache");
         };
@@ -116,16 +127,16 @@ fn an_expired_entry_sends_its_readers_to_the_database() {
 
 #[test]
 fn a_crashed_replica_fails_its_requests() {
-    let queue = at(&lab("start"), "queue:app", 15.0);
-    let has = |replica: usize, kind| {
+    let queue = queue_at(&lab("start"), "queue:app", 15.0);
+    let has_message = |replica: usize, kind| {
         queue.node.replicas[replica]
             .messages
             .iter()
             .any(|&(message, _)| message == kind)
     };
     assert_eq!(queue.node.replicas[1].fault, "crashed");
-    assert!(has(1, Message::Failure) && !has(1, Message::Success));
-    assert!(has(0, Message::Success) && !has(0, Message::Failure));
+    assert!(has_message(1, Message::Failure) && !has_message(1, Message::Success));
+    assert!(has_message(0, Message::Success) && !has_message(0, Message::Failure));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The replicas figure against what the labs' settings imply.
+//! Tests the replicas figure against the behaviour that each lab's settings imply.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
@@ -16,7 +16,7 @@ fn figures(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
         scenario::apply(&mut document, name, value).unwrap();
     }
     let run = runner::run(&document, 1).unwrap();
-    let quarters = (run.plan.duration.as_secs() * 4.0) as u32;
+    let quarter_seconds = (run.plan.duration.as_secs() * 4.0) as u32;
     let replay = Replay::new(run.plan, run.recording);
     let figure = |quarter| {
         let at = Instant::from_secs(f64::from(quarter) / 4.0);
@@ -25,18 +25,18 @@ fn figures(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
             other => panic!("{other:?}"),
         }
     };
-    (0..=quarters).map(figure).collect()
+    (0..=quarter_seconds).map(figure).collect()
 }
 
 #[test]
 fn a_stale_read_has_disjoint_quorums() {
     let frames = figures("quorum", &[]);
-    let stale: Vec<_> = frames
+    let stale_frames: Vec<_> = frames
         .iter()
         .filter(|figure| figure.caption.starts_with("Stale"))
         .collect();
-    assert!(!stale.is_empty());
-    for figure in stale {
+    assert!(!stale_frames.is_empty());
+    for figure in stale_frames {
         let [write, read] = [0, 1].map(|lane| &figure.lanes[lane].cells);
         assert_eq!((write.len(), read.len()), (3, 2));
         assert!(figure.overlap.is_empty());
@@ -86,20 +86,24 @@ fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
 
 #[test]
 fn the_minority_side_of_a_partition_gets_no_quorum() {
-    let during = &figures("cap", &[])[24];
-    assert_eq!(during.partitions, [(0, 1), (1, 2)]);
-    assert_eq!(during.tone, Tone::Bad);
-    let readers: Vec<_> = during.lanes[1].cells.iter().map(|cell| cell.0).collect();
+    let during_partition = &figures("cap", &[])[24];
+    assert_eq!(during_partition.partitions, [(0, 1), (1, 2)]);
+    assert_eq!(during_partition.tone, Tone::Bad);
+    let readers: Vec<_> = during_partition.lanes[1]
+        .cells
+        .iter()
+        .map(|cell| cell.0)
+        .collect();
     assert_eq!(readers, [1]);
 }
 
 #[test]
 fn a_failover_drops_the_unreplicated_end_of_the_log() {
     let frames = figures("leader-follower", &[]);
-    let dropped = |figure: &Replicas| figure.logs[0].length - figure.logs[0].matched;
+    let unmatched_entries = |figure: &Replicas| figure.logs[0].length - figure.logs[0].matched;
     // The lab loses 8 acknowledged writes; the old leader discards them when it returns at 16 s.
     assert_eq!(
-        [28, 44, 72].map(|quarter| dropped(&frames[quarter])),
+        [28, 44, 72].map(|quarter| unmatched_entries(&frames[quarter])),
         [0, 8, 0]
     );
 }
@@ -107,10 +111,13 @@ fn a_failover_drops_the_unreplicated_end_of_the_log() {
 #[test]
 fn partitioned_leaders_diverge_and_then_converge() {
     let frames = figures("multi-leader", &[]);
-    let during = &frames[32];
-    assert_ne!(during.replicas[0].values, during.replicas[1].values);
+    let during_partition = &frames[32];
+    assert_ne!(
+        during_partition.replicas[0].values,
+        during_partition.replicas[1].values
+    );
     assert!(
-        during
+        during_partition
             .replicas
             .iter()
             .all(|replica| replica.state.ends_with("writes behind"))

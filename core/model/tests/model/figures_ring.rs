@@ -1,4 +1,4 @@
-//! The ring figure against the arithmetic of each placement.
+//! Tests the ring figure against the expected key movement of each placement strategy.
 
 use netsplit_base::time::Instant;
 use netsplit_machines::traffic::Placement;
@@ -27,12 +27,12 @@ fn figures(placement: &str) -> [Ring; 3] {
 #[test]
 fn modulo_hashing_moves_every_key_whose_remainder_changes() {
     let [before, during, after] = figures("by remainder");
-    let moving = (0..1000).filter(|key| key % 3 != key % 4).count() as u32;
+    let keys_to_move = (0..1000).filter(|key| key % 3 != key % 4).count() as u32;
     assert_eq!(
         (before.moving, during.moving, after.moved),
-        (0, moving, moving)
+        (0, keys_to_move, keys_to_move)
     );
-    assert!((1..moving).contains(&during.moved));
+    assert!((1..keys_to_move).contains(&during.moved));
     assert_eq!(during.flows.len(), 9);
     assert!(after.shards.iter().all(|shard| shard.keys == 250));
 }
@@ -49,7 +49,7 @@ fn consistent_hashing_moves_one_arc_to_the_new_shard() {
 #[test]
 fn ring_positions_match_the_placement() {
     let (points, bound, salt) = (1, None, 7);
-    let places = Placement::Ring {
+    let shard_by_key = Placement::Ring {
         points,
         bound,
         salt,
@@ -57,6 +57,7 @@ fn ring_positions_match_the_placement() {
     .places(1000, &[0, 1, 2]);
     let mut keys: Vec<u32> = (0..1000).collect();
     keys.sort_by_key(|key| ring_position(*key));
-    let arcs = keys.chunk_by(|key, next| places[*key as usize] == places[*next as usize]);
+    let arcs =
+        keys.chunk_by(|key, next| shard_by_key[*key as usize] == shard_by_key[*next as usize]);
     assert_eq!(arcs.count(), 4);
 }

@@ -99,7 +99,8 @@ fn inventory_publishes_its_reservation_and_its_release() {
     ];
     let [state] = figures_with("saga-choreography", &settings, "transaction", [5.99]);
     let arrows = state.arrows.iter();
-    let published = arrows.filter(|arrow| state.lanes[arrow.from.0 as usize].name == "Inventory");
-    let topics: Vec<_> = published.map(|arrow| arrow.label.as_str()).collect();
+    let inventory_arrows =
+        arrows.filter(|arrow| state.lanes[arrow.from.0 as usize].name == "Inventory");
+    let topics: Vec<_> = inventory_arrows.map(|arrow| arrow.label.as_str()).collect();
     assert_eq!(topics, ["inventory-reserved", "inventory-released"]);
 }

@@ -14,9 +14,9 @@ use netsplit_model::scenario::Document;
 /// Payment and inventory both consume orders, and each releases its reservation if the other rejects the order.
 fn document(rule: &str, faults: &Value) -> Document {
     let topic = |to: &[&str]| json!({ "to": to, "delivery": "queue", "pause": "1s" });
-    let ledger = |returns: &str, topics: [&str; 3]| {
+    let ledger = |release_topic: &str, topics: [&str; 3]| {
         json!({
-            "kind": "ledger", "takes": "created", "returns": [returns], "rule": rule, "refuse": "20%",
+            "kind": "ledger", "takes": "created", "returns": [release_topic], "rule": rule, "refuse": "20%",
             "tells": { "to": "events", "taken": topics[0], "refused": topics[1], "returned": topics[2] }
         })
     };
@@ -42,7 +42,7 @@ fn document(rule: &str, faults: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn system(rule: &str, faults: &Value) -> Run {
+fn run_scenario(rule: &str, faults: &Value) -> Run {
     let run = runner::run(&document(rule, faults), 1).unwrap();
     assert!(holds(&run, "littles-law"));
     assert!(holds(&run, "no-event-lost"));
@@ -52,7 +52,7 @@ fn system(rule: &str, faults: &Value) -> Run {
 #[test]
 fn services_that_react_to_events_agree_on_each_order() {
     for rule in ["trust", "sequence", "state", "replay"] {
-        let run = system(rule, &json!([]));
+        let run = run_scenario(rule, &json!([]));
         assert!(holds(&run, "orders-whole"), "{rule}");
         // A third of the 1,000 orders are rejected by at least one service.
         assert!(value(&run, "phantoms_passing") > 100.0, "{rule}");
@@ -61,12 +61,12 @@ fn services_that_react_to_events_agree_on_each_order() {
 
 #[test]
 fn reordered_events_leave_phantom_reservations_unless_a_rule_handles_them() {
-    let glitch = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
-    let phantoms = |rule| value(&system(rule, &glitch), "phantoms");
-    assert!(phantoms("trust") > 3.0);
-    assert!(phantoms("deduplicate") > 3.0);
+    let packet_loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
+    let count_phantoms = |rule| value(&run_scenario(rule, &packet_loss), "phantoms");
+    assert!(count_phantoms("trust") > 3.0);
+    assert!(count_phantoms("deduplicate") > 3.0);
     for rule in ["sequence", "state", "replay"] {
-        let run = system(rule, &glitch);
+        let run = run_scenario(rule, &packet_loss);
         assert!(holds(&run, "orders-whole"), "{rule}");
     }
 }
@@ -75,14 +75,14 @@ fn reordered_events_leave_phantom_reservations_unless_a_rule_handles_them() {
 fn reservations_and_unpublished_events_survive_a_crash() {
     for target in ["payment", "stock", "events"] {
         let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
-        let run = system("state", &crash);
+        let run = run_scenario("state", &crash);
         assert!(holds(&run, "orders-whole"), "{target}");
     }
 }
 
-/// The system under packet loss, with an explicit state machine for the stock. Paths in `changes` are relative to that node.
-fn declared(rule: &str, changes: &[(&str, Value)]) -> Document {
-    let glitch = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
+/// Builds the scenario with packet loss and an explicit state machine for the `stock` node. Paths in `changes` are relative to that node.
+fn with_state_machine(rule: &str, changes: &[(&str, Value)]) -> Document {
+    let packet_loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["events"], "to": ["stock"], "share": "30%" }]);
     let transitions = json!([
         { "on": "created", "from": ["new"], "into": "held", "does": "take" },
         { "on": "unpaid", "from": ["held"], "into": "void", "does": "return" }
@@ -93,7 +93,7 @@ fn declared(rule: &str, changes: &[(&str, Value)]) -> Document {
         ("states", json!(["new", "held", "void"])),
         ("transitions", transitions),
     ];
-    let mut document = document(rule, &glitch);
+    let mut document = document(rule, &packet_loss);
     for (path, value) in stock_settings.iter().chain(changes) {
         let path = format!("nodes.stock.{path}");
         document.set(&path, value.clone()).unwrap();
@@ -103,23 +103,26 @@ fn declared(rule: &str, changes: &[(&str, Value)]) -> Document {
 
 #[test]
 fn a_guard_that_drops_an_early_event_leaves_a_phantom() {
-    let is_whole = |document| holds(&runner::run(&document, 1).unwrap(), "orders-whole");
-    assert!(!is_whole(declared("state", &[])));
-    assert!(is_whole(declared("sequence", &[])));
-    let early = ("transitions.1.from", json!(["new", "held"]));
-    assert!(is_whole(declared("state", &[early])));
+    let is_consistent = |document| holds(&runner::run(&document, 1).unwrap(), "orders-whole");
+    assert!(!is_consistent(with_state_machine("state", &[])));
+    assert!(is_consistent(with_state_machine("sequence", &[])));
+    let allow_early_event = ("transitions.1.from", json!(["new", "held"]));
+    assert!(is_consistent(with_state_machine(
+        "state",
+        &[allow_early_event]
+    )));
 }
 
 #[test]
 fn the_evidence_shows_the_reordered_events() {
-    let run = runner::run(&declared("deduplicate", &[]), 1).unwrap();
+    let run = runner::run(&with_state_machine("deduplicate", &[]), 1).unwrap();
     let evidence = verdict(&run, "orders-whole").evidence.as_ref().unwrap();
     assert!(evidence.says.contains("(new, void, held)"), "{evidence:?}");
 }
 
 #[test]
 fn the_short_form_reserves_only_confirmed_orders_under_the_state_rule() {
-    let passing = |rule| {
+    let transient_phantoms = |rule| {
         let mut document = document(rule, &json!([]));
         for (path, value) in [
             ("nodes.stock.confirms", json!("paid")),
@@ -133,14 +136,14 @@ fn the_short_form_reserves_only_confirmed_orders_under_the_state_rule() {
         assert!(holds(&run, "orders-whole"), "{rule}");
         value(&run, "phantoms_passing")
     };
-    assert_eq!(passing("state"), 0.0);
-    assert!(passing("sequence") > 100.0);
+    assert_eq!(transient_phantoms("state"), 0.0);
+    assert!(transient_phantoms("sequence") > 100.0);
 }
 
 #[test]
 fn an_invalid_state_machine_is_rejected_with_its_path() {
-    let again = json!({ "on": "created", "from": ["new"], "into": "void" });
-    let many: Vec<_> = (0..33).map(|number| number.to_string()).collect();
+    let duplicate_transition = json!({ "on": "created", "from": ["new"], "into": "void" });
+    let too_many_states: Vec<_> = (0..33).map(|number| number.to_string()).collect();
     for (path, value, message) in [
         (
             "transitions.0.into",
@@ -170,7 +173,7 @@ fn an_invalid_state_machine_is_rejected_with_its_path() {
         ),
         (
             "transitions.1",
-            again,
+            duplicate_transition,
             "transition 0 already handles this event in that state",
         ),
         (
@@ -180,7 +183,7 @@ fn an_invalid_state_machine_is_rejected_with_its_path() {
         ),
         (
             "states",
-            json!(many),
+            json!(too_many_states),
             "states: expected 1 to 32 items, found 33",
         ),
         (
@@ -190,14 +193,15 @@ fn an_invalid_state_machine_is_rejected_with_its_path() {
         ),
         ("takes", json!("created"), "one of the two forms"),
     ] {
-        let refused = runner::plan(&declared("state", &[(path, value)])).unwrap_err();
-        assert!(refused.to_string().contains(message), "{refused}");
+        let error = runner::plan(&with_state_machine("state", &[(path, value)])).unwrap_err();
+        assert!(error.to_string().contains(message), "{error}");
     }
 }
 
 #[test]
 fn a_restart_under_another_rule_keeps_earlier_transitions() {
-    // Under `state` the stock reserves nothing before a payment. A replay under `trust` would invent those reservations and release them.
+    // Under the `state` rule, the stock service reserves nothing before payment. Replaying under `trust` would create and release reservations that
+    // never existed.
     const CANCELLED: Change = Change::Entered(4);
     let faults = json!([
         { "fault": "crash", "at": "5s", "lasts": "4s", "target": "payment" },
@@ -208,32 +212,35 @@ fn a_restart_under_another_rule_keeps_earlier_transitions() {
     document.set("nodes.stock.confirms", json!("paid")).unwrap();
     let run = runner::run(&document, 1).unwrap();
     let restart = Instant::from_secs(7.0);
-    let (mut earlier, mut taken) = (BTreeSet::new(), BTreeSet::new());
-    let (mut returned, mut cancelled_unreserved) = (0, 0);
-    for seen in &run.recording.observations {
-        if let Observed::Order { order, change } = seen.what {
-            let key = (seen.process, order);
-            taken.extend((change == Change::Taken).then_some(key));
-            assert!(change != Change::Returned || taken.contains(&key));
-            returned += u32::from(change == Change::Returned);
-            if seen.at < restart {
-                earlier.insert(key);
-            } else if change == CANCELLED && earlier.contains(&key) && !taken.contains(&key) {
+    let (mut seen_before_restart, mut reserved_orders) = (BTreeSet::new(), BTreeSet::new());
+    let (mut release_count, mut cancelled_unreserved) = (0, 0);
+    for observation in &run.recording.observations {
+        if let Observed::Order { order, change } = observation.what {
+            let key = (observation.process, order);
+            reserved_orders.extend((change == Change::Taken).then_some(key));
+            assert!(change != Change::Returned || reserved_orders.contains(&key));
+            release_count += u32::from(change == Change::Returned);
+            if observation.at < restart {
+                seen_before_restart.insert(key);
+            } else if change == CANCELLED
+                && seen_before_restart.contains(&key)
+                && !reserved_orders.contains(&key)
+            {
                 cancelled_unreserved += 1;
             }
         }
     }
-    // The payment refuses a fifth of the 100 orders from 5 to 7 s, and of the 1,000 later ones.
+    // The payment service declines a fifth of all orders: 100 arrive between 5 s and 7 s, and 1,000 arrive later.
     assert!(cancelled_unreserved >= 5, "{cancelled_unreserved}");
-    assert!(returned >= 100, "{returned}");
+    assert!(release_count >= 100, "{release_count}");
 }
 
 #[test]
-fn sequence_numbers_outlast_crashes() {
+fn sequence_numbers_survive_crashes() {
     for target in ["payment", "stock", "events"] {
         let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
         assert!(
-            holds(&system("sequence", &crash), "orders-whole"),
+            holds(&run_scenario("sequence", &crash), "orders-whole"),
             "{target}"
         );
     }

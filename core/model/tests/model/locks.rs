@@ -8,7 +8,7 @@ use crate::measured::{holds, value};
 use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
-/// Two payments for each request, of an account with 100 dollars: check, deduct, record.
+/// Each request makes two payments from an account that holds 100 dollars. A payment checks the balance, deducts the amount and records it.
 fn payments(changes: &[(&str, Value)]) -> Document {
     let step = |name: &str| json!({ "transaction": name, "at": "bank" });
     let steps = json!([step("check"), { "work": "10ms" }, step("deduct"), { "work": "10ms" }, step("record")]);
@@ -92,9 +92,10 @@ fn without_a_lock_both_payments_succeed() {
 fn lease_expiry_frees_the_lock_of_a_holder_that_crashed_mid_payment() {
     let crash = json!([{ "fault": "crash", "at": "3s", "lasts": "1s", "target": "payments/1" }]);
     let run = run(&payments(&[("faults", crash)]), 1).unwrap();
-    let [exclusion, rules, adds_up, conserved] = VERDICTS.map(|id| holds(&run, id));
-    assert!(exclusion && rules && conserved);
-    assert!(!adds_up, "somebody had deducted and not recorded");
+    let [is_exclusive, invariants_hold, is_balanced, is_conserved] =
+        VERDICTS.map(|id| holds(&run, id));
+    assert!(is_exclusive && invariants_hold && is_conserved);
+    assert!(!is_balanced, "somebody had deducted and not recorded");
     assert!(value(&run, "expired_leases") > 0.0);
 }
 
@@ -108,9 +109,9 @@ fn a_fencing_token_exposes_a_paused_lock_holder() {
             ("nodes.bank.fencing", json!(fencing)),
         ];
         let run = run(&payments(&changes), 1).unwrap();
-        let [exclusion, rules, ..] = VERDICTS.map(|id| holds(&run, id));
-        assert_eq!(exclusion, fencing, "{:?}", run.summary.verdicts);
-        assert!(rules || !fencing, "{:?}", run.summary.verdicts);
+        let [is_exclusive, invariants_hold, ..] = VERDICTS.map(|id| holds(&run, id));
+        assert_eq!(is_exclusive, fencing, "{:?}", run.summary.verdicts);
+        assert!(invariants_hold || !fencing, "{:?}", run.summary.verdicts);
     }
 }
 
@@ -120,25 +121,26 @@ fn a_failure_releases_the_lock_and_propagates() {
     let changes = [("nodes.payments.handlers.any", steps)];
     let run = run(&payments(&changes), 1).unwrap();
     assert_eq!(value(&run, "expired_leases"), 0.0);
-    let ended = |outcome| run.attempts("shop->payments", outcome);
-    assert!(ended(Outcome::Conflict) > 900);
-    assert_eq!(ended(Outcome::Success), 0);
+    let count_attempts = |outcome| run.attempts("shop->payments", outcome);
+    assert!(count_attempts(Outcome::Conflict) > 900);
+    assert_eq!(count_attempts(Outcome::Success), 0);
 }
 
 #[test]
 fn only_lock_services_grant_locks_and_one_at_a_time() {
-    let locked = |by: &str, inner: Value| json!([{ "locked": by, "do": inner }]);
+    let locked_step =
+        |lock_service: &str, body: Value| json!([{ "locked": lock_service, "do": body }]);
     for (steps, message) in [
         (
-            locked("bank", json!([])),
+            locked_step("bank", json!([])),
             "a node of kind `locks`), found bank",
         ),
         (
-            locked("nowhere", json!([])),
+            locked_step("nowhere", json!([])),
             "found the unknown node \"nowhere\"",
         ),
         (
-            locked("locks", locked("locks", json!([]))),
+            locked_step("locks", locked_step("locks", json!([]))),
             "nested locks are not supported",
         ),
         (

@@ -1,4 +1,4 @@
-//! The tests of `netsplit-scenario` and `netsplit-replay`. Unit tests would compile those crates a second time.
+//! Tests for `netsplit-scenario` and `netsplit-replay`. They are integration tests because unit tests would compile those crates a second time.
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 

@@ -22,18 +22,18 @@ pub(crate) fn holds(run: &Run, id: &str) -> bool {
     verdict(run, id).holds == Holds::Yes
 }
 
-/// True if a verdict passed, or the run has none of the cases that it examines.
+/// Returns true if the verdict passed, or was inconclusive because the run gave it nothing to check.
 pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
-    let had_no_case = verdict.says.starts_with("Nothing to check");
+    let nothing_to_check = verdict.says.starts_with("Nothing to check");
     verdict.holds
-        == if had_no_case {
+        == if nothing_to_check {
             Holds::Undecided
         } else {
             Holds::Yes
         }
 }
 
-/// Fails unless every verdict with something to check passes; `case` says which run it is.
+/// Asserts that every verdict passed or had nothing to check. `case` identifies the run in the failure message.
 pub(crate) fn check(run: &Run, case: &str) {
     for verdict in &run.summary.verdicts {
         assert!(passed_or_had_no_case(verdict), "{case}: {}", verdict.says);

@@ -7,7 +7,7 @@ use netsplit_model::runner;
 use crate::measured::value;
 use netsplit_model::scenario::Document;
 
-/// 100 evenly spaced reads per second of 20 keys go through a load balancer to a node.
+/// Sends 100 evenly spaced reads per second, over 20 keys, through a load balancer to `node`.
 fn system(call: &Value, node: &Value) -> Document {
     let scenario = json!({
         "v": 1, "duration": "22s", "warm_up": "10s", "cool_down": "2s",
@@ -33,7 +33,7 @@ fn an_instance_gets_requests_in_proportion_to_its_weight() {
     assert!((availability - 0.9).abs() < 0.002, "{availability}");
 }
 
-/// Each of ten caches holds 8 of the 20 keys. Under round robin it sees all 20, and under hashing about 2.
+/// Each of the ten caches has room for 8 of the 20 keys. A cache sees all 20 keys under round robin, but only about 2 under hashing.
 #[test]
 fn consistent_hashing_gives_each_cache_its_own_keys() {
     let caches =
@@ -49,7 +49,7 @@ fn consistent_hashing_gives_each_cache_its_own_keys() {
 #[test]
 fn settings_that_cannot_be_honoured_are_refused_or_reported() {
     let plan = |call| runner::plan(&system(&call, &service()));
-    for (call, words) in [
+    for (call, expected_message) in [
         (
             json!({ "balance": "weighted", "weights": [1, 0] }),
             "to 1000, found 0",
@@ -60,7 +60,7 @@ fn settings_that_cannot_be_honoured_are_refused_or_reported() {
         ),
     ] {
         let refusal = plan(call).err().unwrap().to_string();
-        assert!(refusal.contains(words), "{refusal}");
+        assert!(refusal.contains(expected_message), "{refusal}");
     }
     for (key, value) in [("weights", json!([2])), ("balance_factor", json!(1.25))] {
         let notices = plan(json!({ key: value })).unwrap().notices;

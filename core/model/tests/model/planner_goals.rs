@@ -38,12 +38,12 @@ fn slos_parse_in_common_notations() {
 #[test]
 fn trivially_true_or_false_slos_are_reported() {
     let catalogue = netsplit_model::runner::catalogue();
-    let notice = |want: &str| {
-        let goal = Goal::parse(want, &catalogue).unwrap();
+    let notice = |slo: &str| {
+        let goal = Goal::parse(slo, &catalogue).unwrap();
         let path = Path::root().child("objectives");
-        Notice::settled(&path, want, &goal, &catalogue, Span::from_millis(30_000))
+        Notice::settled(&path, slo, &goal, &catalogue, Span::from_millis(30_000))
     };
-    for (want, words) in [
+    for (slo, expected_message) in [
         ("availability >= 101%", "always fails"),
         ("availability <= -1%", "always fails"),
         ("availability >= 0%", "always passes"),
@@ -54,10 +54,10 @@ fn trivially_true_or_false_slos_are_reported() {
         ("goodput >= 0/s", "always passes"),
         ("terms <= -1", "always fails"),
     ] {
-        let text = notice(want).unwrap_or_else(|| panic!("{want}")).to_string();
-        assert!(text.contains(words), "{want}: {text}");
+        let text = notice(slo).unwrap_or_else(|| panic!("{slo}")).to_string();
+        assert!(text.contains(expected_message), "{slo}: {text}");
     }
-    for want in [
+    for slo in [
         "availability >= 100%",
         "stale_reads <= 0%",
         "p99 <= 29s",
@@ -65,6 +65,6 @@ fn trivially_true_or_false_slos_are_reported() {
         "amplification >= 1x",
         "conservation",
     ] {
-        assert_eq!(notice(want), None, "{want}");
+        assert_eq!(notice(slo), None, "{slo}");
     }
 }

@@ -1,4 +1,4 @@
-//! The order of a circuit breaker and retries.
+//! Tests how a circuit breaker interacts with retries.
 
 use crate::measured::Counts;
 use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome};
@@ -9,13 +9,13 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// One user makes three calls, 100 ms apart, to a service that is down for the first 2 s. An attempt is refused after 2 ms.
-fn run(counts: &str, failures: u32, open: &str) -> Run {
+fn run(counting_mode: &str, failures: u32, open_duration: &str) -> Run {
     let scenario = json!({
         "v": 1, "duration": "6s",
         "nodes": { "users": { "kind": "client" }, "app": { "kind": "service" } },
         "calls": { "users->app": {
             "retry": { "attempts": 5, "backoff": "exponential", "base": "100ms" },
-            "breaker": { "failures": failures, "open": open, "counts": counts }
+            "breaker": { "failures": failures, "open": open_duration, "counts": counting_mode }
         } },
         "network": { "latency": "1ms" },
         "workload": { "users": { "loop": "closed", "to": "app", "users": 1, "requests": 3, "think": "100ms" } },
@@ -26,13 +26,15 @@ fn run(counts: &str, failures: u32, open: &str) -> Run {
     run
 }
 
-/// Changes of the breaker's state, in milliseconds after the first request.
-fn changes(run: &Run) -> Vec<(BreakerState, u64)> {
+/// Returns the breaker's state transitions, timed in milliseconds since the first request.
+fn transitions(run: &Run) -> Vec<(BreakerState, u64)> {
     let start = run.recording.operations[0].arrived;
     let observations = run.recording.observations.iter();
     observations
-        .filter_map(|seen| match seen.what {
-            Observed::Breaker { to, .. } => Some((to, ((seen.at - start).0 + 500_000) / 1_000_000)),
+        .filter_map(|observation| match observation.what {
+            Observed::Breaker { to, .. } => {
+                Some((to, ((observation.at - start).0 + 500_000) / 1_000_000))
+            }
             _ => None,
         })
         .collect()
@@ -40,17 +42,17 @@ fn changes(run: &Run) -> Vec<(BreakerState, u64)> {
 
 #[test]
 fn a_breaker_that_counts_attempts_cuts_retries_short() {
-    // Two attempts and one backoff: 2 + 100 + 2 ms.
+    // The breaker opens after two attempts and one backoff: 2 + 100 + 2 ms.
     let run = run("attempts", 2, "30s");
-    assert_eq!(changes(&run), [(BreakerState::Open, 104)]);
+    assert_eq!(transitions(&run), [(BreakerState::Open, 104)]);
     assert_eq!(run.attempts("users->app", Outcome::Refused), 2);
 }
 
 #[test]
 fn a_breaker_that_counts_calls_opens_after_the_last_attempt() {
-    // Five attempts and four backoffs: 5 x 2 + 100 + 200 + 400 + 800 ms.
+    // The breaker opens after five attempts and four backoffs: 5 x 2 + 100 + 200 + 400 + 800 ms.
     let run = run("calls", 1, "30s");
-    assert_eq!(changes(&run), [(BreakerState::Open, 1510)]);
+    assert_eq!(transitions(&run), [(BreakerState::Open, 1510)]);
     assert_eq!(run.attempts("users->app", Outcome::Refused), 5);
     assert_eq!(run.ended(Outcome::BreakerOpen), 2);
 }
@@ -59,7 +61,7 @@ fn a_breaker_that_counts_calls_opens_after_the_last_attempt() {
 fn a_probe_keeps_its_retries_if_the_breaker_counts_calls() {
     // The second call starts at 1.61 s as a probe. Its fourth attempt, 0.7 s later, finds the service up.
     let run = run("calls", 1, "50ms");
-    let states: Vec<_> = changes(&run).into_iter().map(|(to, _)| to).collect();
+    let states: Vec<_> = transitions(&run).into_iter().map(|(to, _)| to).collect();
     let expected = [
         BreakerState::Open,
         BreakerState::HalfOpen,

@@ -16,7 +16,7 @@ use netsplit_engine::recording::{Guarded, Recording};
 use netsplit_engine::vocabulary::{Cause, Observed};
 use netsplit_model::scenario::Document;
 
-/// A caller whose breaker opens after two failures for ten seconds and then lets one probe pass.
+/// Builds a plan with one caller whose circuit breaker has the given settings.
 fn plan(breaker: &serde_json::Value) -> Plan {
     plan_with(breaker, &serde_json::json!([]))
 }
@@ -35,7 +35,7 @@ fn plan_with(breaker: &serde_json::Value, faults: &serde_json::Value) -> Plan {
     netsplit_model::runner::plan(&Document::from_value(value).unwrap()).unwrap()
 }
 
-fn judge(plan: &Plan, recording: &Recording) -> Judgement {
+fn check_recording(plan: &Plan, recording: &Recording) -> Judgement {
     check(&Facts::new(plan, recording))
 }
 
@@ -55,20 +55,20 @@ struct History {
 }
 
 impl History {
-    fn turn(&mut self) -> u32 {
+    fn next_sequence_number(&mut self) -> u32 {
         self.turn += 1;
         self.turn
     }
 
-    fn begin_call(&mut self, seconds: u64, passed: bool) -> usize {
-        let turn = self.turn();
+    fn begin_call(&mut self, seconds: u64, is_admitted: bool) -> usize {
+        let turn = self.next_sequence_number();
         let asked = Asked {
             process: 1,
             route: 0,
             request: turn,
             at: at(seconds),
             local: at(seconds),
-            passed,
+            passed: is_admitted,
         };
         self.recording.guarded.push(Guarded {
             asked,
@@ -79,7 +79,7 @@ impl History {
     }
 
     fn end_call(&mut self, seconds: u64, call: usize, success: bool) {
-        let turn = self.turn();
+        let turn = self.next_sequence_number();
         self.recording.guarded[call].told = Some(Told {
             at: at(seconds),
             local: at(seconds),
@@ -98,7 +98,7 @@ impl History {
     }
 
     fn change(&mut self, seconds: u64, to: BreakerState, cause: Cause) {
-        let turn = self.turn();
+        let turn = self.next_sequence_number();
         self.recording.observations.push(Observation {
             at: at(seconds),
             process: 1,
@@ -129,7 +129,7 @@ impl History {
     }
 
     fn verdict(&self) -> Judgement {
-        judge(&default_plan(), &self.recording)
+        check_recording(&default_plan(), &self.recording)
     }
 
     fn assert_violates(&self, rule: &str) {
@@ -144,13 +144,13 @@ impl History {
 #[test]
 fn a_legal_cycle_through_all_states_passes() {
     let mut history = History::default();
-    let late = history.begin_call(0, true);
+    let slow_call = history.begin_call(0, true);
     for (seconds, success) in [(1, false), (1, true), (1, false), (2, false)] {
         history.call(seconds, success);
     }
     history.change(2, Open, Cause::Calls);
     history.begin_call(5, false);
-    history.end_call(6, late, true);
+    history.end_call(6, slow_call, true);
     history.change(12, HalfOpen, Cause::Time);
     let probe = history.begin_call(12, true);
     history.begin_call(12, false);
@@ -172,88 +172,88 @@ fn a_legal_cycle_through_all_states_passes() {
 }
 
 #[test]
-fn where_there_is_no_breaker_there_is_no_verdict() {
+fn a_plan_without_a_breaker_has_no_verdict() {
     assert!(!has_breakers(&plan(&serde_json::Value::Null)));
 }
 
 #[test]
 fn the_breaker_must_open_exactly_at_its_threshold() {
-    let mut early = History::default();
-    early.call(1, false);
-    early.change(1, Open, Cause::Calls);
-    early.assert_violates(
+    let mut opens_early = History::default();
+    opens_early.call(1, false);
+    opens_early.change(1, Open, Cause::Calls);
+    opens_early.assert_violates(
         "from closed to open although the condition for that transition was not met",
     );
-    let mut late = History::default();
-    late.call(1, false);
-    late.call(2, false);
-    late.begin_call(3, true);
-    late.change(3, Open, Cause::Calls);
-    late.assert_violates("stayed closed when it should have become open");
-    let mut never = History::default();
-    never.call(1, false);
-    never.call(2, false);
-    never.assert_violates("stayed closed when it should have become open");
-    never.call(3, true);
-    never.assert_violates("stayed closed when it should have become open");
+    let mut opens_late = History::default();
+    opens_late.call(1, false);
+    opens_late.call(2, false);
+    opens_late.begin_call(3, true);
+    opens_late.change(3, Open, Cause::Calls);
+    opens_late.assert_violates("stayed closed when it should have become open");
+    let mut never_opens = History::default();
+    never_opens.call(1, false);
+    never_opens.call(2, false);
+    never_opens.assert_violates("stayed closed when it should have become open");
+    never_opens.call(3, true);
+    never_opens.assert_violates("stayed closed when it should have become open");
 }
 
 #[test]
-fn while_open_no_call_passes_and_none_probes_early() {
-    let mut leaky = History::opened();
-    leaky.begin_call(3, true);
-    leaky.assert_violates("admitted a call while open");
-    let mut hasty = History::opened();
-    hasty.change(11, HalfOpen, Cause::Time);
-    hasty.assert_violates("half-open before its open duration had elapsed");
-    let mut stubborn = History::opened();
-    stubborn.begin_call(13, false);
-    stubborn.assert_violates("rejected a call that should have been a probe");
-    let mut jump = History::opened();
-    jump.change(12, Closed, Cause::Time);
-    jump.assert_violates(
+fn an_open_breaker_rejects_calls_until_it_may_probe() {
+    let mut admits_while_open = History::opened();
+    admits_while_open.begin_call(3, true);
+    admits_while_open.assert_violates("admitted a call while open");
+    let mut probes_early = History::opened();
+    probes_early.change(11, HalfOpen, Cause::Time);
+    probes_early.assert_violates("half-open before its open duration had elapsed");
+    let mut stays_open = History::opened();
+    stays_open.begin_call(13, false);
+    stays_open.assert_violates("rejected a call that should have been a probe");
+    let mut skips_half_open = History::opened();
+    skips_half_open.change(12, Closed, Cause::Time);
+    skips_half_open.assert_violates(
         "from open to closed although the condition for that transition was not met",
     );
 }
 
 #[test]
-fn half_open_lets_its_probes_pass_and_no_more() {
-    let mut greedy = History::half_open();
-    greedy.begin_call(12, true);
-    greedy.begin_call(12, true);
-    greedy.assert_violates("admitted more probes than its limit");
-    let mut shy = History::half_open();
-    shy.begin_call(12, false);
-    shy.assert_violates("rejected a call that should have been a probe");
-    let mut blind = History::half_open();
-    blind.call(12, false);
-    blind.change(12, Closed, Cause::Calls);
-    blind.assert_violates(
+fn a_half_open_breaker_admits_only_its_probes() {
+    let mut too_many_probes = History::half_open();
+    too_many_probes.begin_call(12, true);
+    too_many_probes.begin_call(12, true);
+    too_many_probes.assert_violates("admitted more probes than its limit");
+    let mut rejects_probe = History::half_open();
+    rejects_probe.begin_call(12, false);
+    rejects_probe.assert_violates("rejected a call that should have been a probe");
+    let mut closes_after_failure = History::half_open();
+    closes_after_failure.call(12, false);
+    closes_after_failure.change(12, Closed, Cause::Calls);
+    closes_after_failure.assert_violates(
         "from half open to closed although the condition for that transition was not met",
     );
-    let mut hopeful = History::half_open();
-    hopeful.begin_call(12, true);
-    hopeful.change(13, Closed, Cause::Calls);
-    hopeful.assert_violates(
+    let mut closes_before_result = History::half_open();
+    closes_before_result.begin_call(12, true);
+    closes_before_result.change(13, Closed, Cause::Calls);
+    closes_before_result.assert_violates(
         "from half open to closed although the condition for that transition was not met",
     );
 }
 
 #[test]
 fn a_closed_breaker_admits_every_call_and_transitions_are_ordered() {
-    let mut closed = History::default();
-    closed.begin_call(1, false);
-    closed.assert_violates("rejected a call while closed");
-    let mut broken = History::default();
-    broken.change(1, HalfOpen, Cause::Time);
-    broken.assert_violates(
+    let mut rejects_while_closed = History::default();
+    rejects_while_closed.begin_call(1, false);
+    rejects_while_closed.assert_violates("rejected a call while closed");
+    let mut skips_open = History::default();
+    skips_open.change(1, HalfOpen, Cause::Time);
+    skips_open.assert_violates(
         "from closed to half open although the condition for that transition was not met",
     );
 }
 
 #[test]
 fn failure_ratios_and_slow_calls_are_checked() {
-    let by_share = plan(&serde_json::json!({
+    let ratio_plan = plan(&serde_json::json!({
         "open": "10s",
         "slow": "500ms",
         "rate": { "failures": "50%", "minimum": 4, "window": "10s" }
@@ -262,25 +262,28 @@ fn failure_ratios_and_slow_calls_are_checked() {
     for (seconds, success) in [(1, true), (20, true), (21, false), (22, true)] {
         history.call(seconds, success);
     }
-    // Of the four calls of the last ten seconds one has failed and one was slow.
-    let slow = history.begin_call(22, true);
-    history.end_call(23, slow, true);
-    let holds = |history: &History| judge(&by_share, &history.recording).holds;
-    assert_eq!(holds(&history), Holds::No, "it had to open");
+    // The last ten seconds contain four calls, of which one failed and one was slow.
+    let slow_call = history.begin_call(22, true);
+    history.end_call(23, slow_call, true);
+    let verdict_of = |history: &History| check_recording(&ratio_plan, &history.recording).holds;
+    assert_eq!(verdict_of(&history), Holds::No, "it had to open");
     history.change(23, Open, Cause::Calls);
-    assert_eq!(holds(&history), Holds::Yes);
+    assert_eq!(verdict_of(&history), Holds::Yes);
 }
 
 #[test]
 fn changed_settings_apply_from_the_time_of_the_change() {
-    let set = serde_json::json!([
+    let setting_change = serde_json::json!([
         { "fault": "set", "at": "5s", "path": "calls.users->a.breaker.open", "value": "1s" }
     ]);
-    let plan = plan_with(&serde_json::json!({ "failures": 2, "open": "10s" }), &set);
-    for (probed, holds) in [(4, Holds::No), (5, Holds::Yes), (6, Holds::Yes)] {
+    let plan = plan_with(
+        &serde_json::json!({ "failures": 2, "open": "10s" }),
+        &setting_change,
+    );
+    for (probe_time, expected) in [(4, Holds::No), (5, Holds::Yes), (6, Holds::Yes)] {
         let mut history = History::opened();
-        history.change(probed, HalfOpen, Cause::Time);
-        let verdict = judge(&plan, &history.recording);
-        assert_eq!(verdict.holds, holds, "half open at {probed} s");
+        history.change(probe_time, HalfOpen, Cause::Time);
+        let verdict = check_recording(&plan, &history.recording);
+        assert_eq!(verdict.holds, expected, "half open at {probe_time} s");
     }
 }

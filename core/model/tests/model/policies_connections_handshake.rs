@@ -35,13 +35,13 @@ fn latencies(run: &Run) -> Vec<u64> {
 #[test]
 fn only_a_new_connection_pays_for_the_handshake() {
     // A request takes 20 + 5 ms. A new connection adds 3 ms and one, two or three round trips.
-    for (tls, first) in [("off", 48), ("tls-1.3", 68), ("tls-1.2", 88)] {
-        let reused = run(tls, true, &json!([]));
-        assert_eq!(latencies(&reused), [first, 25, 25], "{tls}");
-        assert_eq!(value(&reused, "connections_tried"), 1.0);
-        let closed = run(tls, false, &json!([]));
-        assert_eq!(latencies(&closed), [first; 3], "{tls}");
-        assert_eq!(value(&closed, "connections_tried"), 3.0);
+    for (tls, cold_latency) in [("off", 48), ("tls-1.3", 68), ("tls-1.2", 88)] {
+        let with_reuse = run(tls, true, &json!([]));
+        assert_eq!(latencies(&with_reuse), [cold_latency, 25, 25], "{tls}");
+        assert_eq!(value(&with_reuse, "connections_tried"), 1.0);
+        let without_reuse = run(tls, false, &json!([]));
+        assert_eq!(latencies(&without_reuse), [cold_latency; 3], "{tls}");
+        assert_eq!(value(&without_reuse, "connections_tried"), 3.0);
     }
 }
 
@@ -49,7 +49,7 @@ fn only_a_new_connection_pays_for_the_handshake() {
 fn a_restart_during_the_handshake_refuses_the_connection() {
     // The second round trip is refused at 40 ms. After the 100 ms pause, a new connection and the request take 68 ms.
     let start = run("tls-1.3", true, &json!([])).recording.operations[0].arrived;
-    let at = format!("{}us", start.0 / 1000 + 15_000);
-    let crash = json!([{ "fault": "crash", "at": at, "lasts": "5ms", "target": "app" }]);
+    let crash_time = format!("{}us", start.0 / 1000 + 15_000);
+    let crash = json!([{ "fault": "crash", "at": crash_time, "lasts": "5ms", "target": "app" }]);
     assert_eq!(latencies(&run("tls-1.3", true, &crash)), [208, 25, 25]);
 }

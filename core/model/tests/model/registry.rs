@@ -7,7 +7,7 @@ use netsplit_model::runner::{plan, run};
 use netsplit_model::scenario::Document;
 
 /// Three instances with a 1 s heartbeat and a 5 s TTL, whose callers refresh their lists every 2 s.
-fn app(changes: &[(&str, Value)]) -> Document {
+fn registry_scenario(changes: &[(&str, Value)]) -> Document {
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "40s",
         "nodes": {
@@ -32,78 +32,97 @@ fn crash(target: &str, duration: &str) -> Value {
 
 #[test]
 fn a_crashed_instance_receives_calls_until_every_list_drops_it() {
-    let run = run(&app(&[("faults", json!([crash("app/2", "30s")]))]), 1).unwrap();
-    let (delisted, forgotten) = (value(&run, "delisted"), value(&run, "forgotten"));
-    assert!((4.0..5.01).contains(&delisted), "{delisted}");
+    let run = run(
+        &registry_scenario(&[("faults", json!([crash("app/2", "30s")]))]),
+        1,
+    )
+    .unwrap();
+    let (delisting_time, propagation_time) = (value(&run, "delisted"), value(&run, "forgotten"));
+    assert!((4.0..5.01).contains(&delisting_time), "{delisting_time}");
     assert!(
-        (delisted - 0.05..delisted + 2.1).contains(&forgotten),
-        "{forgotten}"
+        (delisting_time - 0.05..delisting_time + 2.1).contains(&propagation_time),
+        "{propagation_time}"
     );
     // A third of the requests go to the crashed instance and fail, as do the few that it was serving.
-    let misdirected = value(&run, "misdirected");
+    let misdirected_calls = value(&run, "misdirected");
     assert!(
-        (misdirected - forgotten * 100.0 / 3.0).abs() < 2.0,
-        "{misdirected}"
+        (misdirected_calls - propagation_time * 100.0 / 3.0).abs() < 2.0,
+        "{misdirected_calls}"
     );
-    let failed = (1.0 - value(&run, "availability")) * 4000.0;
+    let failed_requests = (1.0 - value(&run, "availability")) * 4000.0;
     assert!(
-        (0.0..10.0).contains(&(failed - misdirected)),
-        "{failed} {misdirected}"
+        (0.0..10.0).contains(&(failed_requests - misdirected_calls)),
+        "{failed_requests} {misdirected_calls}"
     );
     assert_eq!(value(&run, "wrongly_delisted"), 0.0);
 }
 
 #[test]
 fn a_restarted_instance_receives_calls_again() {
-    let run = run(&app(&[("faults", json!([crash("app/2", "15s")]))]), 1).unwrap();
+    let run = run(
+        &registry_scenario(&[("faults", json!([crash("app/2", "15s")]))]),
+        1,
+    )
+    .unwrap();
     let mut processes = run.plan.shape.topology.processes.iter();
     let process = processes
         .position(|process| process.name == "app/2")
         .unwrap();
-    let works = |from: f64, to: f64| {
+    let is_busy_between = |from: f64, to: f64| {
         let bin = |at: f64| (at / run.recording.bin.as_secs()) as usize;
         let bins = &run.recording.processes[process].bins[bin(from)..bin(to)];
         bins.iter().any(|bin| bin.busy_area > 0)
     };
-    assert!(works(0.0, 10.0) && !works(11.0, 25.0) && works(27.1, 40.0));
+    assert!(
+        is_busy_between(0.0, 10.0) && !is_busy_between(11.0, 25.0) && is_busy_between(27.1, 40.0)
+    );
     assert!(value(&run, "forgotten") < 7.1);
 }
 
 #[test]
 fn callers_keep_cached_lists_while_the_registry_is_down() {
-    let registry = crash("registry", "30s");
-    let alone = run(&app(&[("faults", json!([registry]))]), 1).unwrap();
-    assert_eq!(value(&alone, "availability"), 1.0);
-    assert_eq!(value(&alone, "wrongly_delisted"), 0.0);
-    let both = json!([registry, crash("app/2", "30s")]);
-    let both = run(&app(&[("faults", both)]), 1).unwrap();
-    assert!((value(&both, "forgotten") - 30.0).abs() < 0.1);
+    let registry_crash = crash("registry", "30s");
+    let registry_down = run(
+        &registry_scenario(&[("faults", json!([registry_crash]))]),
+        1,
+    )
+    .unwrap();
+    assert_eq!(value(&registry_down, "availability"), 1.0);
+    assert_eq!(value(&registry_down, "wrongly_delisted"), 0.0);
+    let both_crashes = json!([registry_crash, crash("app/2", "30s")]);
+    let both_down = run(&registry_scenario(&[("faults", both_crashes)]), 1).unwrap();
+    assert!((value(&both_down, "forgotten") - 30.0).abs() < 0.1);
 }
 
 /// The registry restarts before any TTL expires, so no instance is dropped.
 #[test]
 fn a_list_survives_a_crash_of_its_registry() {
-    let mut second = crash("registry", "2s");
-    second["at"] = json!("20s");
-    let faults = json!([crash("app/2", "30s"), second]);
-    let run = run(&app(&[("faults", faults)]), 1).unwrap();
+    let mut registry_crash = crash("registry", "2s");
+    registry_crash["at"] = json!("20s");
+    let faults = json!([crash("app/2", "30s"), registry_crash]);
+    let run = run(&registry_scenario(&[("faults", faults)]), 1).unwrap();
     assert!(value(&run, "forgotten") < 7.1);
     assert_eq!(value(&run, "wrongly_delisted"), 0.0);
 }
 
 #[test]
 fn a_short_ttl_drops_healthy_instances() {
-    let run = run(&app(&[("nodes.registry.ttl", json!("500ms"))]), 1).unwrap();
+    let run = run(
+        &registry_scenario(&[("nodes.registry.ttl", json!("500ms"))]),
+        1,
+    )
+    .unwrap();
     assert!(value(&run, "wrongly_delisted") > 90.0);
 }
 
 #[test]
 fn registry_settings_can_change_during_a_run() {
-    let set = json!({ "fault": "set", "at": "5s", "path": "nodes.registry.ttl", "value": "15s" });
-    let faults = json!([set, crash("app/2", "30s")]);
-    let run = run(&app(&[("faults", faults)]), 1).unwrap();
-    let delisted = value(&run, "delisted");
-    assert!((14.0..15.01).contains(&delisted), "{delisted}");
+    let ttl_change =
+        json!({ "fault": "set", "at": "5s", "path": "nodes.registry.ttl", "value": "15s" });
+    let faults = json!([ttl_change, crash("app/2", "30s")]);
+    let run = run(&registry_scenario(&[("faults", faults)]), 1).unwrap();
+    let delisting_time = value(&run, "delisted");
+    assert!((14.0..15.01).contains(&delisting_time), "{delisting_time}");
 }
 
 #[test]
@@ -126,7 +145,9 @@ fn a_registry_of_the_wrong_node_kind_is_rejected() {
         ),
     ];
     for (path, value, expected) in cases {
-        let issues = plan(&app(&[(path, value)])).unwrap_err().to_string();
+        let issues = plan(&registry_scenario(&[(path, value)]))
+            .unwrap_err()
+            .to_string();
         assert!(issues.contains(expected), "{path}: {issues}");
     }
 }

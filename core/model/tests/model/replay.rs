@@ -14,8 +14,13 @@ fn first_frame_matches_the_seekable_replay() {
         let replay = Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording));
         // Test the exact times of trace entries, because a message may arrive at that instant.
         for entry in run.recording.entries.iter().step_by(997) {
-            let first = Replay::first_frame(&run.plan, &run.recording, entry.at);
-            assert_eq!(first, replay.frame(entry.at), "{lab} at {:?}", entry.at);
+            let first_frame = Replay::first_frame(&run.plan, &run.recording, entry.at);
+            assert_eq!(
+                first_frame,
+                replay.frame(entry.at),
+                "{lab} at {:?}",
+                entry.at
+            );
         }
     }
 }

@@ -8,45 +8,45 @@ use netsplit_model::runner;
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn lines_are_found_by_words_by_kind_and_by_node() {
+fn lines_can_be_filtered_by_text_kind_and_node() {
     let run = runner::run(&presets::first().document(), 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording);
     let log = |text: &str, kind, node| {
         let text = text.to_owned();
-        let sought = Sought { text, node, kind };
-        replay.log_of(Instant::from_secs(12.0), usize::MAX, &sought)
+        let filter = Sought { text, node, kind };
+        replay.log_of(Instant::from_secs(12.0), usize::MAX, &filter)
     };
-    let unfiltered = log("", EventKind::All, None);
-    let notable = log("", EventKind::Notable, None);
-    assert!(!notable.is_empty() && notable.len() * 10 < unfiltered.len());
-    assert!(notable.iter().all(|line| unfiltered.contains(line)));
+    let all_lines = log("", EventKind::All, None);
+    let notable_lines = log("", EventKind::Notable, None);
+    assert!(!notable_lines.is_empty() && notable_lines.len() * 10 < all_lines.len());
+    assert!(notable_lines.iter().all(|line| all_lines.contains(line)));
     let kinds = [
         EventKind::Message,
         EventKind::Request,
         EventKind::Fault,
         EventKind::Step,
     ];
-    let parts = kinds.map(|kind| log("", kind, None).len());
+    let counts_by_kind = kinds.map(|kind| log("", kind, None).len());
     assert_eq!(
-        parts.iter().sum::<usize>(),
-        unfiltered.len(),
+        counts_by_kind.iter().sum::<usize>(),
+        all_lines.len(),
         "each line is of one kind"
     );
     let nodes = 0..run.plan.shape.topology.nodes.len() as u32;
     for node in nodes {
-        let here = log("", EventKind::All, Some(node));
-        assert!(!here.is_empty() && here.len() < unfiltered.len());
+        let node_lines = log("", EventKind::All, Some(node));
+        assert!(!node_lines.is_empty() && node_lines.len() < all_lines.len());
     }
-    let place = &unfiltered
+    let location = &all_lines
         .iter()
         .find(|line| line.place.contains(' '))
         .unwrap()
         .place;
-    let matching = log(&place.to_uppercase(), EventKind::All, None);
-    assert!(matching.iter().all(|line| {
+    let matching_lines = log(&location.to_uppercase(), EventKind::All, None);
+    assert!(matching_lines.iter().all(|line| {
         let text = format!("{} {}", line.place, line.says);
-        place.split(' ').all(|word| text.contains(word))
+        location.split(' ').all(|word| text.contains(word))
     }));
-    assert!(!matching.is_empty());
+    assert!(!matching_lines.is_empty());
     assert!(log("nothing says this", EventKind::All, None).is_empty());
 }

@@ -8,8 +8,8 @@ use crate::measured::{self, check, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Four shards behind a router, three of them in use until 4 s. `changes` overrides settings by path.
-fn shards(changes: &[(&str, Value)]) -> Result<Run, String> {
+/// Runs four shards behind a router; the fourth becomes active at 4 s. `changes` overrides settings by path.
+fn run_sharded(changes: &[(&str, Value)]) -> Result<Run, String> {
     runner::run(&document(changes), 1).map_err(|issues| issues.to_string())
 }
 
@@ -46,28 +46,34 @@ fn verdict(run: &Run, id: &str) -> (Holds, String) {
 
 #[test]
 fn a_shard_joins_and_takes_its_share() {
-    for (by, min, max) in [
+    for (strategy, min, max) in [
         ("modulo", 0.749, 0.751),
         ("ring", 0.15, 0.35),
         ("range", 0.49, 0.51),
     ] {
-        let run = shards(&[("nodes.router.by", json!(by))]).unwrap();
-        check(&run, by);
-        let moved = value(&run, "keys_moved");
-        assert!((min..max).contains(&moved), "{by}: {moved}");
-        let took = value(&run, "rebalancing");
-        assert!((took - moved * 600.0 / 200.0).abs() < 0.1, "{by}: {took} s");
-        assert_eq!(value(&run, "availability"), 1.0, "{by}");
+        let run = run_sharded(&[("nodes.router.by", json!(strategy))]).unwrap();
+        check(&run, strategy);
+        let moved_ratio = value(&run, "keys_moved");
+        assert!(
+            (min..max).contains(&moved_ratio),
+            "{strategy}: {moved_ratio}"
+        );
+        let seconds = value(&run, "rebalancing");
+        assert!(
+            (seconds - moved_ratio * 600.0 / 200.0).abs() < 0.1,
+            "{strategy}: {seconds} s"
+        );
+        assert_eq!(value(&run, "availability"), 1.0, "{strategy}");
     }
 }
 
 #[test]
 fn a_leaving_shard_hands_over_all_its_keys() {
-    let leave = json!([
+    let resize_faults = json!([
         { "fault": "set", "at": "3s", "path": "nodes.router.active", "value": 2 },
         { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 }
     ]);
-    let run = shards(&[("faults", leave)]).unwrap();
+    let run = run_sharded(&[("faults", resize_faults)]).unwrap();
     check(&run, "changes its mind");
     assert!(value(&run, "rebalancing") > 1.0);
 }
@@ -79,7 +85,7 @@ fn a_crash_during_migration_loses_no_data() {
             { "fault": "set", "at": "4s", "path": "nodes.router.active", "value": 4 },
             { "fault": "crash", "at": "4.3s", "lasts": "500ms", "target": target }
         ]);
-        let run = shards(&[("faults", faults)]).unwrap();
+        let run = run_sharded(&[("faults", faults)]).unwrap();
         check(&run, target);
         assert!(value(&run, "keys_moved") > 0.15, "{target}");
         assert!(value(&run, "rebalancing") < 7.0, "{target}: it ends");
@@ -89,7 +95,7 @@ fn a_crash_during_migration_loses_no_data() {
 #[test]
 fn a_search_is_as_slow_as_the_slowest_shard() {
     let p50 = |requests: Value| {
-        let run = shards(&[("workload.users.mix.requests", requests)]).unwrap();
+        let run = run_sharded(&[("workload.users.mix.requests", requests)]).unwrap();
         check(&run, "search");
         value(&run, "p50")
     };
@@ -98,23 +104,23 @@ fn a_search_is_as_slow_as_the_slowest_shard() {
 }
 
 #[test]
-fn data_leaves_its_region_unless_it_is_kept_there() {
-    let abroad = ("nodes.two.zones", json!(["us/a"]));
-    let run = shards(std::slice::from_ref(&abroad)).unwrap();
+fn data_leaves_its_region_unless_sharded_by_region() {
+    let remote_shard = ("nodes.two.zones", json!(["us/a"]));
+    let run = run_sharded(std::slice::from_ref(&remote_shard)).unwrap();
     assert!(run.summary.verdict("data-at-home").is_none());
-    let required = ("objectives", json!([{ "want": "data-at-home" }]));
-    let run = shards(&[abroad.clone(), required]).unwrap();
+    let residency_slo = ("objectives", json!([{ "want": "data-at-home" }]));
+    let run = run_sharded(&[remote_shard.clone(), residency_slo]).unwrap();
     let (holds, message) = verdict(&run, "data-at-home");
     assert_eq!(holds, Holds::No);
     assert!(message.contains("to two, in region us"), "{message}");
-    let kept = [abroad, ("nodes.router.by", json!("region"))];
-    check(&shards(&kept).unwrap(), "region");
-    let nowhere = [
+    let region_sharding = [remote_shard, ("nodes.router.by", json!("region"))];
+    check(&run_sharded(&region_sharding).unwrap(), "region");
+    let no_local_shard = [
         ("nodes.router.zone", json!("asia/a")),
         ("nodes.router.by", json!("region")),
     ];
-    let refused = shards(&nowhere).expect_err("there is no shard in asia");
-    assert!(refused.contains("region, asia, found none"), "{refused}");
+    let error = run_sharded(&no_local_shard).expect_err("there is no shard in asia");
+    assert!(error.contains("region, asia, found none"), "{error}");
 }
 
 /// Two routers share the shards, but only one knows of the new shard.
@@ -131,7 +137,7 @@ fn inconsistent_routers_are_detected() {
             json!({ "loop": "open", "to": "other", "rate": "50/s", "mix": { "keys": 600, "reads": "50%" } }),
         ),
     ];
-    let run = shards(&changes).unwrap();
+    let run = run_sharded(&changes).unwrap();
     let (holds, message) = verdict(&run, "one-shard-a-key");
     assert_eq!(holds, Holds::No);
     assert!(message.contains("had not been migrated"), "{message}");
@@ -188,15 +194,15 @@ fn invalid_router_settings_are_rejected_with_their_path() {
     ] {
         // Only range sharding has split points.
         let changes = [(path, value.clone()), ("nodes.router.by", json!("range"))];
-        let refused = shards(&changes).expect_err("it makes no sense");
-        assert!(refused.contains(message), "{path} = {value}: {refused}");
+        let error = run_sharded(&changes).expect_err("it makes no sense");
+        assert!(error.contains(message), "{path} = {value}: {error}");
     }
 }
 
-/// 450 keys of 1 MB move.
-fn with_bandwidth(bandwidth: &str, fault: Option<Value>) -> Run {
+/// Runs a migration of 450 keys of 1 MB each at the given bandwidth.
+fn run_migration(bandwidth: &str, fault: Option<Value>) -> Run {
     let join = json!({ "fault": "set", "at": "1s", "path": "nodes.router.active", "value": 4 });
-    let run = shards(&[
+    let run = run_sharded(&[
         ("nodes.router.by", json!("modulo")),
         ("nodes.router.bandwidth", json!(bandwidth)),
         ("faults", [join].into_iter().chain(fault).collect()),
@@ -209,10 +215,10 @@ fn with_bandwidth(bandwidth: &str, fault: Option<Value>) -> Run {
 #[test]
 fn migration_is_limited_by_bandwidth_and_migration_rate() {
     for (bandwidth, expected) in [("50MB", 9.0), ("100MB", 4.5), ("10GB", 2.25)] {
-        let took = value(&with_bandwidth(bandwidth, None), "rebalancing");
+        let seconds = value(&run_migration(bandwidth, None), "rebalancing");
         assert!(
-            (expected..expected + 0.1).contains(&took),
-            "{bandwidth}: {took} s"
+            (expected..expected + 0.1).contains(&seconds),
+            "{bandwidth}: {seconds} s"
         );
     }
 }
@@ -220,16 +226,16 @@ fn migration_is_limited_by_bandwidth_and_migration_rate() {
 #[test]
 fn a_key_is_unavailable_while_it_migrates() {
     // A key takes 10 s to migrate, and users time out after 2 s.
-    let availability = value(&with_bandwidth("100KB", None), "availability");
+    let availability = value(&run_migration("100KB", None), "availability");
     assert!((0.99..1.0).contains(&availability), "{availability}");
 }
 
 #[test]
-fn transfers_go_on_after_a_crash_or_a_pause() {
+fn transfers_resume_after_a_crash_or_a_pause() {
     for fault in ["crash", "pause"] {
         let fault = json!({ "fault": fault, "at": "2s", "lasts": "1s", "target": "router" });
-        let took = value(&with_bandwidth("100MB", Some(fault)), "rebalancing");
-        assert!((5.4..6.0).contains(&took), "{took} s");
+        let seconds = value(&run_migration("100MB", Some(fault)), "rebalancing");
+        assert!((5.4..6.0).contains(&seconds), "{seconds} s");
     }
 }
 

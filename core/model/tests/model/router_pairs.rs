@@ -5,25 +5,25 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, written_by};
 use netsplit_scenario::internal::tested::pairs::History;
 
-fn faults(observed: &[Observed], repeated: &[u32]) -> Vec<Vec<u32>> {
+fn violations(events: &[Observed], repeated: &[u32]) -> Vec<Vec<u32>> {
     let (mut history, repeated) = (History::default(), repeated.iter().copied().collect());
-    for (at, &what) in (0..).map(Instant).zip(observed) {
+    for (at, &what) in (0..).map(Instant).zip(events) {
         history.observe(&Observation {
             at,
             process: 0,
             what,
         });
     }
-    let faults = history
+    let violations = history
         .reads
         .iter()
         .filter_map(|read| history.fault(read, &repeated));
-    faults.map(|fault| fault.requests).collect()
+    violations.map(|fault| fault.requests).collect()
 }
 
 #[test]
-fn a_value_is_found_after_its_commit_and_only_then() {
-    let found = |request, value| Observed::Found {
+fn a_value_becomes_visible_exactly_at_its_commit() {
+    let read_event = |request, value| Observed::Found {
         request,
         key: 2,
         value,
@@ -33,11 +33,18 @@ fn a_value_is_found_after_its_commit_and_only_then() {
         keys: [1, 2],
         apart: true,
     };
-    let (begun, old, new) = (found(7, 3), found(9, 3), found(9, written_by(7)));
-    assert!(faults(&[begun, commit, new, found(10, 4)], &[]).is_empty());
-    assert!(faults(&[begun, old], &[]).is_empty());
-    assert_eq!(faults(&[begun, commit, old], &[]), [[7, 9]]);
-    assert!(faults(&[begun, commit, old], &[3]).is_empty());
-    assert_eq!(faults(&[begun, commit, found(9, 0)], &[]), [[7, 9]]);
-    assert_eq!(faults(&[begun, new], &[]), [[7, 9]]);
+    let (initial_read, old_read, new_read) = (
+        read_event(7, 3),
+        read_event(9, 3),
+        read_event(9, written_by(7)),
+    );
+    assert!(violations(&[initial_read, commit, new_read, read_event(10, 4)], &[]).is_empty());
+    assert!(violations(&[initial_read, old_read], &[]).is_empty());
+    assert_eq!(violations(&[initial_read, commit, old_read], &[]), [[7, 9]]);
+    assert!(violations(&[initial_read, commit, old_read], &[3]).is_empty());
+    assert_eq!(
+        violations(&[initial_read, commit, read_event(9, 0)], &[]),
+        [[7, 9]]
+    );
+    assert_eq!(violations(&[initial_read, new_read], &[]), [[7, 9]]);
 }

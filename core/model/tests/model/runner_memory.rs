@@ -1,4 +1,4 @@
-//! The memory limit, on whole scenarios.
+//! End-to-end tests of the memory limit.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ fn simulation(scenario: serde_json::Value) -> Simulation {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_unbounded_backlog_ends_the_run_at_the_memory_limit() {
-    let flood = |handler: serde_json::Value| {
+    let overload_scenario = |handler: serde_json::Value| {
         json!({
             "v": 1,
             "nodes": {
@@ -30,9 +30,12 @@ fn an_unbounded_backlog_ends_the_run_at_the_memory_limit() {
             "workload": { "users": { "loop": "open", "to": "app", "rate": "1000000/s" } },
         })
     };
-    let crowd = vec!["db"; 1000];
-    for step in [json!({ "work": "1h" }), json!({ "parallel": crowd })] {
-        let mut run = simulation(flood(step));
+    let fan_out_targets = vec!["db"; 1000];
+    for step in [
+        json!({ "work": "1h" }),
+        json!({ "parallel": fan_out_targets }),
+    ] {
+        let mut run = simulation(overload_scenario(step));
         while run.advance(1000) == Progress::Running {
             assert!(
                 run.memory() < RunLimits::default().memory.0 * 2,
@@ -44,7 +47,7 @@ fn an_unbounded_backlog_ends_the_run_at_the_memory_limit() {
     }
 }
 
-/// A store whose processes lose every packet to each other and then crash, one after the other.
+/// All packets between the store's processes are lost, and the processes then crash one by one.
 #[test]
 fn crashed_processes_retain_no_memory() {
     let crash = |process: u32| json!({ "fault": "crash", "at": format!("{}s", 2 + process), "target": format!("db/{process}") });

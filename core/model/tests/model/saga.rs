@@ -1,4 +1,4 @@
-//! Sagas in whole runs: crashes at every instant, client retries, and abandoned sagas.
+//! End-to-end saga tests: crashes at every instant, client retries, and abandoned sagas.
 
 use std::sync::Arc;
 
@@ -16,8 +16,8 @@ use netsplit_model::scenario::Document;
 
 const VERDICTS: [&str; 3] = ["all-or-compensated", "money-conserved", "nothing-stuck"];
 
-/// Transfers from A to B at this rate, with constant delays.
-fn transfers(rate: &str, changes: &[(&str, Value)]) -> Run {
+/// Runs transfers from A to B at `rate`, with constant delays.
+fn run_transfers(rate: &str, changes: &[(&str, Value)]) -> Run {
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 10_000, "work": "3ms", "fsync": "2ms" });
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "6s", "cool_down": "1s",
@@ -48,34 +48,37 @@ fn sagas_of(run: &Run) -> Vec<Saga> {
 
 #[test]
 fn a_hundred_dollars_go_from_a_to_b() {
-    let run = transfers("2/s", &[]);
+    let run = run_transfers("2/s", &[]);
     check(&run, "quiet");
-    let done = sagas_of(&run);
+    let finished_sagas = sagas_of(&run);
     let requests = run.recording.operations.len() as u64;
-    assert_eq!(done.len() as u64, requests - run.recording.in_flight);
-    for saga in &done {
-        let moved: Vec<_> = saga.steps.iter().map(|step| step.moved).collect();
-        assert_eq!(moved, [-100, 100]);
-        let took = saga.progress - saga.begun;
-        // Two commands, each with work, an fsync and two messages, and an fsync of the saga log after each.
-        assert_eq!(took.0, 2 * (1 + 3 + 2 + 1 + 2) * 1_000_000);
+    assert_eq!(
+        finished_sagas.len() as u64,
+        requests - run.recording.in_flight
+    );
+    for saga in &finished_sagas {
+        let amounts: Vec<_> = saga.steps.iter().map(|step| step.moved).collect();
+        assert_eq!(amounts, [-100, 100]);
+        let duration = saga.progress - saga.begun;
+        // Each of the two commands costs two messages, its work, an fsync, and an fsync of the saga log.
+        assert_eq!(duration.0, 2 * (1 + 3 + 2 + 1 + 2) * 1_000_000);
     }
 }
 
 #[test]
 fn parallel_steps_take_as_long_as_one_step() {
-    for refuse in ["0%", "100%"] {
+    for rejection_rate in ["0%", "100%"] {
         let changes = [
             ("nodes.transfer.at_once", json!(true)),
-            ("nodes.b.refuse", json!(refuse)),
+            ("nodes.b.refuse", json!(rejection_rate)),
         ];
-        let run = transfers("2/s", &changes);
-        check(&run, refuse);
+        let run = run_transfers("2/s", &changes);
+        check(&run, rejection_rate);
         for saga in sagas_of(&run) {
-            let took = saga.progress - saga.begun;
-            // A command takes work, an fsync, two messages and an fsync of the saga log. Compensation takes the same again.
-            let rounds = if refuse == "0%" { 1 } else { 2 };
-            assert_eq!(took.0, rounds * (1 + 3 + 2 + 1 + 2) * 1_000_000);
+            let duration = saga.progress - saga.begun;
+            // A command costs two messages, its work, an fsync, and an fsync of the saga log. Compensation costs the same again.
+            let rounds = if rejection_rate == "0%" { 1 } else { 2 };
+            assert_eq!(duration.0, rounds * (1 + 3 + 2 + 1 + 2) * 1_000_000);
         }
     }
 }
@@ -83,13 +86,13 @@ fn parallel_steps_take_as_long_as_one_step() {
 #[test]
 fn a_booking_saga_without_money_is_all_or_nothing() {
     let steps = json!([{ "action": "a" }, { "action": "b" }, { "action": "a" }]);
-    for (refuse, outcome) in [("0%", Outcome::Success), ("100%", Outcome::Compensated)] {
+    for (rejection_rate, outcome) in [("0%", Outcome::Success), ("100%", Outcome::Compensated)] {
         let changes = [
             ("nodes.transfer.steps", steps.clone()),
-            ("nodes.b.refuse", json!(refuse)),
+            ("nodes.b.refuse", json!(rejection_rate)),
         ];
-        let run = transfers("2/s", &changes);
-        check(&run, refuse);
+        let run = run_transfers("2/s", &changes);
+        check(&run, rejection_rate);
         let outcomes = run
             .recording
             .operations
@@ -103,23 +106,26 @@ fn a_booking_saga_without_money_is_all_or_nothing() {
 
 #[test]
 fn a_saga_that_times_out_compensates() {
-    let slow =
+    let slowdown =
         json!([{ "fault": "slow", "at": "3s", "lasts": "2s", "target": "b", "factor": 100 }]);
     for (limit, outcome) in [
         (json!(null), Outcome::Success),
         (json!("200ms"), Outcome::Compensated),
     ] {
         let changes = [
-            ("faults", slow.clone()),
+            ("faults", slowdown.clone()),
             ("nodes.transfer.timeout", json!("1s")),
             ("nodes.transfer.longest", json!("1s")),
             ("nodes.transfer.limit", limit.clone()),
         ];
-        let run = transfers("1/s", &changes);
+        let run = run_transfers("1/s", &changes);
         check(&run, "slow");
         let operations = run.recording.operations.iter();
-        let hit = operations.filter(|request| (3.1..4.5).contains(&request.arrived.as_secs()));
-        let outcomes: Vec<_> = hit.filter_map(|request| request.outcome).collect();
+        let affected_requests =
+            operations.filter(|request| (3.1..4.5).contains(&request.arrived.as_secs()));
+        let outcomes: Vec<_> = affected_requests
+            .filter_map(|request| request.outcome)
+            .collect();
         assert!(!outcomes.is_empty());
         assert!(
             outcomes.iter().all(|actual| *actual == outcome),
@@ -130,19 +136,19 @@ fn a_saga_that_times_out_compensates() {
 
 #[test]
 fn guarantees_hold_for_a_crash_of_any_node_at_any_time() {
-    for refuse in ["0%", "100%"] {
+    for rejection_rate in ["0%", "100%"] {
         for target in ["transfer", "a", "b"] {
             // The only saga begins at 1 s and takes less than 30 ms.
-            for at in 995..1030 {
-                let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "lasts": "120ms", "target": target }]);
-                let changes = [("nodes.b.refuse", json!(refuse)), ("faults", crash)];
-                let run = transfers("1/s", &changes);
-                let case = format!("{target} crashes at {at} ms, B refuses {refuse}");
+            for crash_ms in 995..1030 {
+                let crash = json!([{ "fault": "crash", "at": format!("{crash_ms}.3ms"), "lasts": "120ms", "target": target }]);
+                let changes = [("nodes.b.refuse", json!(rejection_rate)), ("faults", crash)];
+                let run = run_transfers("1/s", &changes);
+                let case = format!("{target} crashes at {crash_ms} ms, B refuses {rejection_rate}");
                 check(&run, &case);
-                let ended = sagas_of(&run);
+                let all_sagas = sagas_of(&run);
                 assert!(
-                    ended.iter().all(|saga| saga.outcome().is_some()),
-                    "{case}: {ended:?}"
+                    all_sagas.iter().all(|saga| saga.outcome().is_some()),
+                    "{case}: {all_sagas:?}"
                 );
             }
         }
@@ -150,13 +156,13 @@ fn guarantees_hold_for_a_crash_of_any_node_at_any_time() {
 }
 
 #[test]
-fn a_request_that_is_repeated_is_one_saga() {
+fn a_retried_request_starts_only_one_saga() {
     let retry = json!({ "timeout": "40ms", "retry": { "attempts": 20, "backoff": "exponential", "base": "20ms", "cap": "200ms" } });
     let crash = json!([
         { "fault": "crash", "at": "1s", "lasts": "1s", "target": "transfer" },
         { "fault": "pause", "at": "3s", "lasts": "300ms", "target": "b" }
     ]);
-    let run = transfers(
+    let run = run_transfers(
         "20/s",
         &[("calls.users->transfer", retry), ("faults", crash)],
     );
@@ -164,12 +170,12 @@ fn a_request_that_is_repeated_is_one_saga() {
     let route = &run.summary.routes;
     let calls = route.iter().find(|route| route.route == "users->transfer");
     assert!(calls.unwrap().attempts > calls.unwrap().originals + 20);
-    let done = sagas_of(&run);
+    let all_sagas = sagas_of(&run);
     let requests = &run.recording.operations;
-    assert!(done.len() <= requests.len());
-    for saga in done {
-        let moved: Vec<_> = saga.steps.iter().map(|step| step.moved.abs()).collect();
-        assert!(moved.iter().all(|moved| *moved <= 100), "{moved:?}");
+    assert!(all_sagas.len() <= requests.len());
+    for saga in all_sagas {
+        let amounts: Vec<_> = saga.steps.iter().map(|step| step.moved.abs()).collect();
+        assert!(amounts.iter().all(|amount| *amount <= 100), "{amounts:?}");
         let client_outcome = requests[saga.request() as usize].outcome;
         if client_outcome == Some(Outcome::Success) {
             assert_eq!(saga.outcome(), Some(saga::SagaOutcome::Completed));
@@ -179,32 +185,31 @@ fn a_request_that_is_repeated_is_one_saga() {
 
 #[test]
 fn a_debit_with_insufficient_funds_is_rejected() {
-    let run = transfers("10/s", &[("nodes.a.balance", json!(200))]);
+    let run = run_transfers("10/s", &[("nodes.a.balance", json!(200))]);
     check(&run, "no cover");
-    let completed = sagas_of(&run)
+    let completed_count = sagas_of(&run)
         .iter()
         .filter(|saga| saga.outcome() == Some(saga::SagaOutcome::Completed))
         .count();
-    assert_eq!(completed, 6, "two from each of three accounts");
-    let compensated = run.recording.operations.iter();
-    let compensated =
-        compensated.filter(|operation| operation.outcome == Some(Outcome::Compensated));
+    assert_eq!(completed_count, 6, "two from each of three accounts");
+    let requests = run.recording.operations.iter();
+    let compensated = requests.filter(|operation| operation.outcome == Some(Outcome::Compensated));
     assert!(compensated.count() > 40);
 }
 
 #[test]
 fn a_dead_participant_blocks_a_saga_and_giving_up_loses_money() {
-    let down = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
-    let waits = transfers("10/s", &[("faults", down.clone())]);
-    let results = VERDICTS.map(|id| verdict(&waits, id).holds);
+    let crash = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
+    let blocked_run = run_transfers("10/s", &[("faults", crash.clone())]);
+    let results = VERDICTS.map(|id| verdict(&blocked_run, id).holds);
     assert_eq!(results, [Holds::Undecided, Holds::Undecided, Holds::No]);
     let limit = ("nodes.transfer.compensations", json!(2));
-    let gives_up = transfers("10/s", &[("faults", down), limit]);
-    let results = VERDICTS.map(|id| verdict(&gives_up, id).holds);
+    let abandoned_run = run_transfers("10/s", &[("faults", crash), limit]);
+    let results = VERDICTS.map(|id| verdict(&abandoned_run, id).holds);
     assert_eq!(results, [Holds::No, Holds::No, Holds::No]);
-    let stuck = gives_up.summary.verdicts.iter();
-    let stuck = stuck.filter(|verdict| VERDICTS.contains(&verdict.id.as_str()));
-    for evidence in stuck.map(|verdict| verdict.evidence.as_ref().unwrap()) {
+    let verdicts = abandoned_run.summary.verdicts.iter();
+    let saga_verdicts = verdicts.filter(|verdict| VERDICTS.contains(&verdict.id.as_str()));
+    for evidence in saga_verdicts.map(|verdict| verdict.evidence.as_ref().unwrap()) {
         assert_eq!(evidence.processes.len(), 2, "{}", evidence.says);
         assert!(evidence.at > 1.0);
     }
@@ -213,8 +218,8 @@ fn a_dead_participant_blocks_a_saga_and_giving_up_loses_money() {
 #[test]
 fn a_read_returns_the_number_of_sagas_in_flight() {
     let mix = ("workload.users.mix.reads", json!("50%"));
-    let down = json!([{ "fault": "pause", "at": "1s", "target": "b" }]);
-    let run = transfers("20/s", &[mix, ("faults", down)]);
+    let pause = json!([{ "fault": "pause", "at": "1s", "target": "b" }]);
+    let run = run_transfers("20/s", &[mix, ("faults", pause)]);
     let reads = run.recording.operations.iter();
     let reads = reads.filter(|operation| operation.value > 0 && operation.is_success());
     let responses: Vec<_> = reads
@@ -229,8 +234,8 @@ fn a_read_returns_the_number_of_sagas_in_flight() {
 
 #[test]
 fn state_tables_show_each_step() {
-    let down = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
-    let run = transfers("2/s", &[("faults", down)]);
+    let crash = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
+    let run = run_transfers("2/s", &[("faults", crash)]);
     let node = |name: &str| {
         let mut nodes = run.plan.shape.topology.nodes.iter();
         nodes.position(|node| node.name == name).unwrap() as u32
@@ -239,9 +244,10 @@ fn state_tables_show_each_step() {
     let state_tables = replay.state_tables(Instant(3_100_000_000), node("transfer"));
     let rows = &state_tables[0].rows;
     assert!(rows.len() <= 10);
-    let texts = |row: usize| -> Vec<_> { rows[row].cells.iter().map(|cell| &*cell.text).collect() };
-    assert_eq!(texts(0), ["A", "\u{2026}", "compensating"]);
-    assert_eq!(texts(rows.len() - 1), ["A", "A", "completed"]);
+    let cell_texts =
+        |row: usize| -> Vec<_> { rows[row].cells.iter().map(|cell| &*cell.text).collect() };
+    assert_eq!(cell_texts(0), ["A", "\u{2026}", "compensating"]);
+    assert_eq!(cell_texts(rows.len() - 1), ["A", "A", "completed"]);
     assert!(
         replay
             .state_tables(Instant(3_100_000_000), node("a"))

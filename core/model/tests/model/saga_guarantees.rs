@@ -19,7 +19,7 @@ use netsplit_model::scenario::Document;
 const COMPLETED: Phase = Phase::Ended(SagaOutcome::Completed);
 const COMPENSATED: Phase = Phase::Ended(SagaOutcome::Compensated);
 
-/// Transfers from A to B: processes 0 and 1, their orchestrator is process 2.
+/// A plan for transfers from A (process 0) to B (process 1). The orchestrator is process 2.
 fn plan() -> Plan {
     let participant =
         serde_json::json!({ "kind": "participant", "accounts": 3, "balance": 10_000 });
@@ -46,7 +46,7 @@ fn at(millis: u64) -> Instant {
     Instant(millis * 1_000_000)
 }
 
-/// The saga of request 7, which reached this phase in its first second.
+/// Builds a saga for request 7 that reached `phase` at 1 s.
 fn saga(phase: Phase, effects: [Option<Effect>; 2]) -> Saga {
     let step = |(participant, effect): (u32, Option<Effect>)| SagaStep {
         participant,
@@ -79,12 +79,12 @@ fn given_up(saga: Saga) -> Saga {
     Saga { given_up, ..saga }
 }
 
-/// The money has left A and is not at B.
-fn half_way() -> Saga {
+/// A saga that has debited A but has not yet credited B.
+fn debited_saga() -> Saga {
     saga(Phase::Acting { step: 1 }, [Some(Acted), None])
 }
 
-fn compensating() -> Saga {
+fn compensating_saga() -> Saga {
     saga(
         Phase::Compensating { left: 1 },
         [Some(Acted), Some(Refused)],
@@ -93,7 +93,7 @@ fn compensating() -> Saga {
 
 #[test]
 fn a_finished_saga_must_be_atomic() {
-    for (saga, holds) in [
+    for (saga, expected) in [
         (saga(COMPLETED, [Some(Acted), Some(Acted)]), Holds::Yes),
         (saga(COMPLETED, [Some(Acted), None]), Holds::No),
         (
@@ -101,29 +101,34 @@ fn a_finished_saga_must_be_atomic() {
             Holds::Yes,
         ),
         (saga(COMPENSATED, [Some(Acted), Some(Refused)]), Holds::No),
-        (half_way(), Holds::Undecided),
-        (given_up(compensating()), Holds::No),
+        (debited_saga(), Holds::Undecided),
+        (given_up(compensating_saga()), Holds::No),
         (
             given_up(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
             Holds::Yes,
         ),
     ] {
         let verdict = atomicity(std::slice::from_ref(&saga));
-        assert_eq!(verdict.holds, holds, "{saga:?}");
+        assert_eq!(verdict.holds, expected, "{saga:?}");
     }
 }
 
 #[test]
 fn outcomes_are_counted_and_leftover_effects_are_named() {
-    let done = saga(COMPLETED, [Some(Acted), Some(Acted)]);
-    let back = saga(COMPENSATED, [Some(Compensated), Some(Refused)]);
-    let sagas = [done.clone(), done, back, half_way()];
+    let completed_saga = saga(COMPLETED, [Some(Acted), Some(Acted)]);
+    let compensated_saga = saga(COMPENSATED, [Some(Compensated), Some(Refused)]);
+    let sagas = [
+        completed_saga.clone(),
+        completed_saga,
+        compensated_saga,
+        debited_saga(),
+    ];
     let verdict = atomicity(&sagas);
     assert_eq!(
         verdict.says,
         "Sagas: 4 started, 3 finished (2 completed, 1 compensated)."
     );
-    let evidence = atomicity(&[given_up(compensating())]).evidence;
+    let evidence = atomicity(&[given_up(compensating_saga())]).evidence;
     let evidence = evidence.expect("what is wrong is shown");
     assert_eq!(
         (evidence.requests, evidence.processes),
@@ -137,14 +142,14 @@ fn outcomes_are_counted_and_leftover_effects_are_named() {
 
 #[test]
 fn money_in_flight_is_conserved_but_abandoned_money_is_lost() {
-    let done = saga(COMPLETED, [Some(Acted); 2]);
-    let verdict = money_conserved(&plan(), &[done, half_way()]);
+    let completed_saga = saga(COMPLETED, [Some(Acted); 2]);
+    let verdict = money_conserved(&plan(), &[completed_saga, debited_saga()]);
     assert_eq!(verdict.holds, Holds::Yes);
     assert_eq!(
         verdict.says,
         "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $100."
     );
-    let verdict = money_conserved(&plan(), &[given_up(compensating())]);
+    let verdict = money_conserved(&plan(), &[given_up(compensating_saga())]);
     assert_eq!(verdict.holds, Holds::No);
     assert_eq!(
         verdict.says,
@@ -155,10 +160,10 @@ fn money_in_flight_is_conserved_but_abandoned_money_is_lost() {
 #[test]
 fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
     // The limit is 1.5 times the sum of 50, 100 and 200 ms.
-    for (saga, end, holds) in [
-        (half_way(), 1_525, Holds::Undecided),
-        (half_way(), 1_526, Holds::No),
-        (given_up(compensating()), 1_001, Holds::No),
+    for (saga, end, expected) in [
+        (debited_saga(), 1_525, Holds::Undecided),
+        (debited_saga(), 1_526, Holds::No),
+        (given_up(compensating_saga()), 1_001, Holds::No),
         (saga(COMPLETED, [Some(Acted); 2]), 9_000, Holds::Yes),
     ] {
         let recording = Recording {
@@ -166,7 +171,7 @@ fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
             ..Recording::default()
         };
         let verdict = nothing_stuck(&plan(), &recording, std::slice::from_ref(&saga));
-        assert_eq!(verdict.holds, holds, "{saga:?} at {end} ms");
+        assert_eq!(verdict.holds, expected, "{saga:?} at {end} ms");
     }
 }
 

@@ -24,11 +24,11 @@ fn every_alias_names_a_declared_key_and_hides_none() {
                 return;
             }
             count += 1;
-            let has = |key: &str| object["properties"].get(key).is_some();
+            let has_key = |key: &str| object["properties"].get(key).is_some();
             for key in *keys {
-                assert!(has(key.canonical), "{owner:?} {}", key.canonical);
+                assert!(has_key(key.canonical), "{owner:?} {}", key.canonical);
                 assert!(
-                    !key.aliases.iter().any(|alias| has(alias)),
+                    !key.aliases.iter().any(|alias| has_key(alias)),
                     "{owner:?} {}",
                     key.canonical
                 );
@@ -60,11 +60,11 @@ fn every_option_with_a_space_has_an_alias() {
 #[test]
 fn every_lab_is_written_in_standard_terms() {
     for lab in presets::all() {
-        let written: Value = serde_json::from_str(lab.text).unwrap();
+        let source_value: Value = serde_json::from_str(lab.text).unwrap();
         let document = lab.document();
-        assert!(written != *document.value(), "{}", lab.id);
+        assert!(source_value != *document.value(), "{}", lab.id);
         assert!(
-            written == netsplit_model::internal::standardized(document.value()),
+            source_value == netsplit_model::internal::standardized(document.value()),
             "{}",
             lab.id
         );
@@ -89,20 +89,23 @@ fn names_are_never_rewritten() {
 
 #[test]
 fn embedded_paths_and_their_values_are_normalised() {
-    let with = |eject: &str, max: &str, failure: &str| {
+    let document_with = |outlier_key: &str, max_key: &str, failure: &str| {
         let (group, path) = (
-            format!("calls.a->b.{eject}"),
-            format!("calls.a->b.{eject}.{max}"),
+            format!("calls.a->b.{outlier_key}"),
+            format!("calls.a->b.{outlier_key}.{max_key}"),
         );
         document(json!({
-            "faults": [{ "fault": "set", "path": group, "value": { max: "5%", "on": [failure] } }],
-            "controls": [{ "path": path, "also": [path], "when": { &path: "5%" }, "options": [{ "set": { &group: { max: "5%" } } }] }],
+            "faults": [{ "fault": "set", "path": group, "value": { max_key: "5%", "on": [failure] } }],
+            "controls": [{ "path": path, "also": [path], "when": { &path: "5%" }, "options": [{ "set": { &group: { max_key: "5%" } } }] }],
             "claims": [{ "than": { format!("{group}.on"): [failure] } }],
             "provenance": { &path: "assumed" },
         }))
     };
-    let canonical = with("eject", "most", "bad gateway");
-    assert_eq!(with("outlier_detection", "max", "bad-gateway"), canonical);
+    let canonical = document_with("eject", "most", "bad gateway");
+    assert_eq!(
+        document_with("outlier_detection", "max", "bad-gateway"),
+        canonical
+    );
 }
 
 #[test]
@@ -157,9 +160,9 @@ fn settings_take_aliases() {
     ] {
         let mut document = presets::first().document();
         apply(&mut document, alias, text).unwrap();
-        let written = document.scenario().unwrap().write();
+        let serialized = document.scenario().unwrap().write();
         assert_eq!(
-            written.pointer(&format!("/{}", path.replace('.', "/"))),
+            serialized.pointer(&format!("/{}", path.replace('.', "/"))),
             Some(&value),
             "{alias}"
         );
@@ -169,10 +172,10 @@ fn settings_take_aliases() {
 #[test]
 fn two_spellings_of_a_key_are_refused() {
     for alias in ["concurrency", "threads"] {
-        let both =
+        let with_both_keys =
             document(json!({ "nodes": { "a": { "kind": "service", alias: 1, "workers": 2 } } }));
         assert_eq!(
-            both.scenario().unwrap_err().to_string(),
+            with_both_keys.scenario().unwrap_err().to_string(),
             "nodes.a.workers: found both `workers` and another spelling of `concurrency`; keep one of them"
         );
     }

@@ -24,7 +24,7 @@ fn document() -> Document {
     Document::parse(text).unwrap()
 }
 
-fn text_of(document: &Document, name: &str) -> String {
+fn control_text(document: &Document, name: &str) -> String {
     let states = controls(document, &self::document());
     states
         .into_iter()
@@ -35,39 +35,39 @@ fn text_of(document: &Document, name: &str) -> String {
 
 #[test]
 fn controls_show_the_values_of_the_document() {
-    let shown: Vec<_> = controls(&document(), &document())
+    let texts: Vec<_> = controls(&document(), &document())
         .into_iter()
         .map(|state| state.text)
         .collect();
-    assert_eq!(shown, ["100/s", "2ms", "32", "none", "safe"]);
+    assert_eq!(texts, ["100/s", "2ms", "32", "none", "safe"]);
 }
 
 #[test]
 fn a_template_writes_the_value_into_every_path() {
     let mut document = document();
     apply(&mut document, "latency", "10ms").unwrap();
-    let written = Value::from("lognormal(p50=10ms, p99=40ms)");
-    assert_eq!(document.get("network.latency"), Some(&written));
-    assert_eq!(document.get("network.zones"), Some(&written));
-    assert_eq!(text_of(&document, "latency"), "10ms");
+    let expected = Value::from("lognormal(p50=10ms, p99=40ms)");
+    assert_eq!(document.get("network.latency"), Some(&expected));
+    assert_eq!(document.get("network.zones"), Some(&expected));
+    assert_eq!(control_text(&document, "latency"), "10ms");
     apply(&mut document, "network.latency", "3ms").unwrap();
-    assert_eq!(text_of(&document, "latency"), "custom");
+    assert_eq!(control_text(&document, "latency"), "custom");
 }
 
 #[test]
 fn a_control_accepts_options_and_none() {
     let mut document = document();
     apply(&mut document, "disk", "fast").unwrap();
-    assert_eq!(text_of(&document, "disk"), "fast");
+    assert_eq!(control_text(&document, "disk"), "fast");
     apply(&mut document, "queue", "7").unwrap();
     apply(&mut document, "queue", "none").unwrap();
-    assert_eq!(text_of(&document, "queue"), "none");
+    assert_eq!(control_text(&document, "queue"), "none");
     assert_eq!(document.get("nodes.s.queue"), None);
 }
 
 #[test]
 fn an_invalid_value_is_rejected_and_changes_nothing() {
-    for (name, text, part) in [
+    for (name, text, expected_message) in [
         ("rate", "2000000/s", "expected 0.001/s to 1000000/s"),
         ("rate", "5ms", "expected a rate"),
         ("latency", "1h", "at most 1h"),
@@ -75,10 +75,15 @@ fn an_invalid_value_is_rejected_and_changes_nothing() {
         ("disk", "slow", "expected one of safe, fast"),
         ("colour", "red", "found the unknown control"),
     ] {
-        let mut changed = document();
-        let problem = apply(&mut changed, name, text).unwrap_err().to_string();
-        assert!(problem.contains(part), "{name}={text}: {problem}");
-        assert_eq!(changed, document());
+        let mut edited_document = document();
+        let problem = apply(&mut edited_document, name, text)
+            .unwrap_err()
+            .to_string();
+        assert!(
+            problem.contains(expected_message),
+            "{name}={text}: {problem}"
+        );
+        assert_eq!(edited_document, document());
     }
 }
 
@@ -87,31 +92,34 @@ fn a_conditional_control_exists_only_under_its_condition() {
     let original = netsplit_model::presets::find("consistency-spectrum")
         .unwrap()
         .document();
-    let bound = |document: &Document| {
+    let bound_control = |document: &Document| {
         let mut states = controls(document, &original).into_iter();
         let control = states.find(|state| state.name == "bound");
         control.map(|state| (state.text, state.original))
     };
     let mut document = original.clone();
-    assert_eq!(bound(&document), None);
-    let refused = apply(&mut document, "bound", "1s").unwrap_err().problem;
+    assert_eq!(bound_control(&document), None);
+    let error = apply(&mut document, "bound", "1s").unwrap_err().problem;
     assert!(
-        refused.contains("reads to be bounded, found read-index"),
-        "{refused}"
+        error.contains("reads to be bounded, found read-index"),
+        "{error}"
     );
 
     for model in ["bounded staleness", "bounded, by versions too"] {
         apply(&mut document, "model", model).unwrap();
         apply(&mut document, "bound", "1s").unwrap();
-        assert_eq!(bound(&document), Some(("1s".into(), "500ms".into())));
+        assert_eq!(
+            bound_control(&document),
+            Some(("1s".into(), "500ms".into()))
+        );
         assert_eq!(controls(&document, &original)[0].text, model);
     }
     let mut link = netsplit_model::link::Link::open("lab=consistency-spectrum", "");
     link.document = document.clone();
-    let arrived = netsplit_model::link::Link::follow(&link.address()).unwrap();
+    let reopened_link = netsplit_model::link::Link::follow(&link.address()).unwrap();
     assert!(link.address().contains("&bound=1s"), "{}", link.address());
-    assert_eq!(arrived.document.scenario(), document.scenario());
+    assert_eq!(reopened_link.document.scenario(), document.scenario());
 
     apply(&mut document, "model", "causal").unwrap();
-    assert_eq!(bound(&document), None);
+    assert_eq!(bound_control(&document), None);
 }

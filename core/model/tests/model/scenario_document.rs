@@ -16,7 +16,7 @@ fn paths_reach_into_objects_and_lists() {
 }
 
 #[test]
-fn items_of_lists_are_found_by_number_and_by_name() {
+fn list_items_are_found_by_index_and_by_name() {
     let text =
         r#"{"v":1,"faults":[{"at":"1s"},{"name":"outage","at":"2s"},{"name":"7","at":"3s"}]}"#;
     let mut document = Document::parse(text).unwrap();
@@ -25,7 +25,7 @@ fn items_of_lists_are_found_by_number_and_by_name() {
     assert_eq!(document.get("faults.outage"), document.get("faults.1"));
     assert_eq!(document.get("faults.7.at"), None, "a number is a place");
     assert!(document.set("faults.cut.at", Value::from("5s")).is_err());
-    for (path, named) in [
+    for (path, named_path) in [
         ("faults.1.at", "faults.outage.at"),
         ("faults.0.at", "faults.0.at"),
         ("faults.2.at", "faults.2.at"),
@@ -34,7 +34,7 @@ fn items_of_lists_are_found_by_number_and_by_name() {
     ] {
         assert_eq!(
             netsplit_scenario::internal::tested::by_names(&document, path),
-            named
+            named_path
         );
     }
 }
@@ -42,8 +42,8 @@ fn items_of_lists_are_found_by_number_and_by_name() {
 #[test]
 fn an_edit_is_visible_to_the_next_read() {
     let mut document = netsplit_model::presets::first().document();
-    let before = document.scenario().unwrap();
-    assert!(Arc::ptr_eq(&before, &document.scenario().unwrap()));
+    let cached_scenario = document.scenario().unwrap();
+    assert!(Arc::ptr_eq(&cached_scenario, &document.scenario().unwrap()));
     document.set("duration", Value::from("7s")).unwrap();
     assert_eq!(document.scenario().unwrap().duration.as_secs(), 7.0);
     document.intervene(Value::from("no fault"));
@@ -52,7 +52,7 @@ fn an_edit_is_visible_to_the_next_read() {
 
 #[test]
 fn an_invalid_document_is_rejected_with_a_message() {
-    for (text, part) in [
+    for (text, expected_message) in [
         ("", "invalid JSON"),
         ("[]", "not an object"),
         ("{}", "no version"),
@@ -60,6 +60,6 @@ fn an_invalid_document_is_rejected_with_a_message() {
         (r#"{"v":"one"}"#, "not a version"),
     ] {
         let issues = Document::parse(text).unwrap_err().to_string();
-        assert!(issues.contains(part), "{text}: {issues}");
+        assert!(issues.contains(expected_message), "{text}: {issues}");
     }
 }

@@ -1,4 +1,4 @@
-//! Extension keys behave like any other parameter, and travel in a released `Scenario`.
+//! Tests that extension keys behave like any other parameter, and that the published `Scenario` type preserves them.
 
 use std::borrow::Cow;
 use std::sync::OnceLock;
@@ -12,8 +12,8 @@ use netsplit_model::scenario::{self, Document, Scenario};
 use netsplit_model::{planner, runner};
 use serde_json::{Map, Value, json};
 
-const TIMEOUT: &str = "calls.users->app.connections.connect_timeout";
-const DELAY: &str = "nodes.app.endpoint_delay";
+const TIMEOUT_PATH: &str = "calls.users->app.connections.connect_timeout";
+const DELAY_PATH: &str = "nodes.app.endpoint_delay";
 
 /// A service behind a 10 ms link, with settings applied as by `--set`. Every request opens a connection.
 fn document(settings: &[(&str, &str)]) -> Document {
@@ -45,9 +45,10 @@ fn plan(scenario: &Scenario) -> Result<Plan, String> {
 
 #[test]
 fn a_set_fault_changes_a_live_setting_and_keeps_the_others() {
-    let mut document = document(&[(TIMEOUT, "50ms"), (DELAY, "4s")]);
+    let mut document = document(&[(TIMEOUT_PATH, "50ms"), (DELAY_PATH, "4s")]);
     assert_eq!(availability(&document), 1.0);
-    document.intervene(json!({ "fault": "set", "at": "3s", "path": TIMEOUT, "value": "10ms" }));
+    document
+        .intervene(json!({ "fault": "set", "at": "3s", "path": TIMEOUT_PATH, "value": "10ms" }));
     // A handshake takes 20 ms, so requests succeed for 3 s of the 10 s that are measured.
     assert!((availability(&document) - 0.3).abs() < 0.015);
     let plan = runner::plan(&document).unwrap();
@@ -61,21 +62,21 @@ fn a_set_fault_changes_a_live_setting_and_keeps_the_others() {
             Span::from_millis(4000)
         );
     }
-    document.intervene(json!({ "fault": "set", "at": "4s", "path": DELAY, "value": "6s" }));
+    document.intervene(json!({ "fault": "set", "at": "4s", "path": DELAY_PATH, "value": "6s" }));
     let error = runner::plan(&document).unwrap_err().to_string();
     assert!(error.contains("cannot change during a run"), "{error}");
 }
 
 #[test]
 fn invalid_settings_are_refused() {
-    for (path, value, wanted) in [
+    for (path, value, expected_message) in [
         (
-            DELAY,
+            DELAY_PATH,
             json!("2h"),
             "nodes.app.endpoint_delay: expected 0s to 3600s",
         ),
         (
-            TIMEOUT,
+            TIMEOUT_PATH,
             json!(true),
             "connections.connect_timeout: expected a string",
         ),
@@ -103,9 +104,9 @@ fn invalid_settings_are_refused() {
         let mut document = document(&[]);
         document.set(path, value).unwrap();
         let error = runner::plan(&document).unwrap_err().to_string();
-        assert!(error.contains(wanted), "{path}: {error}");
+        assert!(error.contains(expected_message), "{path}: {error}");
     }
-    assert!(scenario::apply(&mut document(&[]), DELAY, "2h").is_err());
+    assert!(scenario::apply(&mut document(&[]), DELAY_PATH, "2h").is_err());
 }
 
 #[test]
@@ -125,24 +126,30 @@ fn the_schema_has_a_key_only_at_its_owner() {
 #[test]
 fn forms_sliders_and_links_include_a_setting() {
     let mut original = document(&[]);
-    let control = json!([{ "name": "delay", "label": "Delay", "path": DELAY }]);
+    let control = json!([{ "name": "delay", "label": "Delay", "path": DELAY_PATH }]);
     original.set("controls", control).unwrap();
     let mut changed = original.clone();
     scenario::apply(&mut changed, "delay", "6s").unwrap();
     runner::plan(&changed).unwrap();
     let fields = scenario::parameters(&changed, &original, "nodes.app");
-    let field = fields.iter().find(|field| field.name == DELAY).unwrap();
+    let field = fields
+        .iter()
+        .find(|field| field.name == DELAY_PATH)
+        .unwrap();
     for state in [field, &scenario::controls(&changed, &original)[0]] {
         assert_eq!((&*state.text, &*state.original), ("6s", "500ms"));
         assert!(matches!(state.editor, scenario::Editor::Slider { .. }));
     }
     let differences = scenario::differences(&original, &changed);
-    assert_eq!(differences, Some(vec![(DELAY.to_owned(), "6s".to_owned())]));
+    assert_eq!(
+        differences,
+        Some(vec![(DELAY_PATH.to_owned(), "6s".to_owned())])
+    );
 }
 
 #[test]
 fn a_scenario_keeps_its_settings_without_its_document() {
-    let document = document(&[(DELAY, "4s"), (TIMEOUT, "70ms")]);
+    let document = document(&[(DELAY_PATH, "4s"), (TIMEOUT_PATH, "70ms")]);
     let scenario = Scenario {
         title: "Edited".to_owned(),
         ..(*document.scenario().unwrap()).clone()
@@ -159,40 +166,40 @@ fn a_scenario_keeps_its_settings_without_its_document() {
         delay
     );
     assert_eq!(NodeKeys::of(&scenario, "ap"), NodeKeys::default());
-    let (call, written) = (WholeCall::of(&scenario, "users->app"), scenario.write());
+    let (call, serialized) = (WholeCall::of(&scenario, "users->app"), scenario.write());
     assert_eq!(call.extension_paths(), ["connections.connect_timeout"]);
-    assert_eq!(call.write(), written["calls"]["users->app"]);
+    assert_eq!(call.write(), serialized["calls"]["users->app"]);
     assert_eq!(
         WholeCall::read(&call.write(), &mut Issues::default()),
         Some(call)
     );
     assert_eq!(
-        (&written["v"], &written["provenance"]),
+        (&serialized["v"], &serialized["provenance"]),
         (&json!(1), &json!({}))
     );
-    assert_eq!(Scenario::read_value(&written), Ok(scenario));
+    assert_eq!(Scenario::read_value(&serialized), Ok(scenario));
 }
 
 #[test]
-fn a_default_leaves_no_trace() {
+fn setting_a_default_leaves_the_scenario_unchanged() {
     assert_eq!(
-        document(&[(DELAY, "500ms")]).scenario(),
+        document(&[(DELAY_PATH, "500ms")]).scenario(),
         document(&[]).scenario()
     );
 }
 
 #[test]
 fn an_edit_that_would_lose_a_setting_is_refused() {
-    let original = document(&[(TIMEOUT, "10ms")]).scenario().unwrap();
+    let original = document(&[(TIMEOUT_PATH, "10ms")]).scenario().unwrap();
     let (mut without_owner, mut without_entries) = ((*original).clone(), (*original).clone());
     without_owner.calls.clear();
     without_entries.provenance.clear();
-    for (scenario, wanted) in [
-        (without_owner, TIMEOUT),
+    for (scenario, expected_message) in [
+        (without_owner, TIMEOUT_PATH),
         (without_entries, "`$setting` entries"),
     ] {
         let error = plan(&scenario).unwrap_err();
-        assert!(error.contains(wanted), "{error}");
+        assert!(error.contains(expected_message), "{error}");
         assert!(Scenario::read_value(&scenario.write()).is_err());
     }
 }
@@ -208,29 +215,29 @@ declare! {
 #[test]
 fn faults_and_steps_can_own_keys() {
     static DEFAULTS: OnceLock<Map<String, Value>> = OnceLock::new();
-    let of_faults = Group::new::<Extra>(&["faults", "*", "fault=crash"], false, &DEFAULTS);
-    let of_steps = Group::new::<Extra>(&["nodes", "**", "cached"], false, &DEFAULTS);
-    let groups = [&of_faults, &of_steps];
+    let fault_group = Group::new::<Extra>(&["faults", "*", "fault=crash"], false, &DEFAULTS);
+    let step_group = Group::new::<Extra>(&["nodes", "**", "cached"], false, &DEFAULTS);
+    let groups = [&fault_group, &step_group];
     let original = json!({
         "faults": [{ "fault": "pause" }, { "fault": "crash", "extra": 1 }],
         "nodes": { "app": { "handlers": { "any": [{ "work": "1ms" }, { "try": [{ "cached": { "extra": 2 } }] }] } } },
     });
-    let mut released = Cow::Borrowed(&original);
+    let mut base_value = Cow::Borrowed(&original);
     let mut values = take(
         &groups,
-        &mut released,
+        &mut base_value,
         &Path::root(),
         &mut Issues::default(),
     )
     .unwrap();
-    assert!(!released.to_string().contains("extra"));
-    assert_eq!(of_faults.decode::<Extra>(&values, "1").extra, 1);
+    assert!(!base_value.to_string().contains("extra"));
+    assert_eq!(fault_group.decode::<Extra>(&values, "1").extra, 1);
     assert_eq!(
-        of_steps
+        step_group
             .decode::<Extra>(&values, "app.handlers.any.1.try.0")
             .extra,
         2
     );
-    put(&groups, released.to_mut(), &mut values);
-    assert_eq!((&*released, values.len()), (&original, 0));
+    put(&groups, base_value.to_mut(), &mut values);
+    assert_eq!((&*base_value, values.len()), (&original, 0));
 }

@@ -19,11 +19,11 @@ fn document() -> Document {
 
 fn set(name: &str, text: &str) -> Result<Document, String> {
     let mut changed = document();
-    let applied = apply(&mut changed, name, text);
-    if applied.is_err() {
+    let result = apply(&mut changed, name, text);
+    if result.is_err() {
         assert_eq!(changed, document(), "{name}={text}");
     }
-    applied.map(|()| changed).map_err(|issue| issue.to_string())
+    result.map(|()| changed).map_err(|issue| issue.to_string())
 }
 
 #[test]
@@ -40,13 +40,13 @@ fn switching_variants_drops_unsupported_keys() {
 
 #[test]
 fn parameters_of_a_node_come_from_its_declaration() {
-    let listed = parameters(&document(), &document(), "nodes.s");
-    let names: Vec<_> = listed.iter().map(|state| state.name.as_str()).collect();
+    let states = parameters(&document(), &document(), "nodes.s");
+    let names: Vec<_> = states.iter().map(|state| state.name.as_str()).collect();
     assert!(
         names.contains(&"nodes.s.concurrency") && names.contains(&"nodes.s.replication.durability")
     );
     assert!(
-        listed
+        states
             .iter()
             .all(|state| !state.help.is_empty() && !state.is_changed())
     );
@@ -75,8 +75,8 @@ fn setting_a_path_creates_missing_parents() {
         ("network.links.a->s.latency", "9ms", "network.links.a->s"),
     ] {
         let mut changed = set(path, text).unwrap();
-        let full = changed.scenario().unwrap().write();
-        let value = get(&full, path).unwrap();
+        let serialized = changed.scenario().unwrap().write();
+        let value = get(&serialized, path).unwrap();
         assert_eq!(value.as_str().unwrap_or("7"), text, "{path}");
         let state = parameters(&changed, &document(), group.rsplit_once('.').unwrap().0);
         assert!(
@@ -94,25 +94,27 @@ fn setting_a_path_creates_missing_parents() {
 
 #[test]
 fn groups_are_added_with_their_defaults_or_as_json() {
-    let added = set("calls.a->s.breaker", "default").unwrap();
-    let breaker = added.scenario().unwrap().calls["a->s"].breaker.clone();
+    let with_defaults = set("calls.a->s.breaker", "default").unwrap();
+    let breaker = with_defaults.scenario().unwrap().calls["a->s"]
+        .breaker
+        .clone();
     assert_eq!(
         breaker,
         Some(netsplit_base::params::read(&serde_json::json!({})).unwrap())
     );
-    let added = set("calls.a->s.breaker", r#"{ "failures": 3 }"#).unwrap();
-    let breaker = added.scenario().unwrap().calls["a->s"].breaker.clone();
+    let with_json = set("calls.a->s.breaker", r#"{ "failures": 3 }"#).unwrap();
+    let breaker = with_json.scenario().unwrap().calls["a->s"].breaker.clone();
     assert_eq!(breaker.unwrap().failures, 3);
-    let listed = set("calls.a->s.retry.on", "error, timeout").unwrap();
+    let with_list = set("calls.a->s.retry.on", "error, timeout").unwrap();
     assert_eq!(
-        listed.get("calls.a->s.retry.on"),
+        with_list.get("calls.a->s.retry.on"),
         Some(&serde_json::json!(["error", "timeout"]))
     );
 }
 
 #[test]
 fn a_rejected_value_lists_the_allowed_values_and_changes_nothing() {
-    for (name, text, part) in [
+    for (name, text, expected_message) in [
         ("nodes.s.concurrency", "0", "expected 1 to 100000"),
         ("nodes.s.kind", "robot", "\"robot\"; expected client"),
         ("nodes.s.replication", "single", "expected default or JSON"),
@@ -138,13 +140,16 @@ fn a_rejected_value_lists_the_allowed_values_and_changes_nothing() {
         ("nodes.s.place.x", "2", "expected the path of a parameter"),
     ] {
         let problem = set(name, text).unwrap_err();
-        assert!(problem.contains(part), "{name}={text}: {problem}");
+        assert!(
+            problem.contains(expected_message),
+            "{name}={text}: {problem}"
+        );
     }
 }
 
 #[test]
 fn applying_a_diff_reproduces_the_changed_document() {
-    let mut to = document();
+    let mut target = document();
     for (path, text) in [
         ("calls.a->s.limit", "default"),
         ("calls.a->s.limit.by", "fixed-window"),
@@ -153,24 +158,24 @@ fn applying_a_diff_reproduces_the_changed_document() {
         ("faults.cut.lasts", "2s"),
         ("nodes.s.label", "Store"),
     ] {
-        apply(&mut to, path, text).unwrap();
+        apply(&mut target, path, text).unwrap();
     }
-    let settings = differences(&document(), &to).unwrap();
+    let settings = differences(&document(), &target).unwrap();
     let paths: Vec<_> = settings.iter().map(|(path, _)| path.as_str()).collect();
     assert!(
         paths.contains(&"faults.cut.lasts") && paths.len() < 9,
         "{paths:?}"
     );
-    let mut made = document();
+    let mut patched = document();
     for (path, text) in &settings {
-        apply(&mut made, path, text).unwrap();
+        apply(&mut patched, path, text).unwrap();
     }
-    assert_eq!(made.scenario(), to.scenario());
-    apply(&mut made, "calls.a->s.limit", "none").unwrap();
+    assert_eq!(patched.scenario(), target.scenario());
+    apply(&mut patched, "calls.a->s.limit", "none").unwrap();
     let removal = ("calls.a->s.limit".to_owned(), "none".to_owned());
-    assert_eq!(differences(&to, &made), Some(vec![removal]));
-    to.set("faults", Value::Null).unwrap();
-    assert_eq!(differences(&document(), &to), None);
+    assert_eq!(differences(&target, &patched), Some(vec![removal]));
+    target.set("faults", Value::Null).unwrap();
+    assert_eq!(differences(&document(), &target), None);
 }
 
 fn get<'a>(scenario: &'a serde_json::Value, path: &str) -> Option<&'a serde_json::Value> {

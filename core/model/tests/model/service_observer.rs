@@ -5,9 +5,9 @@ use netsplit_engine::vocabulary::StartupChange;
 use netsplit_scenario::internal::tested::service_observer::{Start, starts};
 
 #[test]
-fn a_start_lasts_until_the_process_serves_whatever_its_probe_does() {
+fn startup_lasts_until_the_process_serves_despite_probe_failures() {
     use StartupChange::{Begun, Done, GivenUp, Stopped};
-    let noted = [
+    let raw_events = [
         (0, 0, Done),
         (1, 0, Done),
         (1, 2, Stopped),
@@ -19,21 +19,24 @@ fn a_start_lasts_until_the_process_serves_whatever_its_probe_does() {
         (2, 7, Stopped),
         (1, 9, Done),
     ];
-    let noted = noted.map(|(process, at, change)| (process, Instant(at), change));
-    let made = starts(3, noted.into_iter());
-    let first = Start {
+    let events = raw_events.map(|(process, at, change)| (process, Instant(at), change));
+    let actual = starts(3, events.into_iter());
+    let completed_start = Start {
         process: 1,
         begun: Instant(3),
         given_up: vec![Instant(5)],
         ready: Some(Instant(9)),
         is_broken_off: false,
     };
-    let second = Start {
+    let aborted_start = Start {
         process: 2,
         begun: Instant(4),
         given_up: Vec::new(),
         ready: None,
         is_broken_off: true,
     };
-    assert_eq!((made.all, made.serving), (vec![first, second], 2));
+    assert_eq!(
+        (actual.all, actual.serving),
+        (vec![completed_start, aborted_start], 2)
+    );
 }

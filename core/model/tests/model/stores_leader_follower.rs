@@ -6,8 +6,8 @@ use crate::measured::{holds, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Writes and reads of a store whose replicas are 20 ms apart.
-fn store(replication: &Value, faults: &Value) -> Run {
+/// Runs reads and writes against a store whose replicas are 20 ms apart.
+fn run_store(replication: &Value, faults: &Value) -> Run {
     let mut mode = json!({ "mode": "leader-follower" });
     for (name, value) in replication.as_object().into_iter().flatten() {
         mode[name] = value.clone();
@@ -32,13 +32,13 @@ fn crash() -> Value {
 
 #[test]
 fn synchronous_replication_adds_the_latency_to_followers() {
-    let p50 = |acknowledge: &str| {
-        let run = store(&json!({ "acknowledge": acknowledge }), &json!([]));
+    let p99 = |acknowledge: &str| {
+        let run = run_store(&json!({ "acknowledge": acknowledge }), &json!([]));
         assert!(holds(&run, "linearizable") && holds(&run, "nothing-lost"));
         assert_eq!(value(&run, "availability"), 1.0);
         value(&run, "p99")
     };
-    let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(p50);
+    let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(p99);
     assert!(asynchronous < 0.01, "{asynchronous}");
     assert!(
         semi_sync > 0.04 && synchronous > 0.04 && synchronous < 0.06,
@@ -48,24 +48,24 @@ fn synchronous_replication_adds_the_latency_to_followers() {
 
 #[test]
 fn a_failover_takes_as_long_as_the_monitor_waits() {
-    let run = store(&json!({ "timeout": "1s", "heartbeat": "100ms" }), &crash());
-    let leaderless = value(&run, "leaderless");
-    assert!((1.0..1.3).contains(&leaderless), "{leaderless}");
+    let run = run_store(&json!({ "timeout": "1s", "heartbeat": "100ms" }), &crash());
+    let leaderless_time = value(&run, "leaderless");
+    assert!((1.0..1.3).contains(&leaderless_time), "{leaderless_time}");
     assert_eq!(value(&run, "terms"), 2.0);
 }
 
 #[test]
 fn a_failover_loses_writes_only_with_asynchronous_replication() {
-    let lost = |acknowledge: &str| {
+    let lost_writes = |acknowledge: &str| {
         let mode = json!({ "acknowledge": acknowledge, "lag": "100ms" });
-        let run = store(&mode, &crash());
+        let run = run_store(&mode, &crash());
         assert_eq!(
             holds(&run, "nothing-lost"),
             value(&run, "writes_lost") == 0.0
         );
         value(&run, "writes_lost")
     };
-    let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(lost);
+    let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(lost_writes);
     assert!(
         (4.0..=17.0).contains(&asynchronous),
         "100 writes a second for 100 ms: {asynchronous}"
@@ -75,24 +75,24 @@ fn a_failover_loses_writes_only_with_asynchronous_replication() {
 
 #[test]
 fn follower_reads_can_be_stale() {
-    let stale = |reads: &str| {
+    let stale_ratio = |read_mode: &str| {
         value(
-            &store(&json!({ "reads": reads }), &json!([])),
+            &run_store(&json!({ "reads": read_mode }), &json!([])),
             "stale_reads",
         )
     };
-    assert_eq!(stale("leader"), 0.0);
-    assert!(stale("any") > 0.01);
-    let run = store(&json!({ "reads": "any" }), &json!([]));
+    assert_eq!(stale_ratio("leader"), 0.0);
+    assert!(stale_ratio("any") > 0.01);
+    let run = run_store(&json!({ "reads": "any" }), &json!([]));
     let lag = value(&run, "replication_lag");
     assert!((0.02..0.03).contains(&lag), "{lag}");
 }
 
-/// Returning users read from any replica, and replication is delayed by 100 ms.
-fn sessions(reads: &Value, faults: &Value) -> Run {
+/// Runs user sessions against a store with 100 ms of replication lag. `read_settings` overrides its replication settings.
+fn run_sessions(read_settings: &Value, faults: &Value) -> Run {
     let mut mode =
         json!({ "mode": "leader-follower", "lag": "100ms", "heartbeat": "100ms", "timeout": "1s" });
-    for (name, value) in reads.as_object().into_iter().flatten() {
+    for (name, value) in read_settings.as_object().into_iter().flatten() {
         mode[name] = value.clone();
     }
     let value = json!({
@@ -116,58 +116,65 @@ fn sessions(reads: &Value, faults: &Value) -> Run {
 
 #[test]
 fn each_read_mode_has_its_guarantees_and_latency() {
-    let kept = |reads: &Value| {
-        let run = sessions(reads, &json!([]));
+    let check_guarantees = |reads: &Value| {
+        let run = run_sessions(reads, &json!([]));
         let verdicts = ["read-your-writes", "monotonic-reads", "causal-reads"];
         (verdicts.map(|id| holds(&run, id)), run)
     };
-    let (guarantees, any) = kept(&json!({ "reads": "any" }));
+    let (guarantees, any_replica) = check_guarantees(&json!({ "reads": "any" }));
     assert_eq!(guarantees, [false; 3]);
-    let (guarantees, own_writes) = kept(&json!({ "reads": "own-writes" }));
+    let (guarantees, own_writes) = check_guarantees(&json!({ "reads": "own-writes" }));
     assert_eq!(guarantees, [true, false, false]);
-    let (guarantees, causal) = kept(&json!({ "reads": "causal" }));
+    let (guarantees, causal) = check_guarantees(&json!({ "reads": "causal" }));
     assert_eq!(guarantees, [true; 3]);
-    let (guarantees, leader) = kept(&json!({ "reads": "leader" }));
+    let (guarantees, leader) = check_guarantees(&json!({ "reads": "leader" }));
     assert_eq!(guarantees, [true; 3]);
-    let (_, waiting) = kept(&json!({ "reads": "causal", "wait": "200ms" }));
-    assert!(holds(&waiting, "causal-reads"));
-    let stale = [&any, &own_writes, &causal, &leader].map(|run| value(run, "stale_reads"));
+    let (_, causal_with_wait) = check_guarantees(&json!({ "reads": "causal", "wait": "200ms" }));
+    assert!(holds(&causal_with_wait, "causal-reads"));
+    let stale_ratios =
+        [&any_replica, &own_writes, &causal, &leader].map(|run| value(run, "stale_reads"));
     assert!(
-        stale.is_sorted_by(|previous, next| previous > next),
-        "{stale:?}"
+        stale_ratios.is_sorted_by(|previous, next| previous > next),
+        "{stale_ratios:?}"
     );
-    assert_eq!(stale[3], 0.0);
-    assert!(value(&waiting, "p99") > 0.05 && value(&causal, "p99") < 0.02);
+    assert_eq!(stale_ratios[3], 0.0);
+    assert!(value(&causal_with_wait, "p99") > 0.05 && value(&causal, "p99") < 0.02);
 }
 
 #[test]
 fn bounded_staleness_holds_while_the_leader_is_unreachable() {
-    let cut =
+    let partition =
         json!([{ "fault": "cut", "at": "8s", "lasts": "4s", "from": ["db/1"], "to": ["db/3"] }]);
-    let outdated = |bound: &str| {
-        let run = sessions(&json!({ "reads": "bounded", "bound": bound }), &cut);
+    let max_staleness = |bound: &str| {
+        let run = run_sessions(&json!({ "reads": "bounded", "bound": bound }), &partition);
         assert!(holds(&run, "bounded-staleness"));
         value(&run, "outdated")
     };
-    let (short, long) = (outdated("250ms"), outdated("2s"));
-    assert!(short > 0.05 && short <= 0.25, "{short}");
-    assert!(long > 1.0 && long <= 2.0, "{long}");
-    let any = sessions(&json!({ "reads": "any" }), &cut);
-    assert!(value(&any, "outdated") > 3.0);
+    let (with_tight_bound, with_loose_bound) = (max_staleness("250ms"), max_staleness("2s"));
+    assert!(
+        with_tight_bound > 0.05 && with_tight_bound <= 0.25,
+        "{with_tight_bound}"
+    );
+    assert!(
+        with_loose_bound > 1.0 && with_loose_bound <= 2.0,
+        "{with_loose_bound}"
+    );
+    let unbounded_run = run_sessions(&json!({ "reads": "any" }), &partition);
+    assert!(value(&unbounded_run, "outdated") > 3.0);
 }
 
 #[test]
 fn an_unfenced_old_leader_causes_split_brain() {
     // The leader is partitioned from its peers, but clients still reach it.
-    let cut =
+    let partition =
         json!([{ "fault": "cut", "at": "5s", "lasts": "8s", "from": ["leader:db"], "to": ["db"] }]);
-    let lost = |fencing: bool| {
-        let run = store(&json!({ "fencing": fencing }), &cut);
+    let lost_writes = |fencing: bool| {
+        let run = run_store(&json!({ "fencing": fencing }), &partition);
         value(&run, "writes_lost")
     };
-    let (split, fenced) = (lost(false), lost(true));
-    assert!(split > 200.0, "{split}");
-    assert!(fenced < split, "{fenced}");
+    let (unfenced_losses, fenced_losses) = (lost_writes(false), lost_writes(true));
+    assert!(unfenced_losses > 200.0, "{unfenced_losses}");
+    assert!(fenced_losses < unfenced_losses, "{fenced_losses}");
 }
 
 #[test]
@@ -178,8 +185,8 @@ fn a_timeout_below_two_heartbeats_is_refused() {
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": mode } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "1/s" } }
     });
-    let refused = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
-    let message = refused.to_string();
+    let error = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
+    let message = error.to_string();
     assert!(
         message.contains("twice the heartbeat interval of 200ms"),
         "{message}"
@@ -187,7 +194,7 @@ fn a_timeout_below_two_heartbeats_is_refused() {
 }
 
 #[test]
-fn waiting_for_a_follower_without_one_gets_a_notice() {
+fn synchronous_replication_without_followers_gets_a_notice() {
     for kind in ["store", "database"] {
         for (replicas, acknowledge, expected) in [
             (1, "semi-sync", 1),

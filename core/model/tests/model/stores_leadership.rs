@@ -1,4 +1,4 @@
-//! State tables of real runs, against the logs folded from the start.
+//! Compares the state tables of real runs with replica logs rebuilt from the recorded observations.
 
 use netsplit_base::panel::{StateTableRow, Tone};
 use netsplit_base::time::{Instant, Span};
@@ -30,8 +30,8 @@ fn run_with_faults(seed: u32) -> Run {
 
 fn logs_at(run: &Run, at: Instant) -> Vec<ReplicaLog> {
     let mut logs = ReplicaLogs::new(0, 5);
-    let observed = run.recording.observations.iter();
-    for observation in observed.take_while(|observation| observation.at <= at) {
+    let observations = run.recording.observations.iter();
+    for observation in observations.take_while(|observation| observation.at <= at) {
         logs.take(observation);
     }
     logs.all().to_vec()
@@ -58,7 +58,7 @@ fn assert_matches_log(indices: &StateTableRow, row: &StateTableRow, log: &Replic
 }
 
 #[test]
-fn state_tables_show_the_logs_of_the_moment() {
+fn state_tables_match_the_logs_at_each_instant() {
     let run = run_with_faults(3);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     for step in 0..120 {
@@ -79,7 +79,7 @@ fn state_tables_show_the_logs_of_the_moment() {
 
 #[test]
 fn entries_that_conflict_with_committed_entries_are_marked() {
-    let tones = |seed: u32| {
+    let conflicting_cells = |seed: u32| {
         let run = run_with_faults(seed);
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         let state_tables = replay.state_tables(Instant::ZERO + Span::from_millis(2990), 0);
@@ -92,10 +92,11 @@ fn entries_that_conflict_with_committed_entries_are_marked() {
             .filter(|cell| cell.tone == Tone::Bad)
             .collect::<Vec<_>>()
     };
-    let bad: Vec<_> = (1..=10).flat_map(tones).collect();
-    assert!(!bad.is_empty());
+    let conflicts: Vec<_> = (1..=10).flat_map(conflicting_cells).collect();
+    assert!(!conflicts.is_empty());
     assert!(
-        bad.iter()
+        conflicts
+            .iter()
             .all(|cell| cell.says.contains("conflicts with committed entry"))
     );
 }

@@ -1,4 +1,4 @@
-//! Multi-leader stores in whole systems: conflicts and convergence.
+//! End-to-end multi-leader tests: conflicts and convergence.
 
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Instant;
@@ -9,8 +9,8 @@ use netsplit_model::replay::Replay;
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Writes and reads of a few keys, at replicas that are 20 ms apart.
-fn store(replication: &Value, faults: &Value) -> Run {
+/// Runs reads and writes of a few keys against replicas that are 20 ms apart.
+fn run_store(replication: &Value, faults: &Value) -> Run {
     let mut mode = json!({ "mode": "multi-leader" });
     for (name, value) in replication.as_object().into_iter().flatten() {
         mode[name] = value.clone();
@@ -33,7 +33,7 @@ fn store(replication: &Value, faults: &Value) -> Run {
     runner::run(&Document::from_value(value).unwrap(), 1).unwrap()
 }
 
-/// Replicas 1 and 2 cannot talk to the third, and users reach all.
+/// Partitions replica 3 from replicas 1 and 2. Users can still reach every replica.
 fn partition() -> Value {
     json!([{ "fault": "cut", "at": "5s", "lasts": "5s", "from": ["db/3"], "to": ["db/1", "db/2"] }])
 }
@@ -41,18 +41,18 @@ fn partition() -> Value {
 #[test]
 fn writes_stay_local_and_replicas_converge_after_a_partition() {
     for conflicts in ["last-write-wins", "siblings", "union"] {
-        let run = store(&json!({ "conflicts": conflicts }), &partition());
+        let run = run_store(&json!({ "conflicts": conflicts }), &partition());
         assert_eq!(value(&run, "availability"), 1.0);
         assert!(value(&run, "p99") < 0.01);
-        let converges = verdict(&run, "converges");
+        let convergence = verdict(&run, "converges");
         assert_eq!(
-            converges.holds,
+            convergence.holds,
             Holds::Yes,
             "{conflicts}: {}",
-            converges.says
+            convergence.says
         );
-        let caught_up = value(&run, "convergence");
-        assert!((0.02..1.3).contains(&caught_up), "{caught_up}");
+        let catch_up_time = value(&run, "convergence");
+        assert!((0.02..1.3).contains(&catch_up_time), "{catch_up_time}");
         assert!(value(&run, "everywhere") > 4.0);
     }
 }
@@ -60,46 +60,52 @@ fn writes_stay_local_and_replicas_converge_after_a_partition() {
 #[test]
 fn only_last_write_wins_loses_acknowledged_writes() {
     // Without causal delivery, more writes are overwritten by a successor before they meet a concurrent write.
-    let lost = |conflicts: &str| {
-        let run = store(
+    let measure_losses = |conflicts: &str| {
+        let run = run_store(
             &json!({ "conflicts": conflicts, "causal": true }),
             &partition(),
         );
-        let lost = value(&run, "writes_lost");
-        assert_eq!(holds(&run, "nothing-lost"), lost == 0.0);
+        let lost_count = value(&run, "writes_lost");
+        assert_eq!(holds(&run, "nothing-lost"), lost_count == 0.0);
         assert!(value(&run, "conflicts") > 0.2);
-        (lost, value(&run, "conflicts_found"))
+        (lost_count, value(&run, "conflicts_found"))
     };
-    let (gone, found) = lost("last-write-wins");
-    assert!(gone > 20.0 && found == 0.0, "{gone} {found}");
-    assert_eq!(lost("union"), (0.0, 1.0));
-    let (gone, found) = lost("siblings");
-    assert!(gone == 0.0 && found > 0.99, "{gone} {found}");
+    let (lost_writes, detected_ratio) = measure_losses("last-write-wins");
+    assert!(
+        lost_writes > 20.0 && detected_ratio == 0.0,
+        "{lost_writes} {detected_ratio}"
+    );
+    assert_eq!(measure_losses("union"), (0.0, 1.0));
+    let (lost_writes, detected_ratio) = measure_losses("siblings");
+    assert!(
+        lost_writes == 0.0 && detected_ratio > 0.99,
+        "{lost_writes} {detected_ratio}"
+    );
 }
 
 #[test]
 fn a_replica_that_was_down_catches_up() {
     let crash =
         json!([{ "fault": "crash", "at": "5s", "lasts": "5s", "target": "db/3", "scope": "host" }]);
-    let run = store(&json!({ "exchange": "200ms" }), &crash);
+    let run = run_store(&json!({ "exchange": "200ms" }), &crash);
     assert!(holds(&run, "converges"));
-    let caught_up = value(&run, "convergence");
-    assert!((0.02..0.5).contains(&caught_up), "{caught_up}");
-    let away = store(&json!({ "exchange": "1h" }), &crash);
-    let message = &verdict(&away, "converges").says;
+    let catch_up_time = value(&run, "convergence");
+    assert!((0.02..0.5).contains(&catch_up_time), "{catch_up_time}");
+    let without_anti_entropy = run_store(&json!({ "exchange": "1h" }), &crash);
+    let message = &verdict(&without_anti_entropy, "converges").says;
     assert!(message.contains("db/3 still lacks the write"), "{message}");
 }
 
 #[test]
 fn effects_come_before_their_causes_unless_order_is_causal() {
-    let early = store(&json!({}), &json!([]));
-    let message = &verdict(&early, "causal").says;
+    let unordered_run = run_store(&json!({}), &json!([]));
+    let message = &verdict(&unordered_run, "causal").says;
     assert!(
-        !holds(&early, "causal") && message.contains("before the write of"),
+        !holds(&unordered_run, "causal") && message.contains("before the write of"),
         "{message}"
     );
     for conflicts in ["last-write-wins", "siblings", "union"] {
-        let run = store(
+        let run = run_store(
             &json!({ "causal": true, "conflicts": conflicts }),
             &partition(),
         );
@@ -109,13 +115,16 @@ fn effects_come_before_their_causes_unless_order_is_causal() {
 
 #[test]
 fn a_fast_clock_wins_more_conflicts_unless_clocks_are_hybrid() {
-    let ahead = json!([{ "fault": "clock", "at": "0s", "target": "db/3", "offset": "2s" }]);
-    let lost = |hybrid: bool| {
-        let run = store(&json!({ "hybrid_clock": hybrid }), &ahead);
+    let fast_clock = json!([{ "fault": "clock", "at": "0s", "target": "db/3", "offset": "2s" }]);
+    let lost_writes = |hybrid: bool| {
+        let run = run_store(&json!({ "hybrid_clock": hybrid }), &fast_clock);
         value(&run, "writes_lost")
     };
-    let (plain, hybrid) = (lost(false), lost(true));
-    assert!(plain > 200.0 && hybrid * 3.0 < plain, "{plain} {hybrid}");
+    let (wall_clock_losses, hybrid_losses) = (lost_writes(false), lost_writes(true));
+    assert!(
+        wall_clock_losses > 200.0 && hybrid_losses * 3.0 < wall_clock_losses,
+        "{wall_clock_losses} {hybrid_losses}"
+    );
 }
 
 #[test]
@@ -129,8 +138,8 @@ fn a_compare_and_set_is_refused() {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s" } }
     });
-    let refused = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
-    let message = refused.to_string();
+    let error = runner::run(&Document::from_value(value).unwrap(), 1).unwrap_err();
+    let message = error.to_string();
     assert!(
         message.contains("multi-leader stores do not support compare-and-set"),
         "{message}"
@@ -138,8 +147,8 @@ fn a_compare_and_set_is_refused() {
 }
 
 #[test]
-fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
-    for (data, conflicts, loses, says) in [
+fn only_crdt_merges_preserve_every_update() {
+    for (data, conflicts, loses_updates, expected_message) in [
         (
             "counter",
             "last-write-wins",
@@ -152,15 +161,18 @@ fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
         ("set", "merge", false, "not added again"),
         ("set", "crdt", false, "each counter and set reflected"),
     ] {
-        let run = store(
+        let run = run_store(
             &json!({ "data": data, "conflicts": conflicts, "causal": true }),
             &partition(),
         );
         let message = &verdict(&run, "updates-kept").says;
-        assert!(message.contains(says), "{data}, {conflicts}: {message}");
+        assert!(
+            message.contains(expected_message),
+            "{data}, {conflicts}: {message}"
+        );
         assert_eq!(
             value(&run, "updates_lost") > 0.0,
-            loses,
+            loses_updates,
             "{data}, {conflicts}"
         );
         assert!(holds(&run, "converges"));
@@ -169,17 +181,17 @@ fn merges_undo_updates_unless_they_are_those_of_a_crdt() {
 
 #[test]
 fn one_replica_has_nothing_to_merge() {
-    let alone = json!([{ "fault": "crash", "at": "0s", "target": "db/2" }]);
+    let peer_crash = json!([{ "fault": "crash", "at": "0s", "target": "db/2" }]);
     for data in ["counter", "set"] {
-        let run = store(&json!({ "data": data, "replicas": 2 }), &alone);
+        let run = run_store(&json!({ "data": data, "replicas": 2 }), &peer_crash);
         assert!(holds(&run, "updates-kept"), "{data}");
     }
 }
 
 #[test]
 fn two_partitioned_replicas_have_no_working_link() {
-    let cut = json!([{ "fault": "cut", "at": "5s", "from": ["db/1"], "to": ["db/2"] }]);
-    let run = store(&json!({ "replicas": 2 }), &cut);
+    let faults = json!([{ "fault": "cut", "at": "5s", "from": ["db/1"], "to": ["db/2"] }]);
+    let run = run_store(&json!({ "replicas": 2 }), &faults);
     let frame = Replay::new(run.plan, run.recording).frame(Instant::from_secs(6.0));
     let routes = run.summary.topology.routes.iter().zip(&frame.routes);
     for (route, state) in routes {

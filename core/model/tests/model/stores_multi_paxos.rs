@@ -1,4 +1,4 @@
-//! Multi-Paxos in whole systems: safety with any intersecting quorums, and cost compared with Raft.
+//! End-to-end Multi-Paxos tests: safety with any intersecting quorums, and rejection of invalid quorum sizes.
 
 use netsplit_base::summary::Holds;
 use serde_json::{Value, json};
@@ -62,7 +62,7 @@ fn invariants_hold_under_crashes_and_partitions() {
 
 #[test]
 fn non_intersecting_quorums_are_rejected_with_the_allowed_sizes() {
-    for (quorums, path, words) in [
+    for (quorums, path, expected_message) in [
         (
             json!({ "commit_quorum": 2, "election_quorum": 3 }),
             "election_quorum",
@@ -80,7 +80,7 @@ fn non_intersecting_quorums_are_rejected_with_the_allowed_sizes() {
         let problem = runner::run(&store(&replication, &json!([])), 1);
         let problem = problem.unwrap_err().to_string();
         assert!(
-            problem.contains(&format!("nodes.db.replication.{path}: {words}")),
+            problem.contains(&format!("nodes.db.replication.{path}: {expected_message}")),
             "{problem}"
         );
     }

@@ -1,4 +1,4 @@
-//! Paxos in whole systems: the observations suffice to confirm safety and to detect violations.
+//! End-to-end Paxos tests. They show that the recorded observations suffice to confirm safety and to detect violations.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use netsplit_model::replay::Replay;
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 
-/// Two groups of users, whose requests meet at different proposers.
+/// Builds a store with two groups of users, whose requests compete through different proposers.
 fn store(replication: &Value, faults: &Value) -> Document {
     let users =
         json!({ "loop": "open", "to": "db", "rate": "20/s", "mix": { "reads": "20%", "keys": 5 } });
@@ -36,8 +36,8 @@ fn agreement_verdict(summary: &Summary) -> &Verdict {
     verdicts.find(|verdict| verdict.id == "one-value").unwrap()
 }
 
-/// One of three acceptors is isolated. Another crashes and, if `lost`, restarts with an empty disk.
-fn crash_acceptor(seed: u64, lost: bool) -> Summary {
+/// Isolates one of three acceptors and crashes all other processes. With `loses_disk`, they restart with empty disks.
+fn crash_acceptor(seed: u64, loses_disk: bool) -> Summary {
     let replication = json!({ "mode": "paxos", "proposers": 2 });
     let faults = json!([
         { "fault": "cut", "at": "2s", "lasts": "1.2s", "from": ["db/1"] },
@@ -51,7 +51,7 @@ fn crash_acceptor(seed: u64, lost: bool) -> Summary {
     while simulation.progress() < 3.2 / 6.0 {
         simulation.advance(1);
     }
-    if lost {
+    if loses_disk {
         (1..5).for_each(|process| simulation.lose_disk(process));
     }
     runner::judge(&plan, &simulation.run())
@@ -60,15 +60,15 @@ fn crash_acceptor(seed: u64, lost: bool) -> Summary {
 #[test]
 fn acceptors_that_lose_their_disk_choose_a_second_value() {
     for seed in 1..=5 {
-        let kept = crash_acceptor(seed, false);
+        let with_disks = crash_acceptor(seed, false);
         assert_eq!(
-            agreement_verdict(&kept).holds,
+            agreement_verdict(&with_disks).holds,
             Holds::Yes,
             "{:?}",
-            agreement_verdict(&kept)
+            agreement_verdict(&with_disks)
         );
-        let lost = crash_acceptor(seed, true);
-        let verdict = agreement_verdict(&lost);
+        let without_disks = crash_acceptor(seed, true);
+        let verdict = agreement_verdict(&without_disks);
         assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
         let evidence = verdict.evidence.as_ref().unwrap();
         assert!(
@@ -80,7 +80,7 @@ fn acceptors_that_lose_their_disk_choose_a_second_value() {
 }
 
 #[test]
-fn a_table_and_the_log_say_what_was_promised_and_accepted() {
+fn the_state_table_and_log_show_promises_and_acceptances() {
     let document = store(&json!({ "mode": "paxos", "proposers": 2 }), &json!([]));
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
@@ -96,12 +96,15 @@ fn a_table_and_the_log_say_what_was_promised_and_accepted() {
             .any(|cell| cell.says.contains("accepted the write of"))
     );
     let log = replay.log(Instant::from_secs(3.0), 200);
-    for words in [
+    for phrase in [
         "starts ballot",
         "promises ballot",
         "accepts the write of",
         "learns that",
     ] {
-        assert!(log.iter().any(|line| line.says.contains(words)), "{words}");
+        assert!(
+            log.iter().any(|line| line.says.contains(phrase)),
+            "{phrase}"
+        );
     }
 }

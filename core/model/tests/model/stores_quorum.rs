@@ -1,4 +1,4 @@
-//! Quorum stores in whole systems: local quorums, utilisation and notices.
+//! End-to-end quorum store tests: local quorums, utilisation and notices.
 
 use netsplit_base::params::Issues;
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// Three replicas in each of two regions that are 50 ms apart, and users who turn to the nearest.
+/// Runs three replicas in each of two regions that are 50 ms apart. Users call the nearest replica.
 fn run(quorums: &Value, clients: &[&str]) -> Result<Run, Issues> {
     let mut replication = json!({ "mode": "quorum", "replicas": 6 });
     let fields = replication.as_object_mut().unwrap();
@@ -31,17 +31,17 @@ fn metric(run: &Run, id: &str) -> f64 {
 
 #[test]
 fn local_quorums_are_fresh_and_wait_for_no_other_region() {
-    let local = run(&json!({ "local": true }), &["eu"]).unwrap();
-    assert!(metric(&local, "p99") < 0.02);
-    assert_eq!(metric(&local, "stale_reads"), 0.0);
-    let global = run(&json!({ "write": 4, "read": 3 }), &["eu"]).unwrap();
-    assert!(metric(&global, "p99") > 0.1);
+    let local_run = run(&json!({ "local": true }), &["eu"]).unwrap();
+    assert!(metric(&local_run, "p99") < 0.02);
+    assert_eq!(metric(&local_run, "stale_reads"), 0.0);
+    let global_run = run(&json!({ "write": 4, "read": 3 }), &["eu"]).unwrap();
+    assert!(metric(&global_run, "p99") > 0.1);
 }
 
 #[test]
 fn local_quorums_miss_recent_writes_from_other_regions() {
-    let local = run(&json!({ "local": true }), &["eu", "us"]).unwrap();
-    assert!(metric(&local, "stale_reads") > 0.05);
+    let local_run = run(&json!({ "local": true }), &["eu", "us"]).unwrap();
+    assert!(metric(&local_run, "stale_reads") > 0.05);
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn a_region_with_too_few_replicas_is_refused() {
 /// Each replica spends 10 ms of its only thread on every read.
 #[test]
 fn a_store_without_faults_has_model_limits_only_near_its_capacity() {
-    for (rate, limits) in [(50, 0), (90, 2)] {
+    for (rate, expected_notices) in [(50, 0), (90, 2)] {
         let value = json!({
             "v": 1, "duration": "5s", "warm_up": "1s",
             "nodes": {
@@ -72,6 +72,6 @@ fn a_store_without_faults_has_model_limits_only_near_its_capacity() {
         assert!((100.0 * utilisation - f64::from(rate)).abs() < 1.0);
         let notices = run.summary.notices.iter();
         let model_limits = notices.filter(|notice| notice.starts_with("Model limit"));
-        assert_eq!(model_limits.count(), limits);
+        assert_eq!(model_limits.count(), expected_notices);
     }
 }

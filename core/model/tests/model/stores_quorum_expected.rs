@@ -26,9 +26,13 @@ fn without_faults_and_repairs_reads_are_as_fresh_as_expected() {
     let expected = &curve.expected.as_ref().unwrap().values;
     assert!(expected.is_sorted() && expected[0] < 0.6, "{expected:?}");
     let pairs = curve.points.iter().zip(expected);
-    let far: f64 = pairs
+    let total_error: f64 = pairs
         .map(|((_, actual), value)| (actual - value).abs())
         .sum();
-    let far = far / expected.len() as f64;
-    assert!(far < 0.03, "{far}: {:?}, {expected:?}", curve.points);
+    let mean_error = total_error / expected.len() as f64;
+    assert!(
+        mean_error < 0.03,
+        "{mean_error}: {:?}, {expected:?}",
+        curve.points
+    );
 }

@@ -1,4 +1,4 @@
-//! Raft in whole systems: the observations suffice to confirm safety and to detect violations.
+//! End-to-end Raft tests. They show that the recorded observations suffice to confirm safety and to detect violations.
 
 mod lease;
 mod members;
@@ -41,10 +41,10 @@ fn store(replicas: u32, faults: &Value) -> Document {
     Document::from_value(value).unwrap()
 }
 
-fn lab(reads: &str) -> Document {
+fn lab(read_mode: &str) -> Document {
     let mut document = presets::named("raft-partition").unwrap().document();
     document
-        .set("nodes.db.replication.reads", json!(reads))
+        .set("nodes.db.replication.reads", json!(read_mode))
         .unwrap();
     document
 }
@@ -61,8 +61,8 @@ fn seconds(seconds: f64) -> Instant {
     Instant::from_secs(seconds)
 }
 
-/// Two of three replicas crash, come back, and crash again; if `lost`, their disks are empty after the first time.
-fn two_of_three_crash(seed: u64, lost: bool) -> Summary {
+/// Two of three replicas crash, restart and crash again. With `loses_disk`, the first crash wipes their disks.
+fn crash_majority(seed: u64, loses_disk: bool) -> Summary {
     let faults = json!([
         { "fault": "cut", "at": "3s", "from": ["db/1"] },
         { "fault": "crash", "at": "3s", "lasts": "1s", "target": "db/2" },
@@ -75,7 +75,7 @@ fn two_of_three_crash(seed: u64, lost: bool) -> Summary {
     while simulation.progress() < 3.5 / 9.0 {
         simulation.advance(1);
     }
-    if lost {
+    if loses_disk {
         simulation.lose_disk(1);
         simulation.lose_disk(2);
     }
@@ -84,15 +84,15 @@ fn two_of_three_crash(seed: u64, lost: bool) -> Summary {
 
 #[test]
 fn disk_loss_violates_every_safety_invariant() {
-    let mut seen = std::collections::BTreeSet::new();
+    let mut violated_ids = std::collections::BTreeSet::new();
     for seed in 1..=10 {
-        assert_eq!(violations(&two_of_three_crash(seed, false)), [""; 0]);
-        let outcome = two_of_three_crash(seed, true);
+        assert_eq!(violations(&crash_majority(seed, false)), [""; 0]);
+        let outcome = crash_majority(seed, true);
         assert!(
             violations(&outcome).contains(&"state-machine-safety"),
             "seed {seed}"
         );
-        seen.extend(violations(&outcome).into_iter().map(str::to_owned));
+        violated_ids.extend(violations(&outcome).into_iter().map(str::to_owned));
         for verdict in outcome
             .verdicts
             .iter()
@@ -102,7 +102,10 @@ fn disk_loss_violates_every_safety_invariant() {
             assert!(evidence.at >= 4.0, "{}", evidence.says);
         }
     }
-    assert_eq!(seen, INVARIANTS.map(str::to_owned).into_iter().collect());
+    assert_eq!(
+        violated_ids,
+        INVARIANTS.map(str::to_owned).into_iter().collect()
+    );
 }
 
 #[test]
@@ -115,11 +118,14 @@ fn logs_converge_after_a_partition_heals() {
         }
         let logs = logs.all();
         // The last entries may still be in flight.
-        let settled = logs.iter().map(|log| log.applied).min().unwrap();
-        assert!(settled > 40, "seed {seed}: {settled}");
+        let min_applied = logs.iter().map(|log| log.applied).min().unwrap();
+        assert!(min_applied > 40, "seed {seed}: {min_applied}");
         for log in logs {
-            let (entries, first) = (&log.entries, &logs[0].entries);
-            assert_eq!(entries[..settled as usize], first[..settled as usize]);
+            let (entries, first_log) = (&log.entries, &logs[0].entries);
+            assert_eq!(
+                entries[..min_applied as usize],
+                first_log[..min_applied as usize]
+            );
         }
     }
 }
@@ -143,9 +149,9 @@ fn leader_spans(run: &Run) -> Vec<Vec<StateTimelineSpan>> {
 }
 
 fn leaders_at(run: &Run, at: f64) -> Vec<u32> {
-    let within = |span: &StateTimelineSpan| span.from <= at && at < span.to;
+    let contains_time = |span: &StateTimelineSpan| span.from <= at && at < span.to;
     let rows = leader_spans(run).into_iter().enumerate();
-    rows.filter(|(_, spans)| spans.iter().any(within))
+    rows.filter(|(_, spans)| spans.iter().any(contains_time))
         .map(|(replica, _)| replica as u32)
         .collect()
 }
@@ -155,23 +161,23 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
     for seed in 1..=20 {
         let run = runner::run(&lab("read-index"), seed).unwrap();
         let resolved_targets = &run.recording.resolved_targets[0];
-        let [old] = leaders_at(&run, 3.999)[..] else {
+        let [old_leader] = leaders_at(&run, 3.999)[..] else {
             panic!("seed {seed}: one leader before the split");
         };
         assert_eq!(
             resolved_targets.found,
-            [vec![old, (old + 1) % 5]],
+            [vec![old_leader, (old_leader + 1) % 5]],
             "seed {seed}"
         );
-        let both = leaders_at(&run, 7.9);
+        let leaders = leaders_at(&run, 7.9);
         assert!(
-            both.len() == 2 && both.contains(&old),
-            "seed {seed}: {both:?}"
+            leaders.len() == 2 && leaders.contains(&old_leader),
+            "seed {seed}: {leaders:?}"
         );
         assert_eq!(leaders_at(&run, 11.0).len(), 1, "seed {seed}");
         let label = &run.summary.faults[0].label;
         assert!(
-            label.starts_with(&format!("Database {} (leader), Database ", old + 1)),
+            label.starts_with(&format!("Database {} (leader), Database ", old_leader + 1)),
             "{label}"
         );
     }
@@ -214,53 +220,65 @@ fn leaderless_time_matches_the_gaps_in_the_state_timelines() {
         let run = runner::run(&store(3, &faults), seed).unwrap();
         let mut spans = leader_spans(&run).concat();
         spans.sort_by(|left, right| left.from.total_cmp(&right.from));
-        let (mut open, mut led_until) = (0.0, 1.0);
+        let (mut total_gap, mut last_leader_end) = (0.0, 1.0);
         for span in spans {
-            open += (span.from - f64::max(led_until, 1.0)).max(0.0);
-            led_until = f64::max(led_until, span.to);
+            total_gap += (span.from - f64::max(last_leader_end, 1.0)).max(0.0);
+            last_leader_end = f64::max(last_leader_end, span.to);
         }
-        let measured = run.summary.metric("leaderless").unwrap().value.unwrap();
+        let leaderless_time = run.summary.metric("leaderless").unwrap().value.unwrap();
         assert!(
-            (measured - open).abs() < 1e-6,
-            "seed {seed}: {measured} {open}"
+            (leaderless_time - total_gap).abs() < 1e-6,
+            "seed {seed}: {leaderless_time} {total_gap}"
         );
-        assert!((0.1..3.0).contains(&measured), "seed {seed}: {measured}");
+        assert!(
+            (0.1..3.0).contains(&leaderless_time),
+            "seed {seed}: {leaderless_time}"
+        );
     }
 }
 
 #[test]
 fn the_first_leader_of_the_window_comes_after_the_election() {
     let faults = json!([{ "fault": "crash", "at": "3s", "target": "leader:db" }]);
-    let first = |warm_up: &str| {
+    let first_leader_times = |warm_up: &str| {
         let mut document = store(3, &faults);
         document.set("warm_up", json!(warm_up)).unwrap();
         let run = runner::run(&document, 1).unwrap();
-        let next = leader_spans(&run)
+        let election_times = leader_spans(&run)
             .concat()
             .into_iter()
             .map(|span| span.from);
-        let next = next.filter(|from| *from > 3.0).fold(f64::MAX, f64::min);
+        let next_election = election_times
+            .filter(|from| *from > 3.0)
+            .fold(f64::MAX, f64::min);
         (
             run.summary.metric("first_leader").unwrap().value.unwrap(),
-            next,
+            next_election,
         )
     };
-    let (measured, next) = first("3s");
-    assert!((measured - (next - 3.0)).abs() < 1e-9, "{measured} {next}");
+    let (measured, next_election) = first_leader_times("3s");
+    assert!(
+        (measured - (next_election - 3.0)).abs() < 1e-9,
+        "{measured} {next_election}"
+    );
     assert!(measured > 0.1);
-    assert_eq!(first("2s").0, 0.0, "one leads when the window begins");
+    assert_eq!(
+        first_leader_times("2s").0,
+        0.0,
+        "one leads when the window begins"
+    );
 }
 
 #[test]
 fn a_leader_without_a_majority_does_not_count_as_leader() {
-    let apart = json!([{ "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/1", "users"], "to": ["db/2", "db/3"] },
+    let full_partition = json!([{ "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/1", "users"], "to": ["db/2", "db/3"] },
         { "fault": "cut", "at": "4s", "lasts": "2s", "from": ["db/2"], "to": ["db/3"] }]);
-    let leaderless = |faults: &Value| {
+    let leaderless_time = |faults: &Value| {
         let run = runner::run(&store(3, faults), 1).unwrap();
         run.summary.metric("leaderless").unwrap().value.unwrap()
     };
-    assert!(leaderless(&json!([])) < 0.001);
-    assert!((2.0..3.0).contains(&leaderless(&apart)));
+    assert!(leaderless_time(&json!([])) < 0.001);
+    assert!((2.0..3.0).contains(&leaderless_time(&full_partition)));
 }
 
 #[test]
@@ -272,19 +290,22 @@ fn the_log_reports_elections_and_step_downs() {
         assert!(lines.is_sorted_by(|line, next| line.at <= next.at));
         lines.into_iter().map(|line| line.says).collect::<Vec<_>>()
     };
-    let split = log_at(4.2);
-    let has = |lines: &[String], words: &str| lines.iter().any(|line| line.contains(words));
-    for words in [
+    let partition_log = log_at(4.2);
+    let has_line = |lines: &[String], phrase: &str| lines.iter().any(|line| line.contains(phrase));
+    for phrase in [
         "(leader), Database ",
         "starts an election in term 2",
         "becomes leader of term 2",
         "vote request",
     ] {
-        assert!(has(&split, words), "{words}: {split:?}");
+        assert!(
+            has_line(&partition_log, phrase),
+            "{phrase}: {partition_log:?}"
+        );
     }
-    let healed = log_at(8.0 + Span::from_millis(30).as_secs());
+    let recovery_log = log_at(8.0 + Span::from_millis(30).as_secs());
     assert!(
-        has(&healed, "steps down to follower in term 2"),
-        "{healed:?}"
+        has_line(&recovery_log, "steps down to follower in term 2"),
+        "{recovery_log:?}"
     );
 }

@@ -7,7 +7,7 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
 /// Each order is written to a table and published as an event, as `handler` and `outbox` specify.
-fn system(handler: &Value, outbox: &Value, faults: &Value) -> Run {
+fn run_scenario(handler: &Value, outbox: &Value, faults: &Value) -> Run {
     let value = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "2s",
         "nodes": {
@@ -38,14 +38,14 @@ fn a_crash_makes_a_dual_write_inconsistent() {
         json!([{ "call": "db" }, publish()]),
         json!([publish(), { "call": "db" }]),
     );
-    let untold = system(&row_first, &Value::Null, &crash("events"));
-    assert!(!holds(&untold, "rows-and-events"));
-    assert!((70.0..130.0).contains(&value(&untold, "rows_untold")));
-    assert_eq!(value(&untold, "events_phantom"), 0.0);
-    let phantom = system(&event_first, &Value::Null, &crash("db"));
-    assert!((70.0..130.0).contains(&value(&phantom, "events_phantom")));
+    let broker_crash_run = run_scenario(&row_first, &Value::Null, &crash("events"));
+    assert!(!holds(&broker_crash_run, "rows-and-events"));
+    assert!((70.0..130.0).contains(&value(&broker_crash_run, "rows_untold")));
+    assert_eq!(value(&broker_crash_run, "events_phantom"), 0.0);
+    let db_crash_run = run_scenario(&event_first, &Value::Null, &crash("db"));
+    assert!((70.0..130.0).contains(&value(&db_crash_run, "events_phantom")));
     assert!(holds(
-        &system(&row_first, &Value::Null, &json!([])),
+        &run_scenario(&row_first, &Value::Null, &json!([])),
         "rows-and-events"
     ));
 }
@@ -53,7 +53,7 @@ fn a_crash_makes_a_dual_write_inconsistent() {
 #[test]
 fn an_outbox_publishes_every_row_despite_crashes() {
     for target in ["events", "db", "shop"] {
-        let run = system(&json!([{ "call": "db" }]), &publish(), &crash(target));
+        let run = run_scenario(&json!([{ "call": "db" }]), &publish(), &crash(target));
         assert!(holds(&run, "rows-and-events"), "{target}");
         assert!(value(&run, "events_repeated") <= 1.0, "{target}");
     }
@@ -71,8 +71,8 @@ fn an_outbox_without_a_topic_is_refused() {
         },
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "1/s" } }
     });
-    let refused = runner::run(&Document::from_value(value).unwrap(), 1);
-    let message = refused.unwrap_err().to_string();
+    let result = runner::run(&Document::from_value(value).unwrap(), 1);
+    let message = result.unwrap_err().to_string();
     assert!(
         message.contains("the broker that hosts this topic"),
         "{message}"
@@ -83,12 +83,12 @@ fn an_outbox_without_a_topic_is_refused() {
 fn a_cdc_relay_republishes_rows_after_its_checkpoint() {
     let mut outbox = publish();
     outbox["capture"] = json!({ "checkpoint": 500 });
-    // About 800 rows come before the crash.
-    for (target, repeated) in [("events", 0.0..2.0), ("db", 200.0..400.0)] {
-        let run = system(&json!([{ "call": "db" }]), &outbox, &crash(target));
+    // About 800 rows are written before the crash.
+    for (target, duplicate_range) in [("events", 0.0..2.0), ("db", 200.0..400.0)] {
+        let run = run_scenario(&json!([{ "call": "db" }]), &outbox, &crash(target));
         assert!(holds(&run, "rows-and-events"), "{target}");
         assert!(
-            repeated.contains(&value(&run, "events_repeated")),
+            duplicate_range.contains(&value(&run, "events_repeated")),
             "{target}"
         );
     }

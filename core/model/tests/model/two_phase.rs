@@ -9,8 +9,8 @@ use crate::measured::{check, holds, value};
 use netsplit_model::runner::{Run, run};
 use netsplit_model::scenario::Document;
 
-/// Transfers from A to B at this rate, with constant delays.
-fn transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
+/// Runs transfers from A to B at `rate`, with constant delays.
+fn run_transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
     let participant = json!({ "kind": "participant", "accounts": 3, "balance": 10_000, "work": "3ms", "fsync": "2ms" });
     let mut document = Document::from_value(json!({
         "v": 1, "duration": "6s", "cool_down": "1s",
@@ -37,12 +37,12 @@ fn transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {
 
 #[test]
 fn a_transfer_takes_two_round_trips_and_four_messages_per_participant() {
-    let run = transfers("2/s", &[]).unwrap();
+    let run = run_transfers("2/s", &[]).unwrap();
     check(&run, "quiet");
     assert_eq!(value(&run, "transaction_messages"), 8.0);
     assert_eq!(value(&run, "transaction_round_trips"), 2.0);
     assert_eq!(value(&run, "availability"), 1.0);
-    // The client's round trip; prepare, work, fsync and vote; the coordinator's fsync.
+    // The latency is the client's round trip, the prepare phase (message, work, fsync and vote) and the coordinator's fsync.
     let expected = 0.001 * f64::from(2 + 1 + (1 + 3 + 2 + 1) + 2);
     assert!((value(&run, "p50") - expected).abs() < 1e-6);
     // A participant is in doubt during its vote, the coordinator's fsync, the commit message and its own fsync.
@@ -52,21 +52,23 @@ fn a_transfer_takes_two_round_trips_and_four_messages_per_participant() {
 
 #[test]
 fn atomicity_holds_for_a_crash_of_any_node_at_any_time() {
-    let ways = ["two-phase", "cooperative"].map(|protocol| [(protocol, "0%"), (protocol, "100%")]);
-    for (protocol, refuse) in ways.concat() {
+    let cases = ["two-phase", "cooperative"].map(|protocol| [(protocol, "0%"), (protocol, "100%")]);
+    for (protocol, rejection_rate) in cases.concat() {
         for target in ["transfer", "a", "b"] {
-            // The only transaction in reach begins at 1 s and takes less than 20 ms.
-            for at in 998..1022 {
-                let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "lasts": "120ms", "target": target }]);
+            // The only affected transaction begins at 1 s and takes less than 20 ms.
+            for crash_ms in 998..1022 {
+                let crash = json!([{ "fault": "crash", "at": format!("{crash_ms}.3ms"), "lasts": "120ms", "target": target }]);
                 let changes = [
                     ("nodes.transfer.protocol", json!(protocol)),
-                    ("nodes.b.refuse", json!(refuse)),
+                    ("nodes.b.refuse", json!(rejection_rate)),
                     ("faults", crash),
                 ];
-                let run = transfers("1/s", &changes).unwrap();
+                let run = run_transfers("1/s", &changes).unwrap();
                 check(
                     &run,
-                    &format!("{protocol}: {target} crashes at {at} ms, B refuses {refuse}"),
+                    &format!(
+                        "{protocol}: {target} crashes at {crash_ms} ms, B refuses {rejection_rate}"
+                    ),
                 );
             }
         }
@@ -84,64 +86,73 @@ fn a_retried_request_joins_the_same_transaction() {
         ("nodes.b.accounts", json!(100)),
         ("workload.users.mix.keys", json!(100)),
     ];
-    let run = transfers("20/s", &changes).unwrap();
+    let run = run_transfers("20/s", &changes).unwrap();
     check(&run, "repeated");
     assert!(value(&run, "availability") > 0.95);
 }
 
 #[test]
-fn locks_stay_while_the_coordinator_is_gone() {
-    let gone = json!([{ "fault": "crash", "at": "2s", "lasts": "3s", "target": "transfer" }]);
-    let many = ("nodes.a.accounts", json!(1));
+fn locks_are_held_while_the_coordinator_is_down() {
+    let temporary_crash =
+        json!([{ "fault": "crash", "at": "2s", "lasts": "3s", "target": "transfer" }]);
+    let single_account = ("nodes.a.accounts", json!(1));
     // Each transaction stays undecided until after the next one arrives.
-    let far = ("network.latency", json!("5ms"));
-    let changes = [("faults", gone), many.clone(), far.clone()];
-    let run = transfers("100/s", &changes).unwrap();
+    let high_latency = ("network.latency", json!("5ms"));
+    let changes = [
+        ("faults", temporary_crash),
+        single_account.clone(),
+        high_latency.clone(),
+    ];
+    let run = run_transfers("100/s", &changes).unwrap();
     check(&run, "back again");
     assert!(value(&run, "in_doubt") > 2.9);
     assert!(value(&run, "left_in_doubt") >= 1.0);
-    let never = json!([{ "fault": "crash", "at": "2s", "target": "transfer" }]);
-    let run = transfers("100/s", &[("faults", never), many, far]).unwrap();
+    let permanent_crash = json!([{ "fault": "crash", "at": "2s", "target": "transfer" }]);
+    let run = run_transfers(
+        "100/s",
+        &[("faults", permanent_crash), single_account, high_latency],
+    )
+    .unwrap();
     assert!(holds(&run, "atomic"));
     assert!(!holds(&run, "nobody-in-doubt"));
 }
 
 #[test]
 fn a_no_vote_aborts_without_compensation() {
-    let run = transfers("10/s", &[("nodes.a.balance", json!(200))]).unwrap();
+    let run = run_transfers("10/s", &[("nodes.a.balance", json!(200))]).unwrap();
     check(&run, "no cover");
-    let outcomes = |wanted| {
+    let count_outcome = |outcome| {
         let requests = run.recording.operations.iter();
         requests
-            .filter(|request| request.outcome == Some(wanted))
+            .filter(|request| request.outcome == Some(outcome))
             .count()
     };
     assert_eq!(
-        outcomes(Outcome::Success),
+        count_outcome(Outcome::Success),
         6,
         "two from each of three accounts"
     );
-    assert!(outcomes(Outcome::Aborted) > 40);
+    assert!(count_outcome(Outcome::Aborted) > 40);
 }
 
 #[test]
 fn a_participant_speaks_one_protocol() {
     let saga = json!({ "kind": "orchestrator", "steps": [{ "debit": "a" }, { "credit": "b" }] });
-    let refused = transfers("1/s", &[("nodes.other", saga)]).unwrap_err();
+    let error = run_transfers("1/s", &[("nodes.other", saga)]).unwrap_err();
     let message = "the orchestrator other, because both use the participant a; found two-phase";
-    assert!(refused.contains(message), "{refused}");
+    assert!(error.contains(message), "{error}");
 }
 
-fn three_phases() -> (&'static str, Value) {
+fn three_phase_setting() -> (&'static str, Value) {
     ("nodes.transfer.protocol", json!("three-phase"))
 }
 
 #[test]
 fn a_third_phase_costs_a_round_trip_and_two_fsyncs() {
-    let run = transfers("2/s", &[three_phases()]).unwrap();
+    let run = run_transfers("2/s", &[three_phase_setting()]).unwrap();
     check(&run, "quiet");
     assert_eq!(value(&run, "transaction_messages"), 12.0);
-    // The client's round trip; a coordinator fsync; prepare, work, fsync and vote; the pre-commit round; another coordinator fsync.
+    // The latency is the client's round trip, the prepare phase (message, work, fsync and vote), the pre-commit round and two coordinator fsyncs.
     let expected = 0.001 * f64::from(2 + 1 + 2 + (1 + 3 + 2 + 1) + (1 + 2 + 1) + 2);
     assert!((value(&run, "p50") - expected).abs() < 1e-6);
 }
@@ -149,29 +160,30 @@ fn a_third_phase_costs_a_round_trip_and_two_fsyncs() {
 #[test]
 fn participants_terminate_the_transactions_of_a_crashed_coordinator() {
     // Both participants are prepared from 1.011 s on.
-    for at in 1011..1032 {
-        let crash = json!([{ "fault": "crash", "at": format!("{at}.3ms"), "target": "transfer" }]);
-        let run = transfers("1/s", &[three_phases(), ("faults", crash)]).unwrap();
-        check(&run, &format!("gone at {at} ms"));
-        assert!(holds(&run, "nobody-in-doubt"), "gone at {at} ms");
-        // A participant waits for the vote timeout, half a timeout for transit and up to one more, and then queries its peers.
-        assert!(value(&run, "in_doubt") < 0.17, "gone at {at} ms");
+    for crash_ms in 1011..1032 {
+        let crash =
+            json!([{ "fault": "crash", "at": format!("{crash_ms}.3ms"), "target": "transfer" }]);
+        let run = run_transfers("1/s", &[three_phase_setting(), ("faults", crash)]).unwrap();
+        check(&run, &format!("gone at {crash_ms} ms"));
+        assert!(holds(&run, "nobody-in-doubt"), "gone at {crash_ms} ms");
+        // Before querying its peers, a participant waits for the vote timeout, half a timeout for transit, and up to one further timeout.
+        assert!(value(&run, "in_doubt") < 0.17, "gone at {crash_ms} ms");
     }
 }
 
 #[test]
 fn a_participant_that_crashes_with_the_coordinator_learns_the_outcome() {
-    for at in 1003..1030 {
+    for crash_ms in 1003..1030 {
         for participant in ["a", "b"] {
             let crashes = json!([
-                { "fault": "crash", "at": format!("{at}.3ms"), "lasts": "400ms", "target": "transfer" },
-                { "fault": "crash", "at": format!("{}.8ms", at + 3), "lasts": "300ms", "target": participant }
+                { "fault": "crash", "at": format!("{crash_ms}.3ms"), "lasts": "400ms", "target": "transfer" },
+                { "fault": "crash", "at": format!("{}.8ms", crash_ms + 3), "lasts": "300ms", "target": participant }
             ]);
-            let run = transfers("1/s", &[three_phases(), ("faults", crashes)]).unwrap();
-            check(&run, &format!("{participant} crashes after {at} ms"));
+            let run = run_transfers("1/s", &[three_phase_setting(), ("faults", crashes)]).unwrap();
+            check(&run, &format!("{participant} crashes after {crash_ms} ms"));
             assert!(
                 holds(&run, "nobody-in-doubt"),
-                "{participant} after {at} ms"
+                "{participant} after {crash_ms} ms"
             );
         }
     }
@@ -179,29 +191,29 @@ fn a_participant_that_crashes_with_the_coordinator_learns_the_outcome() {
 
 #[test]
 fn three_phase_commit_decides_on_both_sides_of_a_partition() {
-    let cut = json!([{ "fault": "cut", "at": "2s", "lasts": "1s", "from": ["b"] }]);
-    let many = ("nodes.a.accounts", json!(100));
+    let partition = json!([{ "fault": "cut", "at": "2s", "lasts": "1s", "from": ["b"] }]);
+    let many_accounts = ("nodes.a.accounts", json!(100));
     let changes = [
-        ("faults", cut),
-        many,
+        ("faults", partition),
+        many_accounts,
         ("workload.users.mix.keys", json!(100)),
     ];
-    let two = transfers("200/s", &changes).unwrap();
-    assert!(holds(&two, "atomic"));
-    let changes: Vec<_> = changes.into_iter().chain([three_phases()]).collect();
-    let three = transfers("200/s", &changes).unwrap();
-    assert!(!holds(&three, "atomic"));
-    assert!(holds(&two, "money-conserved"));
-    assert!(!holds(&three, "money-conserved"));
+    let two_phase_run = run_transfers("200/s", &changes).unwrap();
+    assert!(holds(&two_phase_run, "atomic"));
+    let changes: Vec<_> = changes.into_iter().chain([three_phase_setting()]).collect();
+    let three_phase_run = run_transfers("200/s", &changes).unwrap();
+    assert!(!holds(&three_phase_run, "atomic"));
+    assert!(holds(&two_phase_run, "money-conserved"));
+    assert!(!holds(&three_phase_run, "money-conserved"));
 }
 
 #[test]
-fn participants_have_no_policies_between_them() {
+fn call_policies_between_participants_are_rejected() {
     let policies = ("calls.a->b", json!({ "timeout": "1s" }));
-    let refused = transfers("1/s", &[three_phases(), policies]).unwrap_err();
+    let error = run_transfers("1/s", &[three_phase_setting(), policies]).unwrap_err();
     assert!(
-        refused.contains("participants run the termination protocol"),
-        "{refused}"
+        error.contains("participants run the termination protocol"),
+        "{error}"
     );
 }
 
@@ -217,7 +229,7 @@ fn with_leader_crash(at: &str, rate: &str) -> Run {
         ("nodes.b.accounts", json!(100)),
         ("workload.users.mix.keys", json!(100)),
     ];
-    transfers(rate, &changes).unwrap()
+    run_transfers(rate, &changes).unwrap()
 }
 
 #[test]
@@ -225,28 +237,28 @@ fn a_replicated_coordinator_fails_over_and_delivers_its_decisions() {
     let run = with_leader_crash("2s", "100/s");
     check(&run, "replaced");
     assert!(holds(&run, "nobody-in-doubt"));
-    let doubt = value(&run, "in_doubt");
+    let time_in_doubt = value(&run, "in_doubt");
     // The bound is one election plus a participant's retry interval.
-    assert!(doubt < 1.5, "{doubt}");
+    assert!(time_in_doubt < 1.5, "{time_in_doubt}");
     assert!(value(&run, "availability") > 0.99);
 }
 
 #[test]
 fn atomicity_holds_whenever_the_coordinator_leader_crashes() {
     // A transfer begins at 3 s and takes about 25 ms.
-    for at in 2998..3028 {
-        let run = with_leader_crash(&format!("{at}.3ms"), "1/s");
-        check(&run, &format!("the leader crashes at {at} ms"));
+    for crash_ms in 2998..3028 {
+        let run = with_leader_crash(&format!("{crash_ms}.3ms"), "1/s");
+        check(&run, &format!("the leader crashes at {crash_ms} ms"));
     }
 }
 
 #[test]
-fn three_phase_commit_has_no_replicas() {
-    let three = ("nodes.transfer.protocol", json!("three-phase"));
-    let refused = transfers("1/s", &[three, ("nodes.transfer.copies", json!(3))]).unwrap_err();
+fn three_phase_commit_rejects_a_replicated_coordinator() {
+    let protocol = ("nodes.transfer.protocol", json!("three-phase"));
+    let error = run_transfers("1/s", &[protocol, ("nodes.transfer.copies", json!(3))]).unwrap_err();
     assert!(
-        refused.contains("a replicated coordinator needs protocol two-phase"),
-        "{refused}"
+        error.contains("a replicated coordinator needs protocol two-phase"),
+        "{error}"
     );
 }
 
@@ -261,7 +273,7 @@ fn cross_shard_transfers_stay_atomic_under_deadlocks_and_crashes() {
             ("network.latency", json!("exp(3ms)")),
             ("faults", crash),
         ];
-        let run = transfers("50/s", &changes).unwrap();
+        let run = run_transfers("50/s", &changes).unwrap();
         check(&run, target);
         assert!((0.4..0.6).contains(&value(&run, "cross_shard")));
         assert!(value(&run, "transactions_aborted") > 0.0);
@@ -270,22 +282,23 @@ fn cross_shard_transfers_stay_atomic_under_deadlocks_and_crashes() {
 
 #[test]
 fn cooperative_termination_needs_a_peer_that_knows_the_decision() {
-    for (protocol, cut_off, is_settled) in [
+    for (protocol, isolated_nodes, is_resolved) in [
         ("two-phase", json!(["b"]), false),
         ("cooperative", json!(["b"]), true),
         ("cooperative", json!(["a", "b"]), false),
     ] {
         // Both votes have arrived, and the decision is being written to disk.
-        let cut = json!([{ "fault": "cut", "at": "1010ms", "from": ["transfer"], "to": cut_off }]);
+        let partition =
+            json!([{ "fault": "cut", "at": "1010ms", "from": ["transfer"], "to": isolated_nodes }]);
         let changes = [
             ("nodes.transfer.protocol", json!(protocol)),
-            ("faults", cut),
+            ("faults", partition),
         ];
-        let run = transfers("1/s", &changes).unwrap();
+        let run = run_transfers("1/s", &changes).unwrap();
         assert_eq!(
             holds(&run, "nobody-in-doubt"),
-            is_settled,
-            "{protocol}, {cut_off}"
+            is_resolved,
+            "{protocol}, {isolated_nodes}"
         );
         assert!(holds(&run, "atomic"));
     }

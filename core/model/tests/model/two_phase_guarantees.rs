@@ -5,10 +5,10 @@ use netsplit_machines::transactions::two_phase::{Decision, Turn};
 use netsplit_scenario::internal::tested::two_phase_fold::{Part, Transaction};
 use netsplit_scenario::internal::tested::two_phase_guarantees::is_torn;
 
-fn part(promised: bool, end: Option<Turn>) -> Part {
+fn part(is_prepared: bool, end: Option<Turn>) -> Part {
     Part {
         participant: 0,
-        promised: promised.then_some(Instant(1)),
+        promised: is_prepared.then_some(Instant(1)),
         ready: None,
         lost: None,
         end: end.map(|turn| (turn, Instant(2))),
@@ -29,21 +29,21 @@ fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
 #[test]
 fn a_commit_requires_every_other_participant_to_be_prepared() {
     use Turn::{Aborted, Committed};
-    let (yes, no) = (Some(Decision::Committed), Some(Decision::Aborted));
-    let [done, forgotten] = [Committed, Aborted].map(|turn| part(true, Some(turn)));
-    let (promised, refused) = (part(true, None), part(false, None));
-    for (decision, parts, torn) in [
-        (yes, [done, done], false),
-        (yes, [done, promised], false),
-        (yes, [done, forgotten], true),
-        (yes, [done, refused], true),
-        (yes, [promised, refused], true),
-        (no, [forgotten, refused], false),
-        (no, [promised, refused], false),
-        (no, [done, promised], true),
-        (None, [promised, promised], false),
+    let (commit, abort) = (Some(Decision::Committed), Some(Decision::Aborted));
+    let [committed, aborted] = [Committed, Aborted].map(|turn| part(true, Some(turn)));
+    let (prepared, unprepared) = (part(true, None), part(false, None));
+    for (decision, parts, violates_atomicity) in [
+        (commit, [committed, committed], false),
+        (commit, [committed, prepared], false),
+        (commit, [committed, aborted], true),
+        (commit, [committed, unprepared], true),
+        (commit, [prepared, unprepared], true),
+        (abort, [aborted, unprepared], false),
+        (abort, [prepared, unprepared], false),
+        (abort, [committed, prepared], true),
+        (None, [prepared, prepared], false),
     ] {
         let record = transaction(decision, parts);
-        assert_eq!(is_torn(&record), torn, "{record:?}");
+        assert_eq!(is_torn(&record), violates_atomicity, "{record:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the nodes that get more than their recorded load although their capacity is only assumed.
+//! Finds nodes whose capacity is assumed and whose planned load exceeds their recorded load.
 //!
 //! The load comes from the plan, not from a run, so the answer is the same on every seed.
 
@@ -10,48 +10,50 @@ use crate::node_kinds;
 use crate::scenario::recorded::Recorded;
 use crate::scenario::{Document, Scenario};
 
-/// A recording is evidence for up to this multiple of its load. The fraction absorbs the rounding of imported rates.
+/// The multiple of the recorded load up to which the recording is trusted. The extra 0.01 allows for rounding in imported rates.
 const MAX_LOAD_FACTOR: f64 = 1.51;
 
-/// The peak rate is the highest mean rate among this many equal parts of a run.
-const SLICES: u64 = 100;
+/// The number of equal time slices into which a run is divided to find its peak rate.
+const TIME_SLICES: u64 = 100;
 
 /// The maximum number of assumed values that a caveat lists.
 const MAX_LISTED: usize = 8;
 
-/// Names the assumed values that the plan's load depends on; `None` if there are none.
+/// Returns a caveat that lists the assumed capacities on which the planned load depends, or `None` if there are none.
 pub(super) fn caveat(
     document: &Document,
     scenario: &Scenario,
     recorded: &Recorded,
     plan: &Plan,
 ) -> Option<String> {
-    let load = recorded
+    let load_factor = recorded
         .rate
         .map_or(scenario.global.load, |rate| peak_rate(plan) / rate.0);
-    let (mut paths, mut highest) = (Vec::new(), 0.0_f64);
+    let (mut paths, mut max_factor) = (Vec::new(), 0.0_f64);
     for (name, node) in &scenario.nodes {
         let replicas = f64::from(
             node_kinds::initial_hosting(scenario, name, node)
                 .processes()
                 .max(1),
         );
-        let then = recorded.replicas.get(name);
-        let factor = then.map_or(load, |then| load * f64::from(*then) / replicas);
+        let recorded_replicas = recorded.replicas.get(name);
+        let factor = recorded_replicas.map_or(load_factor, |count| {
+            load_factor * f64::from(*count) / replicas
+        });
         if factor > MAX_LOAD_FACTOR
             && let Some(path) = assumed_limit(document, scenario, name)
         {
-            highest = highest.max(factor);
+            max_factor = max_factor.max(factor);
             paths.push(path);
         }
     }
-    let more = paths.len().saturating_sub(MAX_LISTED);
+    let omitted_count = paths.len().saturating_sub(MAX_LISTED);
     paths.truncate(MAX_LISTED);
-    paths.extend((more > 0).then(|| format!("and {more} more")));
-    let first = paths.first()?;
+    paths.extend((omitted_count > 0).then(|| format!("and {omitted_count} more")));
+    let first_path = paths.first()?;
     Some(format!(
-        "A pass is inconclusive, because the load per replica is up to {highest:.1} times the imported load and capacity is assumed: {}. \
-         Set the real values, as in `--set {first}=VALUE`, or mark them `declared` in `provenance` if they are right. \
+        "A pass is inconclusive, because the load per replica is up to {max_factor:.1} times the imported load and capacity is assumed: {}. \
+         Set the real values, as in `--set {first_path}=VALUE`, or mark them `declared` in `provenance` if they are right. \
          Or import the traces with manifests and `kubectl top pods` output, or with a recording at a higher load.",
         paths.join(", ")
     ))
@@ -59,18 +61,18 @@ pub(super) fn caveat(
 
 /// The highest request rate of all clients together, per second. For a closed loop it is an upper bound.
 fn peak_rate(plan: &Plan) -> f64 {
-    let width = plan.duration.0 / SLICES;
+    let slice_nanos = plan.duration.0 / TIME_SLICES;
     let mut peak = 0.0_f64;
     for settings in &plan.settings {
-        for slice in 0..SLICES {
-            let [from, to] = [slice, slice + 1].map(|slice| Instant(slice * width));
+        for slice in 0..TIME_SLICES {
+            let [from, to] = [slice, slice + 1].map(|slice| Instant(slice * slice_nanos));
             let workloads = settings
                 .nodes
                 .iter()
                 .filter_map(|node| node.workload.as_ref());
             let rates = workloads.map(|workload| match &workload.load {
                 Load::Open { curve, .. } => {
-                    (curve.expected(to) - curve.expected(from)) / Instant(width).as_secs()
+                    (curve.expected(to) - curve.expected(from)) / Instant(slice_nanos).as_secs()
                 }
                 Load::Closed {
                     users, think_mean, ..
@@ -82,18 +84,22 @@ fn peak_rate(plan: &Plan) -> f64 {
     peak
 }
 
-/// The path of an assumed value that decides a node's capacity. A known number of threads or cores is a capacity, if the work is known too.
+/// Returns the path of an assumed value that determines the node's capacity. The capacity counts as known if the work time and either the thread count
+/// or the core count are known.
 fn assumed_limit(document: &Document, scenario: &Scenario, name: &str) -> Option<String> {
     scenario.find(&["nodes", name, "concurrency"])?;
     let path = |key: &str| format!("nodes.{name}.{key}");
-    let mut work = document.assumed_values(&path("handlers"));
-    work.retain(|(path, _)| path.rsplit('.').next() == Some("work"));
+    let mut assumed_work = document.assumed_values(&path("handlers"));
+    assumed_work.retain(|(path, _)| path.rsplit('.').next() == Some("work"));
     let has_cpu = document.get(&path("cpu")).is_some();
-    if let Some((path, _)) = work.iter().find(|(_, time)| has_cpu || *time != "0s") {
+    if let Some((path, _)) = assumed_work
+        .iter()
+        .find(|(_, time)| has_cpu || *time != "0s")
+    {
         return Some(path.clone());
     }
-    // The stand-in for untraced consumers does no work.
-    let is_placeholder = !work.is_empty();
+    // A node whose assumed work is all zero is a placeholder for untraced consumers.
+    let is_placeholder = !assumed_work.is_empty();
     let is_known = |key: &&str| !document.is_assumed(&path(key));
     if is_placeholder
         || ["concurrency", "cpu.limit", "cpu.cores"]

@@ -1,6 +1,6 @@
-//! The guesses that a result depends on: assumed capacity, invented SLOs, placeholder prices and a failed fit.
+//! The assumptions that a result depends on: assumed capacity, SLOs chosen by an importer, placeholder prices and a failed model fit.
 //!
-//! They are read from the [`Document`] and travel in its [`Plan`], so every command that evaluates a run qualifies it in the same way.
+//! Assumptions are read from the [`Document`] and stored in its [`Plan`], so every command that evaluates a run reports the same caveats.
 
 mod capacity;
 
@@ -19,21 +19,22 @@ use crate::scenario::{Document, Scenario};
 
 const FAILED_FIT: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
 
-/// Makes a pass on assumed capacity inconclusive, and returns the caveat that records it. Also marks an assumed SLO.
+/// Downgrades a passing result to inconclusive if it relies on assumed capacity, and returns a caveat that says so. Also adds a note to the result if
+/// the SLO itself is assumed.
 pub(crate) fn qualify(
     assumptions: &Assumptions,
     goal: &Goal,
     result: &mut ObjectiveResult,
 ) -> Option<Caveat> {
-    let is_withheld = prevents_pass(assumptions, goal) && result.holds == Holds::Yes;
-    if is_withheld {
+    let is_downgraded = prevents_pass(assumptions, goal) && result.holds == Holds::Yes;
+    if is_downgraded {
         result.holds = Holds::Undecided;
         result.says = format!("The result depends on assumed capacity: {}", result.says);
     }
     if assumptions.is_assumed_slo(&result.want) {
         result.says += " This SLO is assumed; replace it with your own.";
     }
-    is_withheld.then(|| Caveat {
+    is_downgraded.then(|| Caveat {
         code: CaveatCode::Assumption,
         slo: Some(result.want.clone()),
         text: "The run meets this SLO. Set or measure the capacity to confirm it.".to_owned(),
@@ -44,7 +45,7 @@ fn prevents_pass(assumptions: &Assumptions, goal: &Goal) -> bool {
     assumptions.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
 }
 
-/// Marks the costs that include placeholders. The mark is in the name, which every table, tile and chart shows.
+/// Labels the cost metrics that use placeholder prices. The label goes in the metric's name, which every table, tile and chart shows.
 pub(crate) fn mark_costs(plan: &Plan, metrics: &mut [Metric]) {
     let options = PlanOptions::of(&plan.settings[0]);
     let prices = &options.assumptions.prices;
@@ -63,7 +64,7 @@ pub fn is_cost(id: &str) -> bool {
     matches!(id, "cost" | "cost_per_million")
 }
 
-/// The document of a plan; `None` for a lab, whose defaults are deliberate, and for a plan that a program has built.
+/// Returns the document that `plan` was built from. Returns `None` for a lab, whose defaults are deliberate, and for a plan built in code.
 pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
     PlanOptions::of(&plan.settings[0])
         .document
@@ -81,8 +82,8 @@ pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) 
         assumptions.capacity = capacity::caveat(document, scenario, &recorded, plan);
         slos = document.assumed_slos();
         assumptions.slos = (!slos.is_empty()).then(|| {
-            let wants = slos.join(", ");
-            format!("These SLOs are assumed, because the importer chose them: {wants}. Set your own in `slos`.")
+            let slo_list = slos.join(", ");
+            format!("These SLOs are assumed, because the importer chose them: {slo_list}. Set your own in `slos`.")
         });
     }
     PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {
@@ -103,14 +104,14 @@ pub(crate) fn attach(document: &Document, scenario: &Scenario, plan: &mut Plan) 
 fn prices(document: &Document, scenario: &Scenario) -> Option<String> {
     let mut names = Vec::new();
     for (name, node) in &scenario.nodes {
-        let is_guess = document.value()["nodes"][name]["price"].is_null();
-        if is_guess && node_kinds::of(node).monthly_cost() > 0.0 {
+        let lacks_price = document.value()["nodes"][name]["price"].is_null();
+        if lacks_price && node_kinds::of(node).monthly_cost() > 0.0 {
             names.push(name.as_str());
         }
     }
-    let first = *names.first()?;
+    let first_name = *names.first()?;
     Some(format!(
-        "The cost uses placeholder prices for {}. Set each node's monthly price, such as `nodes.{first}.price`.",
+        "The cost uses placeholder prices for {}. Set each node's monthly price, such as `nodes.{first_name}.price`.",
         listed(names)
     ))
 }

@@ -88,7 +88,7 @@ declare! {
         /// Jitter: randomises delays so that callers that failed together do not retry together.
         jitter: Jitter = Jitter::None;
         /// The failure types that trigger a retry. By default, the caller retries all transient failures.
-        on: Vec<Failed> = Failed::usual();
+        on: Vec<Failed> = Failed::transient();
         /// Which instance of the callee receives a retry.
         host: RetryHost = RetryHost::Other, @fixed;
         /// Retries only idempotent requests: reads, and writes to stores that use idempotency keys. With `idempotent_only`, a non-idempotent
@@ -148,7 +148,7 @@ declare! {
         panic: Option<Share> = None, in 0.0..=1.0;
         /// The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is
         /// not listed in `on` as a success.
-        on: Vec<Failed> = Failed::of_instance();
+        on: Vec<Failed> = Failed::instance_failures();
         /// Failure window: a success resets an instance's failure count only if this much time has passed since the instance's last failure. With a
         /// failure window of 0, every success resets the count, so only consecutive failures cause an ejection.
         window: Span = Span::ZERO, in 0.0..=3600.0;
@@ -334,14 +334,14 @@ impl Retry {
 
 impl Failed {
     /// The failures that show that an instance is unhealthy.
-    fn of_instance() -> Vec<Self> {
-        let mut failures = Self::usual();
+    fn instance_failures() -> Vec<Self> {
+        let mut failures = Self::transient();
         failures.retain(|failed| !matches!(failed, Self::NotLeader | Self::TooManyRequests));
         failures
     }
 
     /// The transient failures. An open breaker and a conflict are excluded, because a retry would fail in the same way.
-    fn usual() -> Vec<Self> {
+    fn transient() -> Vec<Self> {
         vec![
             Self::Error,
             Self::Rejected,

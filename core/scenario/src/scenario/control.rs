@@ -94,19 +94,19 @@ impl ControlState {
 ///
 /// The list is empty unless both documents are valid scenarios.
 pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
-    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
+    let (Ok(scenario), Ok(base_scenario)) = (document.scenario(), original.scenario()) else {
         return Vec::new();
     };
-    let (now_full, then_full) = (now.write(), then.write());
-    let is_active = |control: &&Control| unmet_condition(control, &now_full).is_none();
+    let (json, base_json) = (scenario.write(), base_scenario.write());
+    let is_active = |control: &&Control| unmet_condition(control, &json).is_none();
     let rules = original.challenge_rules();
-    let states = now.controls.iter().filter(is_active).map(|control| {
-        let text = current(control, &now, &now_full);
-        let mut original = current(control, &then, &then_full);
+    let states = scenario.controls.iter().filter(is_active).map(|control| {
+        let text = current_text(control, &scenario, &json);
+        let mut original = current_text(control, &base_scenario, &base_json);
         if original.is_empty() && !control.when.is_empty() {
             original = control.default.as_ref().map_or_else(|| text.clone(), typed);
         }
-        let mut control_state = state(control, &now, &now_full, text, original)?;
+        let mut control_state = build_state(control, &scenario, &json, text, original)?;
         if let Some(path) = &control.path {
             super::challenge::narrow(&mut control_state, path, &rules);
         }
@@ -115,12 +115,12 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     states.flatten().collect()
 }
 
-/// Describes the first condition in a control's `when` that the written scenario does not meet.
-pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String> {
-    control.when.iter().find_map(|(path, wanted)| {
-        let found = get(full, path).unwrap_or(&Value::Null);
-        (!contains_values(found, wanted)).then(|| {
-            let (wanted, found) = (typed(wanted), typed(found));
+/// Describes the first unmet condition in a control's `when`. `json` is the serialised scenario, including defaults.
+pub(crate) fn unmet_condition(control: &Control, json: &Value) -> Option<String> {
+    control.when.iter().find_map(|(path, required_value)| {
+        let actual_value = get(json, path).unwrap_or(&Value::Null);
+        (!contains_values(actual_value, required_value)).then(|| {
+            let (wanted, found) = (typed(required_value), typed(actual_value));
             format!("expected {path} to be {wanted}, found {found}; this control has no effect otherwise")
         })
     })
@@ -129,15 +129,15 @@ pub(crate) fn unmet_condition(control: &Control, full: &Value) -> Option<String>
 /// Parses `text` and assigns it to a control or parameter. It does not check that an SLO names a known metric.
 pub(crate) fn assign(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
     let scenario = read(document)?;
-    let named = |control: &&Control| control.name == name;
-    let control = scenario.controls.iter().find(named);
-    let imported = document.has_provenance().then(|| document.clone());
+    let has_name = |control: &&Control| control.name == name;
+    let control = scenario.controls.iter().find(has_name);
+    let snapshot = document.has_provenance().then(|| document.clone());
     match control {
         Some(control) => apply_control(document, &scenario, control, text)?,
         None if name == super::POSITIONS => super::positions::merge(document, text)?,
         None => parameter::apply(document, name, text)?,
     }
-    let Some(before) = imported else {
+    let Some(before) = snapshot else {
         return Ok(());
     };
     let Some(control) = control else {
@@ -158,13 +158,13 @@ fn apply_control(
     control: &Control,
     text: &str,
 ) -> Result<(), Issue> {
-    let refuse = |problem: String| Issue {
+    let to_issue = |problem: String| Issue {
         path: control.name.clone(),
         problem,
     };
-    let full = scenario.write();
-    if let Some(problem) = unmet_condition(control, &full) {
-        return Err(refuse(problem));
+    let json = scenario.write();
+    if let Some(problem) = unmet_condition(control, &json) {
+        return Err(to_issue(problem));
     }
     let labels = labels_of(control, scenario);
     let is_option = control
@@ -183,30 +183,30 @@ fn apply_control(
             .or_else(|| options().find(|option| option.name.replace(' ', "-") == text))
             .ok_or_else(|| {
                 let names = options().map(|option| option.name.as_str());
-                refuse(netsplit_base::params::unknown("option", text, names))
+                to_issue(netsplit_base::params::unknown("option", text, names))
             })?;
         return option
             .set
             .iter()
-            .try_for_each(|(path, value)| write(document, &full, path, value.clone()));
+            .try_for_each(|(path, value)| write(document, &json, path, value.clone()));
     }
-    let value = typed_value(control, scenario, &full, text).map_err(refuse)?;
+    let value = parse_control_value(control, scenario, &json, text).map_err(to_issue)?;
     let mut paths = control.path.iter().chain(&control.also);
-    paths.try_for_each(|path| write(document, &full, path, value.clone()))
+    paths.try_for_each(|path| write(document, &json, path, value.clone()))
 }
 
-/// The value that typed text gives the parameters of a control, if all of them accept it.
-fn typed_value(
+/// Parses the user's `text` into a value for the control's parameters. Fails unless every parameter accepts the value.
+fn parse_control_value(
     control: &Control,
     scenario: &Scenario,
-    full: &Value,
+    json: &Value,
     text: &str,
 ) -> Result<Value, String> {
     let expanded = match &control.template {
         Some(template) => {
             let kind = template_kind(control);
             let magnitude = kind.parse(text)?;
-            let cap = cap(control, kind, scenario, full);
+            let cap = cap(control, kind, scenario, json);
             if magnitude > cap {
                 within(kind, (0.0, cap), magnitude, text)?;
             }
@@ -214,8 +214,8 @@ fn typed_value(
         }
         None => None,
     };
-    // The limits are those of the parameters, not the ends of the slider.
-    let mut first = None;
+    // Validate against each parameter's limits rather than the slider's range.
+    let mut first_value = None;
     for path in control.path.iter().chain(&control.also) {
         let Some(param) = find(scenario, path) else {
             return Err(format!(
@@ -225,24 +225,24 @@ fn typed_value(
         let (max, text) = match &expanded {
             Some(expanded) => (param.max, expanded.as_str()),
             None => (
-                param.max.min(cap(control, param.kind, scenario, full)),
+                param.max.min(cap(control, param.kind, scenario, json)),
                 text,
             ),
         };
-        first.get_or_insert(parse(&param, (param.min, max), text)?);
+        first_value.get_or_insert(parse(&param, (param.min, max), text)?);
     }
-    let value = expanded.map(Value::from).or(first);
+    let value = expanded.map(Value::from).or(first_value);
     value.ok_or_else(|| {
         "expected a control with either `path` or `options`, found neither".to_owned()
     })
 }
 
-/// The labels of a control's values: its own, then the defaults of its parameter.
+/// Returns the display labels for a control's values: the control's own labels, then its parameter's default labels.
 fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
     let kind = kind_of(control, scenario);
     let mut value_labels = Vec::new();
     for (value, label) in &control.labels {
-        // `0ms` labels the value that is printed as `0s`.
+        // Normalise the key, so that a label for `0ms` also matches the printed form `0s`.
         let printed = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
         value_labels.push((printed.unwrap_or_else(|| value.clone()), label.clone()));
     }
@@ -256,10 +256,11 @@ fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
 }
 
 /// The current value of the control named by `at_most`; infinite if there is none.
-fn cap(control: &Control, kind: Kind, scenario: &Scenario, full: &Value) -> f64 {
-    let bounds = |candidate: &&Control| control.at_most.as_ref() == Some(&candidate.name);
-    let bounding = scenario.controls.iter().find(bounds);
-    let value = bounding.and_then(|bounding| kind.parse(&current(bounding, scenario, full)).ok());
+fn cap(control: &Control, kind: Kind, scenario: &Scenario, json: &Value) -> f64 {
+    let is_upper_bound = |candidate: &&Control| control.at_most.as_ref() == Some(&candidate.name);
+    let limit_control = scenario.controls.iter().find(is_upper_bound);
+    let value =
+        limit_control.and_then(|limit| kind.parse(&current_text(limit, scenario, json)).ok());
     value.unwrap_or(f64::INFINITY)
 }
 
@@ -267,7 +268,7 @@ fn cap(control: &Control, kind: Kind, scenario: &Scenario, full: &Value) -> f64 
 fn range(
     control: &Control,
     scenario: &Scenario,
-    full: &Value,
+    json: &Value,
     param: Option<&Param>,
 ) -> (f64, f64) {
     let kind = param.map_or_else(
@@ -278,7 +279,7 @@ fn range(
     let bound = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
     let min = bound(&control.from).map_or(low, |from| from.max(low));
     let max = bound(&control.to).map_or(high, |to| to.min(high));
-    (min, max.min(cap(control, kind, scenario, full)).max(min))
+    (min, max.min(cap(control, kind, scenario, json)).max(min))
 }
 
 /// The kind of quantity that a control edits, if it is numeric.
@@ -292,9 +293,9 @@ pub(crate) fn kind_of(control: &Control, scenario: &Scenario) -> Option<Kind> {
 
 /// The kind of quantity that a control edits. A bounded control of a distribution is a slider over constant durations.
 fn slider_kind(control: &Control, param: &Param) -> Kind {
-    let has_ends = control.from.is_some() || control.to.is_some();
+    let has_bounds = control.from.is_some() || control.to.is_some();
     match param.kind {
-        Kind::Distribution if has_ends => Kind::Time,
+        Kind::Distribution if has_bounds => Kind::Time,
         kind => kind,
     }
 }
@@ -325,45 +326,45 @@ fn expand(template: &str, kind: Kind, magnitude: f64) -> String {
     let mut text = String::new();
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
-        let (inside, after) = after.split_once('}').unwrap_or((after, ""));
+        let (placeholder, after) = after.split_once('}').unwrap_or((after, ""));
         text.push_str(before);
-        text.push_str(&kind.print(magnitude * factor(inside)));
+        text.push_str(&kind.print(magnitude * factor(placeholder)));
         rest = after;
     }
     text + rest
 }
 
-/// The value that was written into a template, if the text came from it.
+/// Reverses [`expand`]: returns the value that produced `text`, or `None` if `text` does not match the template.
 fn extract(template: &str, kind: Kind, text: &str) -> Option<f64> {
     let (before, after) = template.split_once('{')?;
-    let (inside, after) = after.split_once('}')?;
+    let (placeholder, after) = after.split_once('}')?;
     let rest = text.strip_prefix(before)?;
-    let end = after.split('{').next().unwrap_or("");
-    let value = if end.is_empty() {
+    let delimiter = after.split('{').next().unwrap_or("");
+    let value = if delimiter.is_empty() {
         rest
     } else {
-        rest.split(end).next()?
+        rest.split(delimiter).next()?
     };
-    let magnitude = kind.parse(value).ok()? / factor(inside);
+    let magnitude = kind.parse(value).ok()? / factor(placeholder);
     (expand(template, kind, magnitude) == text).then_some(magnitude)
 }
 
 /// The current value of a control as text; `custom` if the control cannot represent it.
-fn current(control: &Control, scenario: &Scenario, full: &Value) -> String {
+fn current_text(control: &Control, scenario: &Scenario, json: &Value) -> String {
     const CUSTOM: &str = "custom";
     if !control.options.is_empty() {
-        let matching = control.options.iter().rev().filter(|option| {
+        let matching_options = control.options.iter().rev().filter(|option| {
             option.set.iter().all(|(path, value)| {
-                contains_values(get(full, path).unwrap_or(&Value::Null), value)
+                contains_values(get(json, path).unwrap_or(&Value::Null), value)
             })
         });
-        // An option that extends another matches whenever that one does too, so pick the first with the most values.
-        let chosen =
-            matching.max_by_key(|option| option.set.values().map(count_values).sum::<usize>());
-        return chosen.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
+        // Several options may match if one extends another. Pick the option that sets the most values, and the earliest on a tie.
+        let best_option = matching_options
+            .max_by_key(|option| option.set.values().map(count_values).sum::<usize>());
+        return best_option.map_or_else(|| CUSTOM.to_owned(), |option| option.name.clone());
     }
     let path = control.path.as_deref().unwrap_or_default();
-    let value = get(full, path).unwrap_or(&Value::Null);
+    let value = get(json, path).unwrap_or(&Value::Null);
     match &control.template {
         Some(template) => {
             let kind = template_kind(control);
@@ -406,7 +407,7 @@ fn contains_values(full: &Value, subset: &Value) -> bool {
     }
 }
 
-/// True if two texts are one value, such as `1h` and `3600s`.
+/// Returns true if two strings denote the same value, such as `1h` and `3600s`.
 fn is_same_value(left: &str, right: &str) -> bool {
     let units = [
         Kind::Time,
@@ -415,18 +416,18 @@ fn is_same_value(left: &str, right: &str) -> bool {
         Kind::Bytes,
         Kind::Money,
     ];
-    let by_unit = |unit: &Kind| {
+    let is_equal_in = |unit: &Kind| {
         let (left, right) = (unit.parse(left), unit.parse(right));
         left.is_ok() && left == right
     };
     let parse_distribution = |text: &str| text.parse::<Distribution>().ok();
-    units.iter().any(by_unit)
+    units.iter().any(is_equal_in)
         || parse_distribution(left)
             .is_some_and(|distribution| Some(distribution) == parse_distribution(right))
 }
 
-/// True if an option may set a path: a parameter, or an entry such as a handler whose parent exists.
-/// `json` is the serialised scenario, which is read only for such a part.
+/// Returns true if a control's option may set `path`: either a parameter, or an entry (such as a handler) whose parent exists. `json` is the
+/// serialised scenario, and is read only in the second case.
 pub(crate) fn may_set(scenario: &Scenario, json: &impl Deref<Target = Value>, path: &str) -> bool {
     let parent = path.rsplit_once('.').map(|(parent, _)| parent);
     find(scenario, path).is_some()
@@ -435,10 +436,10 @@ pub(crate) fn may_set(scenario: &Scenario, json: &impl Deref<Target = Value>, pa
         })
 }
 
-fn state(
+fn build_state(
     control: &Control,
     scenario: &Scenario,
-    full: &Value,
+    json: &Value,
     text: String,
     original: String,
 ) -> Option<ControlState> {
@@ -454,14 +455,14 @@ fn state(
     };
     let editor = if control.options.is_empty() {
         let param = param.as_ref().filter(|_| control.template.is_none());
-        let (min, max) = range(control, scenario, full, param);
+        let (min, max) = range(control, scenario, json, param);
         // The slider extends to a value typed outside its range, up to the `at_most` limit.
-        let now = kind.parse(&text).unwrap_or(min);
-        let reach = now.min(cap(control, kind, scenario, full));
-        let mut editor = editor(kind, (min.min(now), max.max(reach)), &text);
+        let value = kind.parse(&text).unwrap_or(min);
+        let capped_value = value.min(cap(control, kind, scenario, json));
+        let mut editor = editor(kind, (min.min(value), max.max(capped_value)), &text);
         if let Editor::Slider { step, .. } = &mut editor {
-            let given = control.step.as_ref();
-            *step = given.and_then(|given| kind.magnitude(given));
+            let declared_step = control.step.as_ref();
+            *step = declared_step.and_then(|size| kind.magnitude(size));
         }
         editor
     } else {

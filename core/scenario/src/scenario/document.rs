@@ -13,9 +13,9 @@ pub struct Document {
     /// The link that the document came from. Serialisation and equality ignore it.
     origin: Origin,
     value: Value,
-    /// The cached typed scenario. One slider move reads it five times.
+    /// The parsed scenario, cached because a single slider move reads it five times.
     read: OnceLock<Arc<Scenario>>,
-    /// The resource limits of runs. Clones and edits keep them; text and links do not.
+    /// The resource limits for runs. They survive cloning and editing, but are not serialised to text or links.
     limits: RunLimits,
 }
 
@@ -25,12 +25,12 @@ impl PartialEq for Document {
     }
 }
 
-/// The facts about the link that a document came from.
+/// Information about the link that a document was opened from.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Origin {
-    /// The engine that the link was made with, if it is older than this one.
+    /// The engine version that created the link, if it is older than the current version.
     pub older_engine: Option<u32>,
-    /// The engine whose revision of the lab the link opens.
+    /// The engine version that selects which revision of the lab the link opens.
     pub revision: Option<u32>,
     /// True if the link has applied the settings of its `step` to this document.
     pub applies_step: bool,
@@ -65,7 +65,7 @@ impl Document {
             return Err(Issue::whole(problem).into());
         }
         let text = text.trim_start_matches('\u{feff}');
-        // Links and labs are strict JSON, and need no copy.
+        // Try strict JSON first: links and labs use it, and parsing it needs no copy of the text.
         let value = super::read_json(text.as_bytes())
             .or_else(|_| super::read_json(super::strict_json(text).as_bytes()));
         Self::from_value(value?)
@@ -76,7 +76,7 @@ impl Document {
     /// # Errors
     /// If it is not an object, or of a version that this engine does not know.
     pub fn from_value(value: Value) -> Result<Self, Issues> {
-        let refuse = |problem: String| {
+        let version_error = |problem: String| {
             Err(Issue {
                 path: "v".to_owned(),
                 problem,
@@ -93,13 +93,13 @@ impl Document {
             Some(Some(version)) if version == u64::from(VERSION) => {
                 aliases::normalized(value).map(Self::unparsed)
             }
-            Some(Some(version)) if version > u64::from(VERSION) => refuse(format!(
+            Some(Some(version)) if version > u64::from(VERSION) => version_error(format!(
                 "expected version {VERSION}, found version {version}; this scenario needs a newer Netsplit"
             )),
-            Some(_) => refuse(format!(
+            Some(_) => version_error(format!(
                 "expected version {VERSION}, found a value that is not a version number"
             )),
-            None => refuse(format!(
+            None => version_error(format!(
                 "expected a format version, found no version; add \"v\": {VERSION}"
             )),
         }
@@ -136,7 +136,7 @@ impl Document {
     }
 
     /// Mutable access to the JSON, which invalidates the cached scenario.
-    fn change(&mut self) -> &mut Value {
+    fn value_mut(&mut self) -> &mut Value {
         self.read = OnceLock::new();
         &mut self.value
     }
@@ -146,8 +146,8 @@ impl Document {
     /// # Errors
     /// All validation errors.
     pub fn scenario(&self) -> Result<Arc<Scenario>, Issues> {
-        if let Some(read) = self.read.get() {
-            return Ok(Arc::clone(read));
+        if let Some(cached) = self.read.get() {
+            return Ok(Arc::clone(cached));
         }
         let scenario = Arc::new(params::read(&self.value)?);
         Ok(Arc::clone(self.read.get_or_init(|| scenario)))
@@ -158,8 +158,8 @@ impl Document {
         get(&self.value, path).or_else(|| get(&self.value, &canonical_path(&self.value, path)))
     }
 
-    /// Sets the value at a dotted path, creating missing parent objects; `null` removes it. An object whose `name` is the last part
-    /// of the path is appended to a list that lacks it.
+    /// Sets the value at a dotted path, creating missing parent objects; `null` removes the value. If the path names a missing list item and `value`
+    /// is an object with that `name`, the object is appended.
     ///
     /// # Errors
     /// If the path leads through something that is neither an object nor a list with that index.
@@ -178,39 +178,39 @@ impl Document {
     }
 
     fn set_canonical(&mut self, path: &str, value: Value) -> Result<(), Issue> {
-        let refuse = |problem: &str| Issue {
+        let path_error = |problem: &str| Issue {
             path: path.to_owned(),
             problem: problem.to_owned(),
         };
         let (parent, name) = path.rsplit_once('.').unwrap_or(("", path));
-        let mut here = self.change();
+        let mut current = self.value_mut();
         for part in parent.split('.').filter(|part| !part.is_empty()) {
-            here = match here {
-                Value::Array(items) => item_of(items, part).ok_or_else(|| {
-                    refuse("expected the name of a list item or its index (counted from 0), found no such item in the list")
+            current = match current {
+                Value::Array(items) => find_item_mut(items, part).ok_or_else(|| {
+                    path_error("expected the name of a list item or its index (counted from 0), found no such item in the list")
                 })?,
                 Value::Object(map) => map.entry(part).or_insert_with(|| Value::Object(Map::new())),
                 _ => {
-                    return Err(refuse(
+                    return Err(path_error(
                         "expected an object or a list before each dot in the path, found a scalar value, which has no fields to set",
                     ));
                 }
             };
         }
-        match here {
+        match current {
             Value::Object(map) if value.is_null() => drop(map.remove(name)),
             Value::Object(map) => drop(map.insert(name.to_owned(), value)),
             Value::Array(items) if value["name"] == name && place(items, name).is_none() => {
                 items.push(value);
             }
             Value::Array(items) => {
-                let item = item_of(items, name);
+                let item = find_item_mut(items, name);
                 *item.ok_or_else(|| {
-                    refuse("expected the name of a list item or its index (counted from 0), found no such item in the list")
+                    path_error("expected the name of a list item or its index (counted from 0), found no such item in the list")
                 })? = value;
             }
             _ => {
-                return Err(refuse(
+                return Err(path_error(
                     "expected an object or a list before each dot in the path, found a scalar value, which has no fields to set",
                 ));
             }
@@ -221,25 +221,25 @@ impl Document {
     /// The canonical path, with the index of each named fault replaced by its name.
     pub(crate) fn by_names(&self, path: &str) -> String {
         let path = canonical_path(&self.value, path);
-        let mut here = Some(&self.value);
-        let mut named = Vec::new();
+        let mut current = Some(&self.value);
+        let mut parts = Vec::new();
         for part in path.split('.') {
-            here = here.and_then(|value| step(value, part));
-            let name = here.and_then(item_name);
+            current = current.and_then(|value| step(value, part));
+            let name = current.and_then(item_name);
             let is_number = part.bytes().all(|c| c.is_ascii_digit());
-            named.push(
-                name.filter(|_| is_number && named == ["faults"])
+            parts.push(
+                name.filter(|_| is_number && parts == ["faults"])
                     .unwrap_or(part),
             );
         }
-        named.join(".")
+        parts.join(".")
     }
 
     /// Appends `fault` to the scenario's `faults` list.
     pub fn intervene(&mut self, mut fault: Value) {
         aliases::normalize(&self.value, "faults.*", &mut fault);
         aliases::normalize_targets(&self.value, &mut fault);
-        if let Value::Object(map) = self.change() {
+        if let Value::Object(map) = self.value_mut() {
             let faults = map
                 .entry("faults")
                 .or_insert_with(|| Value::Array(Vec::new()));
@@ -271,15 +271,15 @@ pub(crate) fn get<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
 }
 
 /// Descends one path segment. List items are found by index or by name.
-pub(super) fn step<'a>(here: &'a Value, part: &str) -> Option<&'a Value> {
-    match here {
+pub(super) fn step<'a>(parent: &'a Value, part: &str) -> Option<&'a Value> {
+    match parent {
         Value::Array(items) => items.get(place(items, part)?),
         Value::Object(map) => map.get(part),
         _ => None,
     }
 }
 
-fn item_of<'a>(items: &'a mut [Value], part: &str) -> Option<&'a mut Value> {
+fn find_item_mut<'a>(items: &'a mut [Value], part: &str) -> Option<&'a mut Value> {
     let index = place(items, part)?;
     items.get_mut(index)
 }

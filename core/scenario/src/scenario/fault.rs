@@ -1,4 +1,4 @@
-//! Faults and their schedules. A fault injected on the page is appended like any other.
+//! Faults and their schedules. Faults injected from the web page are appended to the scenario's fault list.
 
 use netsplit_base::internal::open_tagged;
 use netsplit_base::params::{
@@ -319,11 +319,11 @@ impl Fault {
 
     /// False if the fault is disabled or has zero duration. Such a fault has no effect.
     pub fn is_enabled(&self) -> bool {
-        let lasts = match &self.kind {
+        let duration = match &self.kind {
             FaultKind::Chaos(chaos) => chaos.lasts,
             _ => self.lasts(),
         };
-        self.occasion.enabled && lasts != Some(Span::ZERO)
+        self.occasion.enabled && duration != Some(Span::ZERO)
     }
 
     /// The fault's duration; `None` if it lasts until the end of the run.
@@ -331,7 +331,7 @@ impl Fault {
         match &self.kind {
             FaultKind::Crash(fault) => fault.lasts,
             FaultKind::Restart(fault) => Some(fault.boot),
-            // The faults that chaos generates have separate durations.
+            // Each fault that a chaos test generates has its own duration.
             FaultKind::Flush(_) | FaultKind::Chaos(_) => Some(INSTANT_DURATION),
             FaultKind::Outages(fault) => fault.lasts,
             FaultKind::Pause(fault) => fault.lasts,
@@ -354,16 +354,16 @@ impl Fault {
     }
 }
 
-/// The common fields and those of the kind are flattened into one object.
+/// In JSON, the common fields and the kind-specific fields share one object.
 impl Field for Fault {
     const KIND: Kind = Kind::Group;
     const NAMED: bool = true;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut object = open_tagged(value, "fault", FaultKind::WORDS, path, issues)?;
-        let word = FaultKind::read_tag(&mut object, issues)?;
+        let tag = FaultKind::read_tag(&mut object, issues)?;
         let occasion = Occasion::read_fields(&mut object, issues);
-        let kind = FaultKind::read_variant(word, &mut object, issues);
+        let kind = FaultKind::read_variant(tag, &mut object, issues);
         object.close(issues);
         let (occasion, kind) = (occasion?, kind?);
         Some(Self { occasion, kind })
@@ -371,8 +371,10 @@ impl Field for Fault {
 
     fn write(&self) -> Value {
         let mut value = self.kind.write();
-        if let (Value::Object(fields), Value::Object(more)) = (&mut value, self.occasion.write()) {
-            fields.extend(more);
+        if let (Value::Object(fields), Value::Object(common_fields)) =
+            (&mut value, self.occasion.write())
+        {
+            fields.extend(common_fields);
         }
         value
     }
@@ -381,16 +383,16 @@ impl Field for Fault {
         let occasion = Occasion::schema();
         let mut schema = FaultKind::schema();
         for variant in schema["oneOf"].as_array_mut().into_iter().flatten() {
-            if let (Some(properties), Value::Object(more)) = (
+            if let (Some(properties), Value::Object(common_properties)) = (
                 variant["properties"].as_object_mut(),
                 &occasion["properties"],
             ) {
-                properties.extend(more.clone());
+                properties.extend(common_properties.clone());
             }
-            if let (Some(required), Value::Array(more)) =
+            if let (Some(required), Value::Array(common_required)) =
                 (variant["required"].as_array_mut(), &occasion["required"])
             {
-                required.extend(more.iter().cloned());
+                required.extend(common_required.iter().cloned());
             }
         }
         schema

@@ -5,9 +5,9 @@ use netsplit_base::time::Span;
 use super::{Chaos, Fault, FaultKind, Scope};
 
 impl Fault {
-    /// The fault in a sentence without a full stop: `at 12 s db/1 crashes for 500 ms`.
+    /// Describes the fault in a sentence without a full stop: `at 12 s db/1 crashes for 500 ms`.
     pub fn sentence(&self) -> String {
-        let lasts = match (&self.kind, self.lasts()) {
+        let duration_text = match (&self.kind, self.lasts()) {
             (FaultKind::Flush(_) | FaultKind::Rollout(_) | FaultKind::Set(_), _) => String::new(),
             (FaultKind::Chaos(Chaos { lasts: None, .. }), _) | (_, None) => {
                 " until the end of the run".to_owned()
@@ -20,9 +20,9 @@ impl Fault {
             )
             | (_, Some(lasts)) => format!(" for {}", format_duration(lasts)),
         };
-        let state = if self.is_enabled() { "" } else { " (disabled)" };
+        let disabled_suffix = if self.is_enabled() { "" } else { " (disabled)" };
         format!(
-            "at {} {}{lasts}{state}",
+            "at {} {}{duration_text}{disabled_suffix}",
             format_duration(self.at()),
             self.kind.clause()
         )
@@ -31,7 +31,7 @@ impl Fault {
 
 impl FaultKind {
     fn clause(&self) -> String {
-        let between = |from: &Option<Vec<String>>, to: &Option<Vec<String>>| match (from, to) {
+        let link_text = |from: &Option<Vec<String>>, to: &Option<Vec<String>>| match (from, to) {
             (Some(from), Some(to)) if from == to => format!("within {}", from.join(", ")),
             (Some(from), Some(to)) => format!("between {} and {}", from.join(", "), to.join(", ")),
             (Some(side), None) | (None, Some(side)) => format!("to and from {}", side.join(", ")),
@@ -70,19 +70,19 @@ impl FaultKind {
             }
             Self::Cut(cut) => format!(
                 "a network partition blocks messages {}",
-                between(&Some(cut.from.clone()), &cut.to)
+                link_text(&Some(cut.from.clone()), &cut.to)
             ),
             Self::Latency(latency) => {
-                let between = between(&latency.from, &latency.to);
+                let links = link_text(&latency.from, &latency.to);
                 format!(
-                    "messages {between} take {} longer",
+                    "messages {links} take {} longer",
                     format_duration(latency.add)
                 )
             }
             Self::Loss(loss) => format!(
                 "{} of the messages {} are lost",
                 loss.share,
-                between(&loss.from, &loss.to)
+                link_text(&loss.from, &loss.to)
             ),
             Self::Errors(errors) => format!("{} fails {} of requests", errors.target, errors.share),
             Self::Clock(clock) => {
@@ -91,11 +91,11 @@ impl FaultKind {
                     .then(|| format!("is {} {direction}", format_duration(clock.offset)));
                 let rate =
                     (clock.rate != 1.0).then(|| format!("runs {} times as fast", clock.rate));
-                let wrong: Vec<_> = offset.into_iter().chain(rate).collect();
-                if wrong.is_empty() {
+                let deviations: Vec<_> = offset.into_iter().chain(rate).collect();
+                if deviations.is_empty() {
                     return format!("the clock of {} is correct", clock.target);
                 }
-                format!("the clock of {} {}", clock.target, wrong.join(" and "))
+                format!("the clock of {} {}", clock.target, deviations.join(" and "))
             }
             Self::Set(set) => format!("{} is set to {}", set.path, set.value),
         }

@@ -50,7 +50,7 @@ impl<'de> Deserialize<'de> for StandardSlider {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let word = String::deserialize(deserializer)?;
         let sliders = [Self::Latency, Self::Loss, Self::Errors, Self::Load];
-        let matching = sliders.into_iter().find(|slider| slider.word() == word);
-        matching.ok_or_else(|| de::Error::unknown_variant(&word, Self::WORDS))
+        let matching_slider = sliders.into_iter().find(|slider| slider.word() == word);
+        matching_slider.ok_or_else(|| de::Error::unknown_variant(&word, Self::WORDS))
     }
 }

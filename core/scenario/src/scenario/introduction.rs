@@ -1,4 +1,4 @@
-//! The introduction of a lab, which shows a protocol at work. It stays in the [`Document`], because it does not change a run.
+//! A lab's introduction, which demonstrates a protocol. It is kept only in the [`Document`], because it does not affect a run.
 
 use netsplit_base::params::{self, Field, Issues, Object, Path, declare};
 use netsplit_base::time::Span;
@@ -32,29 +32,34 @@ declare! {
 
 declare! {
     /// The top-level key.
-    pub(super) struct Introduced {
+    pub(super) struct IntroductionSection {
         /// Follows one request of a built-in lab's default run, before the lab asks its question.
         introduction: Option<Introduction> = None, @fixed;
     }
 }
 
-/// Validates the key in a scenario whose top level is being read.
+/// Validates the `introduction` key while the scenario's top-level object is being parsed.
 pub(super) fn check(object: &mut Object<'_>, path: &Path, issues: &mut Issues) {
-    let read = Introduced::read_fields(object, issues).and_then(|keys| keys.introduction);
-    for (index, (from, page)) in read.iter().flat_map(Introduction::timed_pages).enumerate() {
-        if page.until <= from {
+    let introduction =
+        IntroductionSection::read_fields(object, issues).and_then(|keys| keys.introduction);
+    for (index, (start_time, page)) in introduction
+        .iter()
+        .flat_map(Introduction::timed_pages)
+        .enumerate()
+    {
+        if page.until <= start_time {
             let path = path.child(KEY).child("pages").child(&index.to_string());
             issues.add(
                 &path.child("until"),
-                format!("expected a time after {from}, found {}", page.until),
+                format!("expected a time after {start_time}, found {}", page.until),
             );
         }
     }
 }
 
-/// Adds the key to the scenario's schema.
+/// Adds the `introduction` key to the scenario's schema.
 pub(super) fn describe(schema: &mut Value) {
-    schema["properties"][KEY] = Introduced::schema()["properties"][KEY].take();
+    schema["properties"][KEY] = IntroductionSection::schema()["properties"][KEY].take();
 }
 
 impl Introduction {
@@ -63,7 +68,7 @@ impl Introduction {
         params::read(document.value().get(KEY)?).ok()
     }
 
-    /// Each page with its start.
+    /// Iterates over the pages, each with its start time.
     pub fn timed_pages(&self) -> impl Iterator<Item = (Span, &IntroductionPage)> {
         let ends = self.pages.iter().map(|page| page.until);
         [self.from].into_iter().chain(ends).zip(&self.pages)

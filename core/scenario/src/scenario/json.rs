@@ -17,14 +17,14 @@ pub fn read(text: &[u8]) -> Result<Value, Issues> {
     let mut issues = Issues::default();
     let mut deserializer = serde_json::Deserializer::from_slice(text);
     let root = Reader {
-        place: &Place::Root,
+        place: &LinkedPath::Root,
         issues: &mut issues,
     };
-    let read = root.deserialize(&mut deserializer).and_then(|value| {
+    let result = root.deserialize(&mut deserializer).and_then(|value| {
         deserializer.end()?;
         Ok(value)
     });
-    match read {
+    match result {
         Ok(value) => issues.or(value),
         Err(error) => {
             let mut issues = Issues::default();
@@ -35,24 +35,24 @@ pub fn read(text: &[u8]) -> Result<Value, Issues> {
 }
 
 /// The path of a value, as a linked list from the innermost segment outwards.
-enum Place<'a> {
+enum LinkedPath<'a> {
     Root,
-    Key(&'a Place<'a>, &'a str),
-    Item(&'a Place<'a>, usize),
+    Key(&'a LinkedPath<'a>, &'a str),
+    Item(&'a LinkedPath<'a>, usize),
 }
 
-impl Place<'_> {
+impl LinkedPath<'_> {
     fn path(&self) -> Path {
         match self {
             Self::Root => Path::root(),
-            Self::Key(above, key) => above.path().child(key),
-            Self::Item(above, index) => above.path().child(&index.to_string()),
+            Self::Key(parent, key) => parent.path().child(key),
+            Self::Item(parent, index) => parent.path().child(&index.to_string()),
         }
     }
 }
 
 struct Reader<'a> {
-    place: &'a Place<'a>,
+    place: &'a LinkedPath<'a>,
     issues: &'a mut Issues,
 }
 
@@ -102,7 +102,7 @@ impl<'de> Visitor<'de> for Reader<'_> {
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Value, A::Error> {
         let mut list = Vec::new();
         loop {
-            let place = Place::Item(self.place, list.len());
+            let place = LinkedPath::Item(self.place, list.len());
             let reader = Reader {
                 place: &place,
                 issues: self.issues,
@@ -117,7 +117,7 @@ impl<'de> Visitor<'de> for Reader<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Value, A::Error> {
         let mut map = Map::new();
         while let Some(key) = entries.next_key::<String>()? {
-            let place = Place::Key(self.place, &key);
+            let place = LinkedPath::Key(self.place, &key);
             if map.contains_key(&key) {
                 let problem = "expected each key once, found this key twice; remove the duplicate";
                 self.issues.add(&place.path(), problem);

@@ -5,24 +5,25 @@
 pub fn is_yaml(text: &str) -> bool {
     let text = text.trim_start_matches('\u{feff}').trim_ascii_start();
     match text.as_bytes() {
-        // YAML's flow style differs from JSON in its first key.
+        // Flow-style YAML also starts with a brace, but its first key is not double-quoted.
         [b'{', inside @ ..] => {
-            let first = inside.trim_ascii_start().first();
-            first.is_some_and(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'\'' | b'#'))
+            let first_byte = inside.trim_ascii_start().first();
+            first_byte
+                .is_some_and(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'\'' | b'#'))
         }
         [] | [b'[' | b'/', ..] => false,
         _ => true,
     }
 }
 
-/// The text as strict JSON. Comments and trailing commas become spaces, so every other byte keeps its offset.
+/// Converts `text` to strict JSON. Comments and trailing commas become spaces, so every other byte keeps its offset.
 #[doc(hidden)]
 pub fn strict_json(text: &str) -> String {
     let mut json = String::with_capacity(text.len());
     let mut rest = text;
-    // The offset of a comma that follows a value and precedes no token yet.
-    let (mut comma, mut after_value) = (None, false);
-    while let Some(first) = rest.chars().next() {
+    // `pending_comma` is the offset of the last comma, while it may still turn out to be a trailing comma.
+    let (mut pending_comma, mut after_value) = (None, false);
+    while let Some(character) = rest.chars().next() {
         if let Some(length) = comment_length(rest) {
             for byte in rest[..length].bytes() {
                 json.push(if byte == b'\n' { '\n' } else { ' ' });
@@ -30,17 +31,17 @@ pub fn strict_json(text: &str) -> String {
             rest = &rest[length..];
             continue;
         }
-        if !first.is_ascii_whitespace() {
-            if let (Some(offset), '}' | ']') = (comma, first) {
+        if !character.is_ascii_whitespace() {
+            if let (Some(offset), '}' | ']') = (pending_comma, character) {
                 json.replace_range(offset..=offset, " ");
             }
-            comma = (first == ',' && after_value).then_some(json.len());
-            after_value = !matches!(first, '{' | '[' | ',' | ':');
+            pending_comma = (character == ',' && after_value).then_some(json.len());
+            after_value = !matches!(character, '{' | '[' | ',' | ':');
         }
-        let length = if first == '"' {
+        let length = if character == '"' {
             string_length(rest)
         } else {
-            first.len_utf8()
+            character.len_utf8()
         };
         json.push_str(&rest[..length]);
         rest = &rest[length..];
@@ -59,12 +60,12 @@ fn comment_length(text: &str) -> Option<usize> {
 
 /// Length of the string that starts `text`, with its quotes.
 fn string_length(text: &str) -> usize {
-    let mut escaped = true;
+    let mut is_escaped = true;
     for (offset, byte) in text.bytes().enumerate() {
-        if byte == b'"' && !escaped {
+        if byte == b'"' && !is_escaped {
             return offset + 1;
         }
-        escaped = byte == b'\\' && !escaped;
+        is_escaped = byte == b'\\' && !is_escaped;
     }
     text.len()
 }

@@ -140,12 +140,12 @@ impl Scenario {
             return at.as_secs().min(duration);
         }
         let cue = self.story.cues.first().map(|cue| cue.at.as_secs());
-        let first = cue.or_else(|| fault_starts(self).reduce(f64::min));
-        first.map_or(duration * 0.4, |at| (at + 0.5).min(duration))
+        let first_event = cue.or_else(|| fault_starts(self).reduce(f64::min));
+        first_event.map_or(duration * 0.4, |at| (at + 0.5).min(duration))
     }
 }
 
-/// The start of each enabled fault that begins during the run, in seconds. A fault that is active from the start is no event.
+/// Returns the start time, in seconds, of each enabled fault that begins during the run. Faults that start at time zero are excluded.
 pub fn fault_starts(scenario: &Scenario) -> impl Iterator<Item = f64> {
     let occasions = scenario.faults.iter().map(|fault| &fault.occasion);
     let starts = occasions

@@ -5,7 +5,7 @@ use netsplit_base::params::{Kind, OPTION_TERMS, Param, capital, is_same_term};
 use super::aliases::standard::standard_path;
 use super::typed::NONE;
 
-/// `(start of the path, keys, label)`. The first match counts; `*` is any key.
+/// Labels for unset parameters, as `(path prefix, space-separated keys, label)`. The first match wins, and `*` matches any key.
 const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("faults.", "lasts", "never ends"),
     ("faults.", "from", "any node"),
@@ -110,14 +110,14 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
 /// The label to display when the optional parameter at `path` is unset, such as `unbounded` for `nodes.app.queue`; `None` if it has no
 /// special label.
 pub fn none_label(path: &str) -> Option<&'static str> {
-    // Other nodes have a time limit of the same name.
+    // Handle this path first, because `limit` means a time limit elsewhere under `nodes`.
     if path.ends_with(".cpu.limit") {
         return Some("no CPU limit");
     }
     let key = path.rsplit('.').next()?;
     let has_key = |keys: &str| keys == "*" || keys.split(' ').any(|listed| listed == key);
     let mut rows = NONE_LABELS.iter();
-    rows.find(|(start, keys, _)| path.starts_with(start) && has_key(keys))
+    rows.find(|(prefix, keys, _)| path.starts_with(prefix) && has_key(keys))
         .map(|(.., label)| *label)
 }
 
@@ -151,7 +151,7 @@ const TITLES: &[(&str, &str)] = &[
 pub(super) fn title(path: &str) -> String {
     let path = standard_path(path);
     let key = path.rsplit('.').next().unwrap_or_default();
-    match TITLES.iter().find(|(end, _)| path.ends_with(end)) {
+    match TITLES.iter().find(|(suffix, _)| path.ends_with(suffix)) {
         Some((_, title)) => (*title).to_owned(),
         None if key == "at" && path.starts_with("faults.") => "Start time".to_owned(),
         None => capital(&key.replace('_', " ")),
@@ -167,14 +167,14 @@ pub(super) fn of(path: &str, param: &Param) -> Vec<(String, String)> {
     let terms = OPTION_TERMS
         .iter()
         .filter(|(key, value, _)| *key == param.name && words.contains(value));
-    let none = none_label(path).filter(|_| param.optional);
+    let unset_label = none_label(path).filter(|_| param.optional);
     let labels = terms
         .map(|(_, value, term)| (*value, *term))
-        .chain(none.map(|label| (NONE, label)));
+        .chain(unset_label.map(|label| (NONE, label)));
     let mut labels: Vec<_> = labels
         .map(|(value, label)| (value.to_owned(), label.to_owned()))
         .collect();
-    labels.dedup_by(|later, first| later.0 == first.0);
+    labels.dedup_by(|later, earlier| later.0 == earlier.0);
     labels
 }
 

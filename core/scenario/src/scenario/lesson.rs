@@ -1,4 +1,4 @@
-//! The control, comparison and cause of a lab's step. They stay in the [`Document`], because they do not change a run.
+//! The keys that give a lab step its control, comparison run and cause. They are kept only in the [`Document`], because they do not affect a run.
 
 use std::collections::BTreeMap;
 
@@ -26,37 +26,34 @@ declare! {
     }
 }
 
-/// Validates the keys in a step that is being read.
+/// Validates the lesson keys while a step is being parsed.
 pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
     Lesson::read_fields(object, issues);
 }
 
 impl Lesson {
-    /// The keys of the step with this index, with the default for `control`.
+    /// Reads the lesson keys of the step at `index`, filling in the default for `control`.
     pub fn of(document: &Document, index: usize) -> Self {
         let steps = &document.value()["story"]["tries"];
-        let written = &steps[index];
-        let text = |key: &str| written[key].as_str().map(str::to_owned);
-        let settings = written["set"].as_object().into_iter().flatten();
-        let mut new = settings.filter(|(name, value)| {
+        let step = &steps[index];
+        let string_at = |key: &str| step[key].as_str().map(str::to_owned);
+        let settings = step["set"].as_object().into_iter().flatten();
+        let mut new_settings = settings.filter(|(name, value)| {
             index == 0 || steps[index - 1]["set"].get(name) != Some(*value)
         });
-        let only = new.next().filter(|_| new.next().is_none());
+        let only_change = new_settings
+            .next()
+            .filter(|_| new_settings.next().is_none());
         // The paths in `set` are already in canonical spelling.
-        let control = text("control").map(|name| match written["set"].get(&name) {
+        let control = string_at("control").map(|name| match step["set"].get(&name) {
             Some(_) => name,
             None => canonical_path(document.value(), &name),
         });
         Self {
-            control: control.or(only.map(|(name, _)| name.clone())),
-            from: written
-                .get("from")
-                .filter(|value| !value.is_null())
-                .cloned(),
-            cause: text("cause"),
-            follow: written
-                .get("follow")
-                .and_then(|time| params::read(time).ok()),
+            control: control.or(only_change.map(|(name, _)| name.clone())),
+            from: step.get("from").filter(|value| !value.is_null()).cloned(),
+            cause: string_at("cause"),
+            follow: step.get("follow").and_then(|time| params::read(time).ok()),
         }
     }
 

@@ -45,53 +45,53 @@ fn position_as_spelled(text: &str, path: &str) -> (usize, usize) {
         offset = json.len() - rest.len() + entry;
         rest = &rest[value..];
     }
-    let before = &text[..offset];
-    source_position(before).unwrap_or_else(|| {
-        let column = before.chars().rev().take_while(|c| *c != '\n').count();
-        (before.matches('\n').count() + 1, column + 1)
+    let prefix = &text[..offset];
+    source_position(prefix).unwrap_or_else(|| {
+        let column = prefix.chars().rev().take_while(|c| *c != '\n').count();
+        (prefix.matches('\n').count() + 1, column + 1)
     })
 }
 
-/// The position in the comment that ends `before`.
-fn source_position(before: &str) -> Option<(usize, usize)> {
-    let (_, position) = before.strip_suffix("*/")?.rsplit_once('@')?;
+/// Parses the `/*@line:column*/` comment at the end of `prefix`, if there is one.
+fn source_position(prefix: &str) -> Option<(usize, usize)> {
+    let (_, position) = prefix.strip_suffix("*/")?.rsplit_once('@')?;
     let (line, column) = position.split_once(':')?;
     Some((line.parse().ok()?, column.parse().ok()?))
 }
 
-/// The offsets of the entry `wanted` and of its value, in text that starts with a JSON object or list.
-fn find_entry(text: &str, wanted: &str) -> Option<(usize, usize)> {
-    let mut at = text.find(['{', '['])?;
-    let is_object = text[..at]
+/// Returns the offsets of the entry called `name` and of its value. `text` must start with a JSON object or list.
+fn find_entry(text: &str, name: &str) -> Option<(usize, usize)> {
+    let mut offset = text.find(['{', '['])?;
+    let is_object = text[..offset]
         .trim()
         .is_empty()
-        .then(|| text[at..].starts_with('{'))?;
+        .then(|| text[offset..].starts_with('{'))?;
     for index in 0.. {
-        at += 1;
-        let (start, end) = value(text, at)?;
+        offset += 1;
+        let (start, end) = value(text, offset)?;
         let token = &text[start..end];
         if is_object {
             let value_range = value(text, end + text[end..].find(':')? + 1)?;
-            if serde_json::from_str::<String>(token).is_ok_and(|key| key == wanted) {
+            if serde_json::from_str::<String>(token).is_ok_and(|key| key == name) {
                 return Some((start, value_range.0));
             }
-            at = value_range.1;
+            offset = value_range.1;
         } else {
             let item: Option<Value> = serde_json::from_str(token).ok();
-            if wanted == index.to_string() || item.as_ref().and_then(item_name) == Some(wanted) {
+            if name == index.to_string() || item.as_ref().and_then(item_name) == Some(name) {
                 return Some((start, start));
             }
-            at = end;
+            offset = end;
         }
-        at += text[at..].find([',', '}', ']'])?;
-        if !text[at..].starts_with(',') {
+        offset += text[offset..].find([',', '}', ']'])?;
+        if !text[offset..].starts_with(',') {
             break;
         }
     }
     None
 }
 
-/// Start and end of the next value.
+/// Returns the start and end offsets of the first JSON value at or after `from`.
 fn value(text: &str, from: usize) -> Option<(usize, usize)> {
     let rest = &text[from..];
     let start = rest.len() - rest.trim_start().len();

@@ -3,7 +3,7 @@
 //! A scenario is a JSON [`Document`]. Parsing it gives a [`Scenario`], in which every value has the right type and range but names are
 //! unresolved. The [planner](crate::planner) checks the rest.
 //!
-//! Run limits travel with the `Document`, outside its text, so an experiment that edits a clone honours the caller's limits.
+//! Run limits are stored in the `Document` but not in its text, so an experiment that edits a clone keeps the caller's limits.
 
 mod accepts;
 pub(crate) mod aliases;
@@ -170,7 +170,7 @@ pub fn annotated_schema() -> Value {
     schema
 }
 
-/// A declared struct with every field at its default; only for structs without required fields.
+/// Builds a declared struct with every field at its default. Panics if the struct has required fields.
 pub(crate) fn defaults<T: Field>() -> T {
     let empty = Value::Object(serde_json::Map::new());
     T::read(&empty, &Path::root(), &mut Issues::default()).expect("every field has a default")

@@ -99,9 +99,9 @@ impl Field for Node {
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let mut object = open_tagged(value, "kind", Kind::WORDS, path, issues)?;
-        let word = Kind::read_tag(&mut object, issues)?;
+        let tag = Kind::read_tag(&mut object, issues)?;
         let common = Common::read_fields(&mut object, issues);
-        let kind = Kind::read_variant(word, &mut object, issues);
+        let kind = Kind::read_variant(tag, &mut object, issues);
         object.close(issues);
         Some(Self {
             common: common?,

@@ -17,40 +17,43 @@ use super::{ControlState, Document, Scenario, labels, step_order};
 ///
 /// Each parameter group precedes its members. Optional groups are included even if they are unset.
 pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec<ControlState> {
-    let below = format!("{}.", document.by_names(prefix));
+    let child_prefix = format!("{}.", document.by_names(prefix));
     let with_defaults = |document: &Document| {
         // Parse before cloning, so that the clone shares the cached scenario.
         document.scenario().ok()?;
         let mut document = document.clone();
         // A path that cannot be created has no parameters to list.
-        create_parents(&mut document, &below).ok()
+        create_parents(&mut document, &child_prefix).ok()
     };
-    let Some(now) = with_defaults(document) else {
+    let Some(current_scenario) = with_defaults(document) else {
         return Vec::new();
     };
-    let full = now.write();
-    let then = with_defaults(original).map_or(Value::Null, |scenario| scenario.write());
-    let mut listed = Vec::new();
-    now.list("", &mut listed);
+    let scenario_json = current_scenario.write();
+    let original_json = with_defaults(original).map_or(Value::Null, |scenario| scenario.write());
+    let mut params = Vec::new();
+    current_scenario.list("", &mut params);
     // The kind of a node or fault is not editable, because it determines which other parameters exist.
     let is_editable = |path: &str, param: &Param| {
-        path.starts_with(&below) && !(param.tag && ["kind", "fault"].contains(&param.name))
+        path.starts_with(&child_prefix) && !(param.tag && ["kind", "fault"].contains(&param.name))
     };
     // An omitted group without defaults can only be set as a whole.
-    let is_closed = |path: &str, param: &Param| {
-        param.kind == Kind::Group && param.bare.is_null() && get(&full, path).is_none()
+    let is_opaque_group = |path: &str, param: &Param| {
+        param.kind == Kind::Group && param.bare.is_null() && get(&scenario_json, path).is_none()
     };
-    // Time sliders end with the run, not at the one-day limit.
-    let (end, rules) = (now.duration.as_secs(), original.challenge_rules());
-    let editable = listed
+    // Cap time sliders at the run's duration instead of the one-day limit.
+    let (duration, rules) = (
+        current_scenario.duration.as_secs(),
+        original.challenge_rules(),
+    );
+    let editable = params
         .into_iter()
-        .filter(|(path, param)| is_editable(path, param) && !is_closed(path, param));
+        .filter(|(path, param)| is_editable(path, param) && !is_opaque_group(path, param));
     editable
         .flat_map(|(path, mut param)| {
-            if param.kind == Kind::Time && param.max >= DAY {
-                param.max = end.max(param.min);
+            if param.kind == Kind::Time && param.max >= SECONDS_PER_DAY {
+                param.max = duration.max(param.min);
             }
-            let mut field = state(&path, &param, &full, &then);
+            let mut field = field_state(&path, &param, &scenario_json, &original_json);
             super::challenge::narrow(&mut field, &path, &rules);
             std::iter::once(field).chain(step_order::field(document, original, &path))
         })
@@ -58,20 +61,29 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
 }
 
 /// One day in seconds, the maximum time in a scenario.
-const DAY: f64 = 86_400.0;
+const SECONDS_PER_DAY: f64 = 86_400.0;
 
-fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState {
+fn field_state(
+    path: &str,
+    param: &Param,
+    scenario_json: &Value,
+    original_json: &Value,
+) -> ControlState {
     let text_in = |document: &Value| print(param.kind, get(document, path).unwrap_or(&Value::Null));
-    let text = text_in(full);
+    let text = text_in(scenario_json);
     // An added group counts as one change, not as a change of each parameter.
     let (group, _) = path.rsplit_once('.').unwrap_or_default();
-    let is_new = get(then, group).is_none();
+    let is_new = get(original_json, group).is_none();
     ControlState {
         name: path.to_owned(),
         label: labels::title(path),
         help: param.help.clone(),
         editor: editor(param.kind, (param.min, param.max), &text),
-        original: if is_new { text.clone() } else { text_in(then) },
+        original: if is_new {
+            text.clone()
+        } else {
+            text_in(original_json)
+        },
         text,
         optional: param.optional,
         live: param.live,
@@ -80,35 +92,35 @@ fn state(path: &str, param: &Param, full: &Value, then: &Value) -> ControlState 
     }
 }
 
-/// Applies a typed value to a parameter.
+/// Parses the user's `text` and assigns it to the parameter `name`.
 pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
-    let refuse = |problem: String| Issue {
+    let to_issue = |problem: String| Issue {
         path: name.to_owned(),
         problem,
     };
     let path = document.by_names(name);
     if let Some(steps) = path.strip_suffix(".order")
-        && let Some(ordered) = step_order::rearranged(document, steps, text)
+        && let Some(reordered_steps) = step_order::rearranged(document, steps, text)
     {
-        return document.set(steps, ordered.map_err(refuse)?);
+        return document.set(steps, reordered_steps.map_err(to_issue)?);
     }
-    let mut changed = document.clone();
-    let scenario = create_parents(&mut changed, &path)?;
+    let mut draft = document.clone();
+    let scenario = create_parents(&mut draft, &path)?;
     let Some(param) = find(&scenario, &path) else {
-        let full = scenario.write();
-        let value = section(&scenario, &full, &path, text.trim()).map_err(refuse)?;
-        write(&mut changed, &full, &path, value)?;
-        read(&changed)?;
-        *document = changed;
+        let scenario_json = scenario.write();
+        let value = parse_entry(&scenario, &scenario_json, &path, text.trim()).map_err(to_issue)?;
+        write(&mut draft, &scenario_json, &path, value)?;
+        read(&draft)?;
+        *document = draft;
         return Ok(());
     };
     let labels = labels::of(&path, &param);
     let mut shorthand = Value::from(text.trim());
     super::aliases::normalize(document.value(), &path, &mut shorthand);
     let text = labels::value_of(&labels, if shorthand.is_null() { NONE } else { text });
-    let value = parse(&param, (param.min, param.max), text).map_err(refuse)?;
-    let is_switch = path.starts_with("faults.") && param.name == "enabled";
-    if is_switch || path.starts_with("global.") {
+    let value = parse(&param, (param.min, param.max), text).map_err(to_issue)?;
+    let is_fault_toggle = path.starts_with("faults.") && param.name == "enabled";
+    if is_fault_toggle || path.starts_with("global.") {
         let value = if value == param.default {
             Value::Null
         } else {
@@ -116,31 +128,38 @@ pub(super) fn apply(document: &mut Document, name: &str, text: &str) -> Result<(
         };
         return write_sparsely(document, &path, value);
     }
-    // `parse` has checked the range of every other value.
-    let is_unchecked =
+    // `parse` has already range-checked simple values. Objects, lists and counts given as text need a full validation.
+    let needs_validation =
         value.is_object() || value.is_array() || param.kind == Kind::Count && value.is_string();
-    write(&mut changed, &scenario.write(), &path, value)?;
+    write(&mut draft, &scenario.write(), &path, value)?;
     if param.tag {
-        drop_foreign_fields(&mut changed, &path);
+        drop_unsupported_fields(&mut draft, &path);
     }
-    if is_unchecked {
-        read(&changed)?;
+    if needs_validation {
+        read(&draft)?;
     }
-    *document = changed;
+    *document = draft;
     Ok(())
 }
 
-/// The value of a text for an entry of a map or a list, such as a node, a call or a handler, which is not a parameter itself.
-fn section(scenario: &Scenario, full: &Value, path: &str, text: &str) -> Result<Value, String> {
+/// Parses `text` as the value of a map or list entry that is not itself a parameter, such as a node, call or handler.
+fn parse_entry(
+    scenario: &Scenario,
+    scenario_json: &Value,
+    path: &str,
+    text: &str,
+) -> Result<Value, String> {
     match (text, initial_parent(scenario, path)) {
         (NONE, Some(_)) => Ok(Value::Null),
-        (DEFAULT, Some(bare)) => Ok(bare),
-        _ if text.starts_with(['{', '[']) && super::may_set(scenario, &full, path) => json(text),
+        (DEFAULT, Some(initial_value)) => Ok(initial_value),
+        _ if text.starts_with(['{', '[']) && super::may_set(scenario, &scenario_json, path) => {
+            json(text)
+        }
         _ => Err(unknown_path(scenario, path)),
     }
 }
 
-/// Sets a value without writing out the defaults beside it, so that links stay short and a reset leaves no trace.
+/// Sets a value without writing out its siblings' defaults, so that links stay short and resetting it restores the original document.
 fn write_sparsely(document: &mut Document, path: &str, value: Value) -> Result<(), Issue> {
     document.set(path, value)?;
     let global = document.get("global").and_then(Value::as_object);
@@ -158,21 +177,21 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
     if from == to {
         return Some(Vec::new());
     }
-    let wanted = to.scenario().ok()?;
-    let full = wanted.write();
-    let mut listed = Vec::new();
-    wanted.list("", &mut listed);
+    let target = to.scenario().ok()?;
+    let target_json = target.write();
+    let mut params = Vec::new();
+    target.list("", &mut params);
     let (mut document, mut settings) = (from.clone(), Vec::new());
-    let mut now = document.scenario().ok()?.write();
-    for (path, param) in listed {
+    let mut current_json = document.scenario().ok()?.write();
+    for (path, param) in params {
         let (group, _) = path.rsplit_once('.').unwrap_or_default();
-        if !group.is_empty() && get(&now, group).is_none() {
-            now = create_parents(&mut document, &path).ok()?.write();
+        if !group.is_empty() && get(&current_json, group).is_none() {
+            current_json = create_parents(&mut document, &path).ok()?.write();
         }
         let text_in = |value: &Value| print(param.kind, get(value, &path).unwrap_or(&Value::Null));
-        let (text, before) = (text_in(&full), text_in(&now));
+        let (text, old_text) = (text_in(&target_json), text_in(&current_json));
         let is_group = param.kind == Kind::Group;
-        if text == before || is_group && text != NONE && before != NONE {
+        if text == old_text || is_group && text != NONE && old_text != NONE {
             continue;
         }
         let text = if is_group && text != NONE {
@@ -184,19 +203,19 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
             return None;
         }
         apply(&mut document, &path, &text).ok()?;
-        now = document.scenario().ok()?.write();
+        current_json = document.scenario().ok()?.write();
         settings.push((path, text));
     }
-    (document.scenario().ok()? == wanted).then_some(settings)
+    (document.scenario().ok()? == target).then_some(settings)
 }
 
 /// The scenario of a document, or its first validation error.
 pub(super) fn read(document: &Document) -> Result<Arc<Scenario>, Issue> {
-    let first = |issues: Issues| {
-        let first = issues.0.into_iter().next();
-        first.unwrap_or_else(|| Issue::whole("this scenario cannot be read"))
+    let first_issue = |issues: Issues| {
+        let issue = issues.0.into_iter().next();
+        issue.unwrap_or_else(|| Issue::whole("this scenario cannot be read"))
     };
-    document.scenario().map_err(first)
+    document.scenario().map_err(first_issue)
 }
 
 pub(super) fn find(scenario: &Scenario, path: &str) -> Option<Param> {
@@ -215,11 +234,11 @@ pub(super) fn create_parents(document: &mut Document, path: &str) -> Result<Arc<
         if document.get(part).is_some_and(Value::is_object) {
             continue;
         }
-        let full = scenario.write();
-        if get(&full, part).is_none()
-            && let Some(bare) = initial_parent(&scenario, part)
+        let scenario_json = scenario.write();
+        if get(&scenario_json, part).is_none()
+            && let Some(initial_value) = initial_parent(&scenario, part)
         {
-            write(document, &full, part, bare)?;
+            write(document, &scenario_json, part, initial_value)?;
             scenario = read(document)?;
         }
     }
@@ -239,46 +258,46 @@ fn initial_parent(scenario: &Scenario, part: &str) -> Option<Value> {
     (is_node(from) && is_node(to)).then(|| Value::Object(Map::new()))
 }
 
-/// The error for an unknown path, with the parameters below its longest valid prefix.
+/// Builds the error message for an unknown path, suggesting the parameters under its longest valid prefix.
 pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
     let mut params = Vec::new();
     scenario.list("", &mut params);
-    let keys = |start: &str| {
-        let inside = params
+    let keys = |prefix: &str| {
+        let child_keys = params
             .iter()
-            .filter_map(|(path, _)| path.strip_prefix(start)?.split('.').next());
-        let mut keys: Vec<_> = inside.collect();
+            .filter_map(|(path, _)| path.strip_prefix(prefix)?.split('.').next());
+        let mut keys: Vec<_> = child_keys.collect();
         keys.dedup();
         keys
     };
-    let inside = keys(&format!("{path}."));
-    if !inside.is_empty() {
+    let child_keys = keys(&format!("{path}."));
+    if !child_keys.is_empty() {
         return format!(
             "expected a parameter, found a group of parameters; {} has {}",
             shorten(path),
-            listed(inside)
+            listed(child_keys)
         );
     }
     for (dot, _) in path.rmatch_indices('.') {
         let (group, rest) = path.split_at(dot + 1);
-        let (known, key) = (keys(group), rest.split('.').next().unwrap_or_default());
-        if known.contains(&key) {
+        let (known_keys, key) = (keys(group), rest.split('.').next().unwrap_or_default());
+        if known_keys.contains(&key) {
             return format!(
                 "expected the path of a parameter, found that `{key}` contains no parameter with that name"
             );
         }
-        if !known.is_empty() {
+        if !known_keys.is_empty() {
             let parent: Vec<_> = group.split_terminator('.').collect();
             let aliases = super::aliases::of_object(&scenario.write(), &parent);
-            let problem = super::unknown_keys::problem(key, known.clone(), true, &aliases);
-            return problem.unwrap_or_else(|| unknown_key(key, &known));
+            let problem = super::unknown_keys::problem(key, known_keys.clone(), true, &aliases);
+            return problem.unwrap_or_else(|| unknown_key(key, &known_keys));
         }
     }
     let controls = super::control_names(&scenario.controls);
     let terms = STANDARD_TERMS
         .iter()
         .filter(|(_, term)| is_same_term(term, path));
-    let mut meant = terms.filter_map(|(key, _)| {
+    let mut suggestions = terms.filter_map(|(key, _)| {
         let ends_with_key = |path: &String| path.rsplit('.').next() == Some(key);
         let control = scenario
             .controls
@@ -292,27 +311,29 @@ pub(crate) fn unknown_path(scenario: &Scenario, path: &str) -> String {
         };
         control.map(|control| &control.name).or_else(path)
     });
-    if let Some(name) = meant.next() {
+    if let Some(name) = suggestions.next() {
         let found = shorten(path);
         return format!("found the unknown control or path \"{found}\"; did you mean `{name}`?");
     }
     match path.split_once('.') {
-        Some((first, _)) if !keys("").contains(&first) => unknown_key(first, &keys("")),
+        Some((top_level_key, _)) if !keys("").contains(&top_level_key) => {
+            unknown_key(top_level_key, &keys(""))
+        }
         _ => {
             NameSource::Schema.unknown("control or path", path, controls.iter().map(String::as_str))
         }
     }
 }
 
-/// After a tag has changed, drops the fields beside it that the new variant does not have.
-fn drop_foreign_fields(document: &mut Document, tag: &str) {
+/// Removes the sibling fields of a changed tag that the new variant does not support.
+fn drop_unsupported_fields(document: &mut Document, tag: &str) {
     let group = tag.rsplit_once('.').map_or("", |(group, _)| group);
     let issues = document.scenario().err().unwrap_or_default();
-    let beside = |path: &str| {
+    let is_sibling = |path: &str| {
         path.rsplit_once('.')
             .is_some_and(|(parent, _)| parent == group)
     };
-    for issue in issues.0.iter().filter(|issue| beside(&issue.path)) {
+    for issue in issues.0.iter().filter(|issue| is_sibling(&issue.path)) {
         // An error means that the path is already gone.
         let _ = document.set(&issue.path, Value::Null);
     }
@@ -321,27 +342,29 @@ fn drop_foreign_fields(document: &mut Document, tag: &str) {
 /// Sets a value. Omitted parents are first written out with their defaults, because a partial group may be invalid.
 pub(super) fn write(
     document: &mut Document,
-    full: &Value,
+    scenario_json: &Value,
     path: &str,
     value: Value,
 ) -> Result<(), Issue> {
-    let ends = path.match_indices('.').map(|(end, _)| &path[..end]);
-    if let Some(missing) = ends.into_iter().find(|group| document.get(group).is_none())
-        && let Some(group) = get(full, missing)
+    let ancestors = path.match_indices('.').map(|(end, _)| &path[..end]);
+    if let Some(missing_parent) = ancestors
+        .into_iter()
+        .find(|group| document.get(group).is_none())
+        && let Some(group) = get(scenario_json, missing_parent)
     {
-        document.set(missing, group.clone())?;
+        document.set(missing_parent, group.clone())?;
     }
     let is_none = value.is_null();
     document.set(path, value)?;
     if is_none {
-        keep_none(document, path)
+        write_explicit_null(document, path)
     } else {
         Ok(())
     }
 }
 
 /// Writes an explicit `null` for a removed optional parameter that would otherwise return to its default, such as a cache's `ttl`.
-fn keep_none(document: &mut Document, path: &str) -> Result<(), Issue> {
+fn write_explicit_null(document: &mut Document, path: &str) -> Result<(), Issue> {
     let param = document
         .scenario()
         .ok()

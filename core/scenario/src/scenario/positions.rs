@@ -1,7 +1,7 @@
 //! Node positions in the diagram.
 //!
-//! They are validated with the scenario but stay in the [`Document`]. A [`Scenario`](super::Scenario) does not hold them, so they
-//! cannot change a result.
+//! Positions are validated with the scenario but kept only in the [`Document`]. A [`Scenario`](super::Scenario) does not hold them, so they cannot
+//! affect a result.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +61,7 @@ impl Field for Position {
     }
 }
 
-/// Validates the positions of a scenario whose top level is being read.
+/// Validates `positions` while the scenario's top-level object is being parsed.
 pub(super) fn check(object: &mut Object<'_>, nodes: &Value, root: &Path, issues: &mut Issues) {
     let (Some(diagram), Some(nodes)) = (Diagram::read_fields(object, issues), nodes.as_object())
     else {
@@ -80,7 +80,7 @@ pub(super) fn check(object: &mut Object<'_>, nodes: &Value, root: &Path, issues:
     }
 }
 
-/// Adds the key to the schema of scenarios.
+/// Adds the `positions` key to the scenario schema.
 pub(super) fn describe(schema: &mut Value) {
     schema["properties"][POSITIONS] = Diagram::schema()["properties"][POSITIONS].take();
 }
@@ -99,17 +99,17 @@ pub(super) fn merge(document: &mut Document, text: &str) -> Result<(), Issue> {
     let mut positions = document.position_entries();
     for (name, value) in entries {
         // `12.0` is stored as `12`. An invalid entry is reported below, with its path.
-        let whole = params::read::<Position>(&value);
-        positions.insert(name, whole.map_or(value, |position| position.write()));
+        let parsed = params::read::<Position>(&value);
+        positions.insert(name, parsed.map_or(value, |position| position.write()));
     }
     positions.retain(|_, position| !position.is_null());
-    let mut changed = document.clone();
-    changed.set(
+    let mut draft = document.clone();
+    draft.set(
         POSITIONS,
         (!positions.is_empty()).then_some(positions).into(),
     )?;
-    parameter::read(&changed)?;
-    *document = changed;
+    parameter::read(&draft)?;
+    *document = draft;
     Ok(())
 }
 
@@ -119,7 +119,7 @@ impl Document {
     pub fn positions(&self) -> Vec<(String, [f64; 2])> {
         let entries = self.position_entries().into_iter();
         entries
-            .filter_map(|(name, at)| Some((name, [at[0].as_f64()?, at[1].as_f64()?])))
+            .filter_map(|(name, point)| Some((name, [point[0].as_f64()?, point[1].as_f64()?])))
             .collect()
     }
 
@@ -129,11 +129,11 @@ impl Document {
     }
 }
 
-/// The value of the `positions` setting that gives `original` this document's positions; `None` if they are equal.
+/// Returns the `positions` setting that turns the positions of `original` into those of `document`, or `None` if they are equal.
 pub fn moves_since(document: &Document, original: &Document) -> Option<String> {
     let mut moves = document.position_entries();
-    for (name, before) in original.position_entries() {
-        if *moves.entry(&name).or_insert(Value::Null) == before {
+    for (name, old_position) in original.position_entries() {
+        if *moves.entry(&name).or_insert(Value::Null) == old_position {
             moves.remove(&name);
         }
     }

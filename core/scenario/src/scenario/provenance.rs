@@ -19,8 +19,8 @@ choices! {
 
 const KEY: &str = "provenance";
 
-/// The sections in which a setting replaces an imported value.
-const IMPORTED: [&str; 6] = [
+/// The top-level sections whose values may come from an import.
+const IMPORTED_SECTIONS: [&str; 6] = [
     "nodes",
     "calls",
     "network",
@@ -30,14 +30,14 @@ const IMPORTED: [&str; 6] = [
 ];
 
 impl Document {
-    fn marks(&self) -> Option<&Map<String, Value>> {
+    fn provenance_entries(&self) -> Option<&Map<String, Value>> {
         let marks = self.value().get(KEY)?.as_object();
         marks.filter(|marks| !marks.is_empty())
     }
 
     /// True if the scenario records where its values come from.
     pub fn has_provenance(&self) -> bool {
-        self.marks().is_some()
+        self.provenance_entries().is_some()
     }
 
     /// Whether the value at `path` was measured, declared or assumed; `None` if the scenario records no provenance.
@@ -49,8 +49,8 @@ impl Document {
     /// 3. The provenance entry with the longest matching path prefix is used.
     /// 4. Any other value is declared.
     pub fn provenance(&self, path: &str) -> Option<Provenance> {
-        let marks = self.marks()?;
-        if !marks.contains_key(path) && self.get(path).is_none() {
+        let entries = self.provenance_entries()?;
+        if !entries.contains_key(path) && self.get(path).is_none() {
             return Some(Provenance::Assumed);
         }
         if self.replaces_guess(path) {
@@ -58,8 +58,8 @@ impl Document {
         }
         let prefixes = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
         let mut paths = std::iter::once(path).chain(prefixes);
-        match paths.find_map(|path| marks.get(path)) {
-            Some(mark) => params::read(mark).ok(),
+        match paths.find_map(|path| entries.get(path)) {
+            Some(entry) => params::read(entry).ok(),
             None => Some(Provenance::Declared),
         }
     }
@@ -85,27 +85,27 @@ impl Document {
         assumed
     }
 
-    /// Records that the user has set a path, even if to the value that it had `before`.
+    /// Marks `path` as declared by the user, even if its value is the same as in `before`.
     pub(super) fn declare(&mut self, path: &str, before: &Self) -> Result<(), Issue> {
         let section = path.split('.').next().unwrap_or_default();
-        let Some(mut marks) = self
-            .marks()
-            .filter(|_| IMPORTED.contains(&section))
+        let Some(mut entries) = self
+            .provenance_entries()
+            .filter(|_| IMPORTED_SECTIONS.contains(&section))
             .cloned()
         else {
             return Ok(());
         };
-        let below = format!("{path}.");
-        marks.retain(|marked, _| !marked.starts_with(&below));
+        let child_prefix = format!("{path}.");
+        entries.retain(|entry_path, _| !entry_path.starts_with(&child_prefix));
         let mut groups = path.match_indices('.').map(|(end, _)| &path[..end]);
-        let added = groups.find(|group| before.get(group).is_none());
-        for declared_path in added.into_iter().chain([path]) {
-            marks.insert(declared_path.to_owned(), Provenance::Declared.write());
+        let new_ancestor = groups.find(|group| before.get(group).is_none());
+        for declared_path in new_ancestor.into_iter().chain([path]) {
+            entries.insert(declared_path.to_owned(), Provenance::Declared.write());
         }
         // Without `recorded.rate`, the workload is the only record of the imported load.
         if section == "workload" && self.get("recorded.rate").is_none() {
             self.set("recorded", before.recorded().write())?;
         }
-        self.set(KEY, marks.into())
+        self.set(KEY, entries.into())
     }
 }

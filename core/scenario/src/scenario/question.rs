@@ -1,4 +1,4 @@
-//! The question and the sliders that a lab opens with. They stay in the [`Document`], because they do not change a run.
+//! The question and the sliders that a lab opens with. They are kept only in the [`Document`], because they do not affect a run.
 
 use netsplit_base::params::{Field, Issues, Object, declare};
 use serde_json::Value;
@@ -15,7 +15,7 @@ pub const IMMUNE_TO: &str = "immune_to";
 
 declare! {
     /// The top-level keys that only the page reads.
-    pub(super) struct Opening {
+    pub(super) struct OpeningKeys {
         /// The question that the page asks above the figure, such as "The server is back. Why is the site still down?".
         /// `story.claim` is its answer.
         question: String = String::new(), @fixed;
@@ -26,14 +26,14 @@ declare! {
     }
 }
 
-/// Validates the keys in a scenario whose top level is being read.
+/// Validates the question and slider keys while the scenario's top-level object is being parsed.
 pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
-    Opening::read_fields(object, issues);
+    OpeningKeys::read_fields(object, issues);
 }
 
-/// Adds the keys to the scenario's schema.
+/// Adds the question and slider keys to the scenario's schema.
 pub(super) fn describe(schema: &mut Value) {
-    let mut opening = Opening::schema();
+    let mut opening = OpeningKeys::schema();
     for key in [KEY, SLIDERS, IMMUNE_TO] {
         schema["properties"][key] = opening["properties"][key].take();
     }

@@ -1,6 +1,6 @@
 //! The conditions under which an imported system was recorded.
 //!
-//! They are validated with the scenario but stay in the [`Document`], because they qualify a result and do not change a run.
+//! The conditions are validated with the scenario but kept only in the [`Document`], because they add caveats to a result without affecting the run.
 
 use std::collections::BTreeMap;
 
@@ -46,7 +46,7 @@ choices! {
     }
 }
 
-/// Validates the section in a scenario whose top level is being read.
+/// Validates the `recorded` section while the scenario's top-level object is being parsed.
 pub(super) fn check(object: &mut Object<'_>, issues: &mut Issues) {
     Import::read_fields(object, issues);
 }
@@ -66,7 +66,7 @@ impl Document {
             .collect()
     }
 
-    /// True if the value at `path` differs from the importer's guess. An edit of the text leaves the provenance as it was.
+    /// Returns true if the value at `path` differs from the importer's guess. This detects manual edits, which do not update `provenance`.
     pub(super) fn replaces_guess(&self, path: &str) -> bool {
         let (recorded, Some(value)) = (&self.value()[KEY], self.get(path)) else {
             return false;
@@ -79,13 +79,14 @@ impl Document {
         guess.is_some() && guess != value.as_f64()
     }
 
-    /// The section with its defaults. It has no rate only if none is stated and a workload is a closed loop.
+    /// Returns the `recorded` section with defaults filled in. An omitted rate defaults to the sum of the workloads' rates, or stays `None` if any
+    /// workload is closed-loop.
     pub(crate) fn recorded(&self) -> Recorded {
-        let stated = self
+        let parsed = self
             .value()
             .get(KEY)
             .and_then(|section| params::read(section).ok());
-        let mut recorded: Recorded = stated.unwrap_or_else(defaults);
+        let mut recorded: Recorded = parsed.unwrap_or_else(defaults);
         recorded.rate = recorded.rate.or_else(|| {
             let scenario = self.scenario().ok()?;
             let rates = scenario.workload.values().map(|workload| match workload {

@@ -1,6 +1,7 @@
-//! The link parameters whose names no control may have.
+//! URL parameter names that controls may not use.
 
-/// The view settings that the first release reserved. Stored scenarios may have controls with the names of the others.
+/// The view settings whose names were reserved in the first release. Newer view settings are not reserved, because saved scenarios may already use
+/// their names for controls.
 const RESERVED_VIEW_NAMES: [&str; 9] = [
     "embed", "view", "controls", "theme", "autoplay", "from", "to", "tab", "select",
 ];

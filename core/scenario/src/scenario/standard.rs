@@ -23,7 +23,8 @@ const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
 impl Control {
     /// True if the control only customises a standard slider: it replaces that slider, and has the same name and path.
     pub(crate) fn is_standard(&self) -> bool {
-        self.replaces.is_some_and(|slot| slot.path() == self.name)
+        self.replaces
+            .is_some_and(|slider| slider.path() == self.name)
             && self.path.as_ref() == Some(&self.name)
     }
 }
@@ -31,7 +32,7 @@ impl Control {
 /// The names of a scenario's controls, then those of the standard sliders.
 pub fn control_names(controls: &[Control]) -> Vec<String> {
     let custom = controls.iter().filter(|control| !control.is_standard());
-    let standard = SLIDERS.iter().map(|(slot, ..)| slot.path());
+    let standard = SLIDERS.iter().map(|(slider, ..)| slider.path());
     custom
         .map(|control| control.name.clone())
         .chain(standard)
@@ -40,37 +41,39 @@ pub fn control_names(controls: &[Control]) -> Vec<String> {
 
 /// The sliders for the four `global` settings (latency, packet loss, error rate and load), including any that a lab replaces with its own control.
 pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlState> {
-    let (Ok(now), Ok(then)) = (document.scenario(), original.scenario()) else {
+    let (Ok(scenario), Ok(base_scenario)) = (document.scenario(), original.scenario()) else {
         return Vec::new();
     };
-    let values = [now.global.write(), then.global.write()];
-    let mut workloads = now.workload.values();
-    let is_open = workloads.all(|workload| matches!(workload, Workload::Open(_)));
-    let states = SLIDERS.iter().filter_map(|&(slot, label, min, max, step)| {
-        let param = Global::param_of(slot.word())?;
-        let kind = param.kind;
-        let [text, original] = [0, 1].map(|side| print(kind, &values[side][slot.word()]));
-        let magnitude = kind.parse(&text).ok()?;
-        Some(ControlState {
-            name: slot.path(),
-            label: label.to_owned(),
-            help: param.help,
-            editor: Editor::Slider {
-                kind,
-                min: min.min(magnitude),
-                max: max.max(magnitude),
-                magnitude: Some(magnitude),
-                logarithmic: step.is_none(),
-                step,
-            },
-            text,
-            original,
-            optional: false,
-            live: slot != StandardSlider::Load || is_open,
-            standard: Some(slot),
-            labels: Vec::new(),
-        })
-    });
+    let values = [scenario.global.write(), base_scenario.global.write()];
+    let mut workloads = scenario.workload.values();
+    let is_open_loop = workloads.all(|workload| matches!(workload, Workload::Open(_)));
+    let states = SLIDERS
+        .iter()
+        .filter_map(|&(slider, label, min, max, step)| {
+            let param = Global::param_of(slider.word())?;
+            let kind = param.kind;
+            let [text, original] = [0, 1].map(|side| print(kind, &values[side][slider.word()]));
+            let magnitude = kind.parse(&text).ok()?;
+            Some(ControlState {
+                name: slider.path(),
+                label: label.to_owned(),
+                help: param.help,
+                editor: Editor::Slider {
+                    kind,
+                    min: min.min(magnitude),
+                    max: max.max(magnitude),
+                    magnitude: Some(magnitude),
+                    logarithmic: step.is_none(),
+                    step,
+                },
+                text,
+                original,
+                optional: false,
+                live: slider != StandardSlider::Load || is_open_loop,
+                standard: Some(slider),
+                labels: Vec::new(),
+            })
+        });
     states.collect()
 }
 
@@ -80,7 +83,7 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
 /// A control in `declared` can replace a global slider. The replaced slider is hidden, unless it has a different name and its value differs
 /// from the default or from the original scenario. In that case it is listed after the control.
 pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec<ControlState> {
-    let neutral = defaults::<Global>().write();
+    let default_values = defaults::<Global>().write();
     let mut sliders = Vec::new();
     for slider in global {
         let replacement = declared
@@ -90,13 +93,13 @@ pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec
         if replacement.is_some_and(|control| control.name == slider.name) {
             continue;
         }
-        let is_neutral = match (&slider.editor, slider.standard) {
-            (Editor::Slider { kind, .. }, Some(slot)) => {
-                slider.text == print(*kind, &neutral[slot.word()])
+        let is_default = match (&slider.editor, slider.standard) {
+            (Editor::Slider { kind, .. }, Some(standard)) => {
+                slider.text == print(*kind, &default_values[standard.word()])
             }
             _ => false,
         };
-        if replacement.is_none() || !is_neutral || slider.is_changed() {
+        if replacement.is_none() || !is_default || slider.is_changed() {
             sliders.push(slider.clone());
         }
     }

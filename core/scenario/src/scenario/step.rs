@@ -1,4 +1,4 @@
-//! Steps of handlers.
+//! The steps of a service's request handlers.
 
 mod flow;
 
@@ -184,7 +184,7 @@ impl Field for Steps {
         self.0.write()
     }
 
-    /// A reference, because steps hold steps: see [`super::schema`].
+    /// The schema uses a `$ref`, because steps are recursive. See [`super::schema`].
     fn schema() -> Value {
         json!({ "type": "array", "items": { "$ref": "#/$defs/step" } })
     }
@@ -201,9 +201,9 @@ impl Field for Steps {
 impl Step {
     /// The nodes that this step and its nested steps call.
     pub fn callees(&self) -> Vec<&str> {
-        let nested = self.within().flat_map(Self::callees);
-        let direct = self.own_callees().iter().map(String::as_str);
-        nested.chain(direct).collect()
+        let nested_callees = self.within().flat_map(Self::callees);
+        let direct_callees = self.own_callees().iter().map(String::as_str);
+        nested_callees.chain(direct_callees).collect()
     }
 
     /// The nodes that this step itself calls.
@@ -237,7 +237,7 @@ impl Step {
 
     /// The step lists nested directly in this step, each with its dotted path relative to this step.
     pub fn bodies(&self) -> Vec<(String, &[Self])> {
-        fn numbered<'a>(field: &str, lists: &'a StepLists) -> Vec<(String, &'a [Step])> {
+        fn with_indexed_paths<'a>(field: &str, lists: &'a StepLists) -> Vec<(String, &'a [Step])> {
             let lists = lists.0.iter().enumerate();
             lists
                 .map(|(index, steps)| (format!("{field}.{index}"), &steps.0[..]))
@@ -257,8 +257,8 @@ impl Step {
                 arms.map(|(index, arm)| (format!("branch.{index}.do"), &arm.r#do.0[..]))
                     .collect()
             }
-            Self::ParallelSteps(step) => numbered("parallel", &step.parallel),
-            Self::AsyncSteps(step) => numbered("async", &step.r#async),
+            Self::ParallelSteps(step) => with_indexed_paths("parallel", &step.parallel),
+            Self::AsyncSteps(step) => with_indexed_paths("async", &step.r#async),
             Self::Work(_)
             | Self::Wait(_)
             | Self::CorrelatedWork(_)

@@ -1,4 +1,4 @@
-//! The order of an orchestrator's steps as a form field. It is no key of a scenario: setting it rearranges `steps`.
+//! A form field for the order of an orchestrator's steps. The order is not a scenario key; setting it rearranges `steps`.
 
 use netsplit_base::params::{self, listed, shorten};
 use serde_json::Value;
@@ -6,9 +6,9 @@ use serde_json::Value;
 use super::control::editor;
 use super::{ControlState, Document, Kind};
 
-/// The node of each step, if `steps` is the path of an orchestrator's steps.
-fn participants(document: &Document, steps: &str) -> Option<Vec<String>> {
-    let name = steps.strip_prefix("nodes.")?.strip_suffix(".steps")?;
+/// Returns each step's participant, or `None` if `steps_path` does not point to an orchestrator's steps.
+fn participants(document: &Document, steps_path: &str) -> Option<Vec<String>> {
+    let name = steps_path.strip_prefix("nodes.")?.strip_suffix(".steps")?;
     let scenario = document.scenario().ok()?;
     let Kind::Orchestrator(node) = &scenario.nodes.get(name)?.kind else {
         return None;
@@ -21,18 +21,23 @@ fn participants(document: &Document, steps: &str) -> Option<Vec<String>> {
     )
 }
 
-/// The field for the list at `steps`, if it has several steps.
-pub(super) fn field(document: &Document, original: &Document, steps: &str) -> Option<ControlState> {
-    let now = participants(document, steps).filter(|names| names.len() > 1)?;
-    let then = participants(original, steps)
-        .filter(|then| then.len() == now.len() && then.iter().all(|name| now.contains(name)));
-    let text = now.join(", ");
+/// Returns the order field for the list at `steps_path`, or `None` if the list has fewer than two steps.
+pub(super) fn field(
+    document: &Document,
+    original: &Document,
+    steps_path: &str,
+) -> Option<ControlState> {
+    let current_order = participants(document, steps_path).filter(|names| names.len() > 1)?;
+    let original_order = participants(original, steps_path).filter(|order| {
+        order.len() == current_order.len() && order.iter().all(|name| current_order.contains(name))
+    });
+    let text = current_order.join(", ");
     Some(ControlState {
-        name: format!("{steps}.order"),
+        name: format!("{steps_path}.order"),
         label: "Order".to_owned(),
         help: "The nodes of the steps, in the order in which they run. Compensations run in reverse order.".to_owned(),
         editor: editor(params::Kind::Names, (0.0, 0.0), &text),
-        original: then.unwrap_or(now).join(", "),
+        original: original_order.unwrap_or(current_order).join(", "),
         text,
         optional: false,
         live: false,
@@ -41,24 +46,34 @@ pub(super) fn field(document: &Document, original: &Document, steps: &str) -> Op
     })
 }
 
-/// The steps in the order of the names in `text`; `None` if `steps` is another path. Steps at one node keep their order.
+/// Reorders the steps to match the node names in `text`. Steps on the same node keep their relative order. Returns `None` if `steps_path` does not
+/// point to an orchestrator's steps.
 pub(super) fn rearranged(
     document: &Document,
-    steps: &str,
+    steps_path: &str,
     text: &str,
 ) -> Option<Result<Value, String>> {
-    let names = participants(document, steps)?;
-    let mut left: Vec<_> = names.iter().zip(document.get(steps)?.as_array()?).collect();
-    let take = |name: &str| {
-        let index = left.iter().position(|(known, _)| *known == name.trim())?;
-        Some(left.remove(index).1.clone())
+    let names = participants(document, steps_path)?;
+    let mut remaining_steps: Vec<_> = names
+        .iter()
+        .zip(document.get(steps_path)?.as_array()?)
+        .collect();
+    let take_step = |name: &str| {
+        let index = remaining_steps
+            .iter()
+            .position(|(known, _)| *known == name.trim())?;
+        Some(remaining_steps.remove(index).1.clone())
     };
-    let ordered: Option<Value> = text.split(',').map(take).collect();
-    Some(ordered.filter(|_| left.is_empty()).ok_or_else(|| {
-        format!(
-            "expected {} in any order, found \"{}\"",
-            listed(names.iter().map(String::as_str)),
-            shorten(text)
-        )
-    }))
+    let ordered_steps: Option<Value> = text.split(',').map(take_step).collect();
+    Some(
+        ordered_steps
+            .filter(|_| remaining_steps.is_empty())
+            .ok_or_else(|| {
+                format!(
+                    "expected {} in any order, found \"{}\"",
+                    listed(names.iter().map(String::as_str)),
+                    shorten(text)
+                )
+            }),
+    )
 }

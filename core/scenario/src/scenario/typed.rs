@@ -10,7 +10,7 @@ pub(super) const NONE: &str = "none";
 /// The keyword that adds a group, or resets it to its defaults.
 pub(super) const DEFAULT: &str = "default";
 
-/// The JSON value of a text that was typed for a parameter.
+/// Parses user input for a parameter into a JSON value.
 pub(super) fn parse(param: &Param, range: (f64, f64), text: &str) -> Result<Value, String> {
     let text = text.trim();
     if param.optional && text == NONE {
@@ -91,16 +91,16 @@ pub(super) fn json(text: &str) -> Result<Value, String> {
     super::read_json(text.as_bytes()).map_err(|issues| issues.to_string())
 }
 
-/// Accepts a magnitude within a range.
+/// Returns an error if `magnitude` is outside the range.
 pub(super) fn within(
     kind: Kind,
     (min, max): (f64, f64),
     magnitude: f64,
     text: &str,
 ) -> Result<(), String> {
-    // Printing rounds; a slider's end that was printed and typed back must still be allowed.
-    let slack = 1e-9 * max.abs().min(1e9);
-    if magnitude >= min - slack && magnitude <= max + slack {
+    // Printed values are rounded, so allow a small tolerance when the user types a displayed limit.
+    let tolerance = 1e-9 * max.abs().min(1e9);
+    if magnitude >= min - tolerance && magnitude <= max + tolerance {
         return Ok(());
     }
     Err(format!(

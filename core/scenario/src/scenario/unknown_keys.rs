@@ -1,4 +1,4 @@
-//! Improves "unknown key" errors with what a declared struct cannot know: the aliases and extension keys of its object.
+//! Improves "unknown key" errors using the object's aliases and extension keys, which its declared struct does not know about.
 
 use netsplit_base::internal::nearest_key;
 use netsplit_base::params::{Issues, KeyHint, STANDARD_TERMS, is_same_term, shorten, unknown_key};
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::{aliases, extension};
 
-/// Keys that are often written in the wrong object, and the object that has them.
+/// Keys that users often put in the wrong object, each with the place where they belong.
 #[rustfmt::skip]
 const KEY_OWNERS: &[(&str, &str)] = &[
     ("timeout deadline retry retries breaker circuit_breaker bulkhead hedge fallback balance load_balancing health_check rate_limit connection_pool outlier_detection",
@@ -24,8 +24,8 @@ const KEY_OWNERS: &[(&str, &str)] = &[
     ("slos faults calls workload requests", "the top level"),
 ];
 
-/// Keys that belong inside the object in which they are found, or to another variant of it. Each row starts with the object's node
-/// kind or key; `->` stands for a call.
+/// Keys that belong in a child or in another variant of the object where users write them. Each row starts with that object's node kind or key; `->`
+/// stands for a call.
 #[rustfmt::skip]
 const NEARBY_KEYS: &[(&str, &str, &str)] = &[
     ("limiter ->", "rate burst window by", "its `limit`, as in `limit: { by: token-bucket, rate: 100/s }`"),
@@ -38,40 +38,40 @@ const NEARBY_KEYS: &[(&str, &str, &str)] = &[
 pub(super) fn explain(scenario: &Value, issues: &mut Issues) {
     for issue in &mut issues.0 {
         if let Some(hint) = issue.key_hint()
-            && let Some(problem) = explained(scenario, &issue.path, hint)
+            && let Some(problem) = improved_message(scenario, &issue.path, hint)
         {
             issue.problem = problem;
         }
     }
 }
 
-fn explained(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<String> {
+fn improved_message(scenario: &Value, path: &str, hint: KeyHint<'_>) -> Option<String> {
     let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
     let parts: Vec<_> = parent.split_terminator('.').collect();
-    // The error for an unknown step has the path of the step.
+    // Skip unknown handler steps, whose error path ends in the step's index rather than a key.
     super::document::get(scenario, path).filter(|_| key.parse::<usize>().is_err())?;
     let aliases = aliases::of_object(scenario, &parts);
     if let Some([_, canonical, _]) = aliases.iter().find(|[alias, ..]| *alias == key) {
         return Some(aliases::duplicate(key, canonical));
     }
     let extensions = extension::keys(scenario, parent);
-    let (mut known, is_complete) = match hint {
+    let (mut known_keys, is_complete) = match hint {
         KeyHint::Nearest(key) => (vec![key], false),
         KeyHint::All(keys) => (keys, true),
         _ => (Vec::new(), false),
     };
-    known.extend(extensions.iter().map(String::as_str));
+    known_keys.extend(extensions.iter().map(String::as_str));
     let name = parts
         .last()
         .map_or("", |name| if name.contains("->") { "->" } else { name });
     let kind = super::document::get(scenario, parent).and_then(|object| object["kind"].as_str());
-    let is_here = |objects: &str| has_word(objects, kind.unwrap_or(name));
-    let nearby = NEARBY_KEYS
+    let applies_here = |objects: &str| has_word(objects, kind.unwrap_or(name));
+    let nearby_key = NEARBY_KEYS
         .iter()
-        .find(|(objects, keys, _)| is_here(objects) && has_word(keys, key));
-    match nearby {
-        Some((.., home)) => Some(misplaced(key, home)),
-        None => problem(key, known, is_complete, &aliases),
+        .find(|(objects, keys, _)| applies_here(objects) && has_word(keys, key));
+    match nearby_key {
+        Some((.., location)) => Some(misplaced_key_error(key, location)),
+        None => problem(key, known_keys, is_complete, &aliases),
     }
 }
 
@@ -79,46 +79,48 @@ fn has_word(words: &str, word: &str) -> bool {
     words.split(' ').any(|known| known == word)
 }
 
-fn misplaced(key: &str, home: &str) -> String {
-    format!("found the unknown key \"{key}\"; it is a key of {home}")
+fn misplaced_key_error(key: &str, location: &str) -> String {
+    format!("found the unknown key \"{key}\"; it is a key of {location}")
 }
 
-/// The error for an unknown key in standard terms; `None` if there is no hint, and `known` has only some of the object's keys.
+/// Builds the error message for an unknown key, using standard terms. Returns `None` if there is nothing to suggest and `known_keys` is incomplete.
 pub(super) fn problem<'a>(
     key: &str,
-    mut known: Vec<&'a str>,
+    mut known_keys: Vec<&'a str>,
     is_complete: bool,
     aliases: &[[&'a str; 3]],
 ) -> Option<String> {
     let mut terms = STANDARD_TERMS.iter();
-    let by_term =
-        terms.find(|(canonical, term)| known.contains(canonical) && is_same_term(term, key));
-    let mut spellings = known.clone();
+    let term_match =
+        terms.find(|(canonical, term)| known_keys.contains(canonical) && is_same_term(term, key));
+    let mut spellings = known_keys.clone();
     spellings.extend(aliases.iter().map(|[alias, ..]| *alias));
-    let standard = |spelling: &'a str| {
+    let standard_name = |spelling: &'a str| {
         let alias = aliases
             .iter()
             .find(|[_, canonical, _]| *canonical == spelling);
         alias.map_or(spelling, |[.., preferred]| preferred)
     };
-    if let Some(meant) = nearest_key(key, &spellings).or(by_term.map(|(canonical, _)| *canonical)) {
-        let (key, meant) = (shorten(key), shorten(standard(meant)));
+    if let Some(closest_key) =
+        nearest_key(key, &spellings).or(term_match.map(|(canonical, _)| *canonical))
+    {
+        let (key, suggestion) = (shorten(key), shorten(standard_name(closest_key)));
         return Some(format!(
-            "found the unknown key \"{key}\"; did you mean `{meant}`?"
+            "found the unknown key \"{key}\"; did you mean `{suggestion}`?"
         ));
     }
-    for name in &mut known {
-        *name = standard(name);
+    for name in &mut known_keys {
+        *name = standard_name(name);
     }
-    let listed = is_complete.then(|| unknown_key(key, &known));
+    let list_message = is_complete.then(|| unknown_key(key, &known_keys));
     match (
-        listed,
+        list_message,
         KEY_OWNERS.iter().find(|(keys, _)| has_word(keys, key)),
     ) {
-        (Some(listed), Some((_, home))) => {
-            Some(format!("{listed}; elsewhere, it is a key of {home}"))
+        (Some(message), Some((_, location))) => {
+            Some(format!("{message}; elsewhere, it is a key of {location}"))
         }
-        (None, Some((_, home))) => Some(misplaced(key, home)),
-        (listed, None) => listed,
+        (None, Some((_, location))) => Some(misplaced_key_error(key, location)),
+        (message, None) => message,
     }
 }

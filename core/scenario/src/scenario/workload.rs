@@ -1,4 +1,4 @@
-//! Workload of clients: the rate of requests, and their operations and keys.
+//! Client workloads: request rates, operations and keys.
 
 use std::collections::BTreeMap;
 
@@ -148,7 +148,7 @@ choices! {
 }
 
 impl Mix {
-    /// The number of keys and the skew of a request type. A type that keeps a default takes the value of the mix.
+    /// Returns the key count and skew for a request type. Where the type has the default value, the mix's value applies.
     pub(crate) fn keys_of(&self, request_type: &RequestType) -> (u32, f64) {
         let keys = if request_type.keys == DEFAULT_KEYS {
             self.keys
@@ -177,13 +177,13 @@ impl Workload {
 
     /// True if the workload sends any writes, given the scenario's request types.
     pub fn writes(&self, types: &BTreeMap<String, RequestType>) -> bool {
-        let sent = &self.mix().requests;
+        let type_names = &self.mix().requests;
         match self {
             Self::Closed(Closed { journey, .. }) if !journey.is_empty() => {
                 journey.contains(&Deed::Write)
             }
-            Self::Open(_) | Self::Closed(_) if sent.is_empty() => self.mix().reads.0 < 1.0,
-            Self::Open(_) | Self::Closed(_) => sent
+            Self::Open(_) | Self::Closed(_) if type_names.is_empty() => self.mix().reads.0 < 1.0,
+            Self::Open(_) | Self::Closed(_) => type_names
                 .iter()
                 .filter_map(|name| types.get(name))
                 .any(|request_type| request_type.does == Deed::Write),

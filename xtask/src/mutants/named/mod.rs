@@ -1,10 +1,10 @@
 //! Named mutants: well-known protocol bugs, each of which a test of the public API must catch.
 //!
-//! A mutant replaces an expression of the core. All of them are compiled at once, into a copy in which each asks the environment whether it
-//! is wanted: `(if crate::mistake(7) { mistaken } else { right })`. So there is one build, and each mutant costs only the run of the test
-//! that is named beside it: promises of stores, claims of a lab, or published figures. That test must fail.
+//! A mutant replaces one expression in the core. All mutants are compiled into a single copy of the workspace, and an environment variable activates
+//! one at run time: `(if crate::mistake(7) { mistaken } else { right })`. Each mutant therefore costs only one run of its designated test, which
+//! checks store guarantees, a lab's claims or published figures. That test must fail.
 //!
-//! A family of mutants is a file here and a line in `FAMILIES`.
+//! To add a family of mutants, create a file in this folder and list it in `FAMILIES`.
 
 mod events;
 mod stores;
@@ -41,7 +41,7 @@ pub(crate) fn mistake(number: usize) -> bool {
 struct Mutant {
     /// The bug, in a few words.
     name: &'static str,
-    /// The file below `core/`.
+    /// The file to mutate, relative to `core/`.
     file: &'static str,
     /// The expression to replace. It must occur exactly once in the file.
     from: &'static str,
@@ -68,9 +68,9 @@ enum KillingTest {
     Figures(&'static str),
 }
 
-/// Tries the named mutants of some families or names, or all of them.
-pub(crate) fn named(wanted: &[String]) -> Outcome {
-    let mutants = selected(wanted)?;
+/// Runs the named mutants that match `filters`, or all of them if there are no filters.
+pub(crate) fn named(filters: &[String]) -> Outcome {
+    let mutants = select_mutants(filters)?;
     let workspace_root = workspace_copy::with_suites(&paths::target().join("mutants"))?;
     inject_mutants(&workspace_root, &mutants)?;
     run(
@@ -78,22 +78,22 @@ pub(crate) fn named(wanted: &[String]) -> Outcome {
         "A mutant does not compile.",
     )?;
     check_baseline(&workspace_root, &mutants)?;
-    let mut missed = 0;
+    let mut missed_count = 0;
     for (number, mutant) in mutants.iter().enumerate() {
         let failure = mutant.killed_by.failure(&workspace_root, Some(number))?;
-        missed += u32::from(failure.is_none());
+        missed_count += u32::from(failure.is_none());
         let evidence = failure.unwrap_or_else(|| "MISSED".to_string());
         println!("\n{} ({:?})\n    {evidence}", mutant.name, mutant.killed_by);
     }
-    println!("\n{} tried, {missed} missed", mutants.len());
-    match missed {
+    println!("\n{} tried, {missed_count} missed", mutants.len());
+    match missed_count {
         0 => Ok(()),
         _ => Err("a mistake stays hidden: a public run must show it".to_string()),
     }
 }
 
-/// The mutants of the wanted families, and those whose names have the wanted words.
-fn selected(wanted: &[String]) -> Outcome<Vec<&'static Mutant>> {
+/// Returns the mutants whose family equals a filter or whose name contains a filter.
+fn select_mutants(filters: &[String]) -> Outcome<Vec<&'static Mutant>> {
     let all_mutants = || {
         let families = FAMILIES.iter();
         families.flat_map(|(family, mutants)| mutants.iter().map(move |mutant| (*family, mutant)))
@@ -101,7 +101,7 @@ fn selected(wanted: &[String]) -> Outcome<Vec<&'static Mutant>> {
     let matches_word = |(family, mutant): (&str, &Mutant), word: &String| {
         family == word || mutant.name.contains(word.as_str())
     };
-    if let Some(word) = wanted
+    if let Some(word) = filters
         .iter()
         .find(|word| !all_mutants().any(|entry| matches_word(entry, word)))
     {
@@ -110,12 +110,13 @@ fn selected(wanted: &[String]) -> Outcome<Vec<&'static Mutant>> {
             "found `{word}`, allowed is a family ({families}) or words of a mutant's name"
         ));
     }
-    let chosen = all_mutants()
-        .filter(|entry| wanted.is_empty() || wanted.iter().any(|word| matches_word(*entry, word)));
-    Ok(chosen.map(|(_, mutant)| mutant).collect())
+    let matching_mutants = all_mutants().filter(|entry| {
+        filters.is_empty() || filters.iter().any(|word| matches_word(*entry, word))
+    });
+    Ok(matching_mutants.map(|(_, mutant)| mutant).collect())
 }
 
-/// Puts the mutants into the copy.
+/// Injects the mutants into the workspace copy.
 fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
     let roots: BTreeSet<_> = mutants
         .iter()
@@ -123,24 +124,24 @@ fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
         .collect();
     // Each mutation is parenthesised, whether or not its context requires that.
     for root in roots {
-        change(&root, |text| {
+        edit_file(&root, |text| {
             Ok(format!(
                 "#![allow(unused_parens)]\n{text}{MUTANT_SWITCH_SOURCE}"
             ))
         })?;
     }
     for (number, mutant) in mutants.iter().enumerate() {
-        change(&mutant.path(workspace_root), |text| {
+        edit_file(&mutant.path(workspace_root), |text| {
             mutant.mutated_source(number, text)
         })?;
     }
     Ok(())
 }
 
-fn change(file: &Path, to: impl Fn(&str) -> Outcome<String>) -> Outcome {
-    let unusable = |cause| format!("{} cannot be changed: {cause}", file.display());
-    let text = fs::read_to_string(file).map_err(unusable)?;
-    fs::write(file, to(&text)?).map_err(unusable)
+fn edit_file(file: &Path, transform: impl Fn(&str) -> Outcome<String>) -> Outcome {
+    let io_error = |cause| format!("{} cannot be changed: {cause}", file.display());
+    let text = fs::read_to_string(file).map_err(io_error)?;
+    fs::write(file, transform(&text)?).map_err(io_error)
 }
 
 /// Checks that the tests pass without a mutant. Otherwise their failures would prove nothing.
@@ -159,7 +160,7 @@ fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> Outcome {
     Ok(())
 }
 
-/// Cargo, set up to test the suites of a copy.
+/// Returns a Cargo command that runs the `suites` tests in a workspace copy.
 fn suites(workspace_root: &Path) -> Command {
     let test = [
         "test",
@@ -171,7 +172,7 @@ fn suites(workspace_root: &Path) -> Command {
     ];
     let mut cargo = command("cargo", test);
     cargo.args(workspace_copy::opt_level(1));
-    // Libraries are the same as those of the checkout, and need not be compiled again.
+    // Share the checkout's target folder, so that dependencies are not compiled again.
     cargo
         .current_dir(workspace_root)
         .env("CARGO_TARGET_DIR", paths::target());
@@ -183,7 +184,7 @@ impl Mutant {
         root.join("core").join(self.file)
     }
 
-    /// The root module of the crate that contains its file.
+    /// Returns the `lib.rs` of the crate that contains the mutated file.
     fn crate_root(&self, root: &Path) -> PathBuf {
         let member = self.file.split("src/").next().unwrap_or_default();
         root.join("core").join(member).join("src/lib.rs")
@@ -192,20 +193,21 @@ impl Mutant {
     /// The file's text, with a runtime switch between the original and the faulty expression.
     fn mutated_source(&self, number: usize, text: &str) -> Outcome<String> {
         let Self { from, to, .. } = self;
-        let found = text.matches(from).count();
-        if found != 1 {
+        let occurrences = text.matches(from).count();
+        if occurrences != 1 {
             return Err(format!(
-                "the mutant \"{}\" replaces what stands {found} times in {}: it must stand there once",
+                "the mutant \"{}\" replaces what stands {occurrences} times in {}: it must stand there once",
                 self.name, self.file
             ));
         }
-        let both = format!("(if crate::mistake({number}) {{ {to} }} else {{ {from} }})");
-        Ok(text.replacen(from, &both, 1))
+        let switch_expression =
+            format!("(if crate::mistake({number}) {{ {to} }} else {{ {from} }})");
+        Ok(text.replacen(from, &switch_expression, 1))
     }
 }
 
 impl KillingTest {
-    /// Path of the test, and a variable that limits it.
+    /// Returns the test's path, and an optional environment variable that narrows it to one mode or lab.
     fn test(self) -> (String, Option<(&'static str, &'static str)>) {
         match self {
             Self::Promises(mode) => ("promises::".to_string(), Some(("NETSPLIT_MODE", mode))),
@@ -217,13 +219,13 @@ impl KillingTest {
         }
     }
 
-    /// The first sentence of the failure, if the test fails under a mutant.
+    /// Runs the test with `mutant` active, and returns its failure message if it fails.
     fn failure(self, workspace_root: &Path, mutant: Option<usize>) -> Outcome<Option<String>> {
-        let (test, limit) = self.test();
+        let (test, filter_variable) = self.test();
         let mut suites = suites(workspace_root);
         suites.args(["--", &test]).args(WITH_SLOW_TESTS);
         suites.envs(mutant.map(|number| (MUTANT_VARIABLE, number.to_string())));
-        suites.envs(limit);
+        suites.envs(filter_variable);
         let output = suites
             .output()
             .map_err(|cause| format!("cargo does not start ({cause})"))?;
@@ -241,10 +243,10 @@ fn failure_message(output: &str) -> String {
         .lines()
         .skip_while(|line| !line.contains("panicked at"));
     let mut lines = lines.skip(1);
-    let first = lines.next().unwrap_or("it ended without a word");
+    let first_line = lines.next().unwrap_or("it ended without a word");
     match lines.next() {
-        Some(more) if first.ends_with(':') => format!("{first} {more}"),
-        Some(_) | None => first.to_string(),
+        Some(next_line) if first_line.ends_with(':') => format!("{first_line} {next_line}"),
+        Some(_) | None => first_line.to_string(),
     }
 }
 
@@ -253,8 +255,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_mutant_fits_the_source_as_it_is() {
-        for mutant in selected(&[]).expect("all") {
+    fn every_mutant_applies_to_the_current_source() {
+        for mutant in select_mutants(&[]).expect("all") {
             let file = mutant.path(&paths::root());
             let text =
                 fs::read_to_string(file).unwrap_or_else(|cause| panic!("{}: {cause}", mutant.file));
@@ -264,20 +266,20 @@ mod tests {
                 mutant.file
             );
             let mutated_source = mutant.mutated_source(7, &text);
-            let mutated_source = mutated_source.unwrap_or_else(|sentence| panic!("{sentence}"));
+            let mutated_source = mutated_source.unwrap_or_else(|error| panic!("{error}"));
             assert!(mutated_source.contains("(if crate::mistake(7) {"));
         }
     }
 
     #[test]
     fn mutants_are_selected_by_family_or_name() {
-        let by_family = selected(&["stores".to_string()]).expect("a family");
-        let by_name = selected(&["hints".to_string()]).expect("a name");
+        let by_family = select_mutants(&["stores".to_string()]).expect("a family");
+        let by_name = select_mutants(&["hints".to_string()]).expect("a name");
         assert!(by_name.len() < by_family.len());
-        let refused = selected(&["unicorn".to_string()]).unwrap_err();
+        let error = select_mutants(&["unicorn".to_string()]).unwrap_err();
         assert!(
-            refused.starts_with("found `unicorn`, allowed is a family (stores"),
-            "{refused}"
+            error.starts_with("found `unicorn`, allowed is a family (stores"),
+            "{error}"
         );
     }
 

@@ -5,17 +5,17 @@ use std::cmp::Reverse;
 use serde_json::{Map, Value};
 
 /// The similarity of equal values.
-const EQUAL: usize = 1000;
+const MAX_SIMILARITY: usize = 1000;
 
-/// Longer lists are paired by index, because alignment takes quadratic time.
+/// The limit on item comparisons. Lists that would exceed it are paired by index, because alignment takes quadratic time.
 const MAX_COMPARISONS: usize = 250_000;
 
-/// Equality that survives printing and parsing, which turn `1.0` into `1` in JavaScript and may change the last bit of a number.
+/// Compares two values, tolerating the effects of printing and parsing: JavaScript turns `1.0` into `1`, and the last bit of a number may change.
 pub(super) fn same(old: &Value, new: &Value) -> bool {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
-            let is_kept = |(key, old)| new.get(key).is_some_and(|new| same(old, new));
-            old.len() == new.len() && old.iter().all(is_kept)
+            let is_unchanged = |(key, old)| new.get(key).is_some_and(|new| same(old, new));
+            old.len() == new.len() && old.iter().all(is_unchanged)
         }
         (Value::Array(old), Value::Array(new)) => {
             old.len() == new.len() && old.iter().zip(new).all(|(old, new)| same(old, new))
@@ -39,19 +39,19 @@ pub(super) fn size(value: &Value) -> usize {
 fn shared_values(old: &Value, new: &Value) -> usize {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
-            let below = |(key, old)| new.get(key).map(|new| shared_values(old, new));
-            1 + old.iter().filter_map(below).sum::<usize>()
+            let shared_in_child = |(key, old)| new.get(key).map(|new| shared_values(old, new));
+            1 + old.iter().filter_map(shared_in_child).sum::<usize>()
         }
         (Value::Array(old), Value::Array(new)) => {
-            let below = |(old, new)| shared_values(old, new);
-            1 + old.iter().zip(new).map(below).sum::<usize>()
+            let shared_in_child = |(old, new)| shared_values(old, new);
+            1 + old.iter().zip(new).map(shared_in_child).sum::<usize>()
         }
         _ => usize::from(same(old, new)),
     }
 }
 
 fn similarity(old: &Value, new: &Value) -> usize {
-    EQUAL * shared_values(old, new) / size(old).max(size(new))
+    MAX_SIMILARITY * shared_values(old, new) / size(old).max(size(new))
 }
 
 /// Pairs removed keys with added keys that have a similar value. Similar names break ties, as between `a->b` and `b->c`.
@@ -59,14 +59,14 @@ pub(super) fn renames<'a>(
     old: &'a Map<String, Value>,
     new: &'a Map<String, Value>,
 ) -> Vec<(&'a str, &'a str)> {
-    let added: Vec<_> = new.keys().filter(|key| !old.contains_key(*key)).collect();
+    let added_keys: Vec<_> = new.keys().filter(|key| !old.contains_key(*key)).collect();
     let mut candidates = Vec::new();
     for from in old.keys().filter(|key| !new.contains_key(*key)) {
-        for to in &added {
+        for to in &added_keys {
             let score = similarity(&old[from], &new[*to]);
-            if 2 * score > EQUAL {
+            if 2 * score > MAX_SIMILARITY {
                 candidates.push((
-                    Reverse((score, common_ends(from, to))),
+                    Reverse((score, common_affix_len(from, to))),
                     from.as_str(),
                     to.as_str(),
                 ));
@@ -83,7 +83,7 @@ pub(super) fn renames<'a>(
     pairs
 }
 
-fn common_ends(old: &str, new: &str) -> usize {
+fn common_affix_len(old: &str, new: &str) -> usize {
     let is_equal = |(old, new): &(u8, u8)| old == new;
     let suffix = old
         .bytes()
@@ -93,14 +93,14 @@ fn common_ends(old: &str, new: &str) -> usize {
     old.bytes().zip(new.bytes()).take_while(is_equal).count() + suffix.count()
 }
 
-/// For each new item, the index of the old item that it continues. The pairs keep their order and maximise the total similarity.
+/// Returns, for each new item, the index of the matching old item. The matching preserves order and maximises total similarity.
 pub(super) fn origins(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
     let is_same = |(old, new): &(&Value, &Value)| same(old, new);
     let start = old.iter().zip(new).take_while(is_same).count();
-    let tails = old[start..].iter().rev().zip(new[start..].iter().rev());
-    let tail = tails.take_while(is_same).count();
-    let end = old.len() - tail;
-    let middle = best_pairs(&old[start..end], &new[start..new.len() - tail]);
+    let pairs_from_end = old[start..].iter().rev().zip(new[start..].iter().rev());
+    let suffix_len = pairs_from_end.take_while(is_same).count();
+    let end = old.len() - suffix_len;
+    let middle = best_pairs(&old[start..end], &new[start..new.len() - suffix_len]);
     let middle = middle.into_iter().map(|index| Some(start + index?));
     (0..start)
         .map(Some)
@@ -109,29 +109,31 @@ pub(super) fn origins(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
         .collect()
 }
 
-/// The moves, from one old index to another, that put the items which both lists have in their new order.
+/// Returns the moves that put the items common to both lists into their new order. Each move is a pair of indices into `old`.
 pub(super) fn moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)> {
     if old.len().saturating_mul(new.len()) > MAX_COMPARISONS {
         return Vec::new();
     }
     let origins = origins(old, new).into_iter().zip(new);
-    let mut kept: Vec<_> = origins
+    let mut matched_origins: Vec<_> = origins
         .map(|(origin, item)| origin.filter(|index| same(&old[*index], item)))
         .collect();
-    let mut free: Vec<_> = (0..old.len())
-        .filter(|index| !kept.contains(&Some(*index)))
+    let mut unmatched_indices: Vec<_> = (0..old.len())
+        .filter(|index| !matched_origins.contains(&Some(*index)))
         .collect();
-    for (origin, item) in kept
+    for (origin, item) in matched_origins
         .iter_mut()
         .zip(new)
         .filter(|(origin, _)| origin.is_none())
     {
-        let position = free.iter().position(|index| same(&old[*index], item));
-        *origin = position.map(|at| free.remove(at));
+        let position = unmatched_indices
+            .iter()
+            .position(|index| same(&old[*index], item));
+        *origin = position.map(|at| unmatched_indices.remove(at));
     }
-    let mut places: Vec<_> = kept.iter().copied().flatten().collect();
-    places.sort_unstable();
-    let moves = kept.into_iter().flatten().zip(places);
+    let mut destinations: Vec<_> = matched_origins.iter().copied().flatten().collect();
+    destinations.sort_unstable();
+    let moves = matched_origins.into_iter().flatten().zip(destinations);
     moves.filter(|(from, to)| from != to).collect()
 }
 
@@ -144,22 +146,24 @@ fn best_pairs(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
     }
     let score = |from: usize, to: usize| match similarity(&old[from], &new[to]) {
         // An unchanged item outweighs two edited items.
-        EQUAL => 2 * EQUAL + 1,
+        MAX_SIMILARITY => 2 * MAX_SIMILARITY + 1,
         partial => partial + 1,
     };
-    let mut best = vec![vec![0; new.len() + 1]; old.len() + 1];
+    let mut best_scores = vec![vec![0; new.len() + 1]; old.len() + 1];
     for from in (0..old.len()).rev() {
         for to in (0..new.len()).rev() {
-            let paired = best[from + 1][to + 1] + score(from, to);
-            best[from][to] = paired.max(best[from + 1][to]).max(best[from][to + 1]);
+            let score_if_paired = best_scores[from + 1][to + 1] + score(from, to);
+            best_scores[from][to] = score_if_paired
+                .max(best_scores[from + 1][to])
+                .max(best_scores[from][to + 1]);
         }
     }
     let (mut origins, mut from, mut to) = (vec![None; new.len()], 0, 0);
     while from < old.len() && to < new.len() {
-        if best[from][to] == best[from + 1][to + 1] + score(from, to) {
+        if best_scores[from][to] == best_scores[from + 1][to + 1] + score(from, to) {
             origins[to] = Some(from);
             (from, to) = (from + 1, to + 1);
-        } else if best[from][to] == best[from + 1][to] {
+        } else if best_scores[from][to] == best_scores[from + 1][to] {
             from += 1;
         } else {
             to += 1;

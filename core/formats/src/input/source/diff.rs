@@ -10,11 +10,11 @@ use super::syntax::{Entry, Kind, Node, Source};
 
 const MERGE_KEY: &str = "<<";
 
-/// Stands in for an alias whose anchor is removed, until a later pass writes out its value.
-const LOST_ALIAS: &str = "{}";
+/// A placeholder for an alias whose anchor was removed. A later pass replaces it with the full value.
+const ALIAS_PLACEHOLDER: &str = "{}";
 
-/// Edits that bring a text closer to `target`. They never overlap: in one pass, a collection either gains or loses entries,
-/// or has its keys renamed, or has its values edited.
+/// Returns edits that bring the text closer to `target`. The edits never overlap, because a pass makes one kind of change to a collection: it adds
+/// entries, removes entries, renames keys or edits values.
 pub(super) fn next_pass(
     source: &Source<'_>,
     style: Style,
@@ -26,9 +26,10 @@ pub(super) fn next_pass(
         update_map(&mut editor, &source.root, old, new);
     }
     for (anchor, alias) in &source.aliases {
-        let is_lost = editor.removed.contains(*anchor) || editor.former_maps.contains(*anchor);
-        if is_lost && !editor.removed.contains(alias.start) {
-            editor.splice(alias.clone(), LOST_ALIAS);
+        let is_anchor_gone =
+            editor.removed.contains(*anchor) || editor.former_maps.contains(*anchor);
+        if is_anchor_gone && !editor.removed.contains(alias.start) {
+            editor.splice(alias.clone(), ALIAS_PLACEHOLDER);
         }
     }
     editor.splices
@@ -39,7 +40,7 @@ fn update_entry(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Val
         return;
     }
     editor.changed.insert(&entry.head);
-    // An earlier edit of this pass may change the anchor, and give this entry the right value.
+    // Skip an entry whose anchor changes in this pass, because that change may already give it the right value.
     if !inherits_change(editor, &entry.value) {
         update_value(editor, parent, entry, old, new);
     }
@@ -74,23 +75,23 @@ fn update_value(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Val
             update_list(editor, node, old, new);
         }
         (Value::Object(old), Value::Object(new))
-            if node.kind == Kind::Alias && extends(old, new) =>
+            if node.kind == Kind::Alias && can_use_merge_key(old, new) =>
         {
-            let (alias, pad) = (
+            let (alias, padding) = (
                 &editor.source.text[node.range.clone()],
                 editor.style.padding,
             );
             editor.splice(
                 node.range.clone(),
-                format!("{{{pad}{MERGE_KEY}: {alias}{pad}}}"),
+                format!("{{{padding}{MERGE_KEY}: {alias}{padding}}}"),
             );
         }
         _ => editor.replace(parent, entry, new),
     }
 }
 
-/// True if a merge key with some overrides can turn one map into the other.
-fn extends(old: &Map<String, Value>, new: &Map<String, Value>) -> bool {
+/// Returns true if `new` can be written as a merge of `old` plus overrides.
+fn can_use_merge_key(old: &Map<String, Value>, new: &Map<String, Value>) -> bool {
     old.keys().all(|key| new.contains_key(key)) && old.iter().any(|(key, old)| same(old, &new[key]))
 }
 
@@ -100,7 +101,7 @@ fn update_map(
     old: &Map<String, Value>,
     new: &Map<String, Value>,
 ) {
-    let pending = editor.splices.len();
+    let prior_splice_count = editor.splices.len();
     for (from, to) in renames(old, new) {
         if let Some(key) = node
             .position(from)
@@ -109,45 +110,46 @@ fn update_map(
             editor.rename(key, to);
         }
     }
-    if editor.splices.len() > pending {
+    if editor.splices.len() > prior_splice_count {
         return;
     }
     let is_inherited = |key: &str| node.position(key).is_none();
-    let removed: Vec<_> = old.keys().filter(|key| !new.contains_key(*key)).collect();
-    // A merge key cannot drop an inherited key, so it is removed, and a later pass writes out the other inherited keys.
+    let removed_keys: Vec<_> = old.keys().filter(|key| !new.contains_key(*key)).collect();
+    // An inherited key cannot be deleted on its own. Remove the merge key instead; a later pass writes out the remaining inherited keys.
     let obsolete_merge = node.position(MERGE_KEY).filter(|index| {
-        let merged = &editor.source.text[node.entries[*index].value.range.clone()];
-        merged == LOST_ALIAS || removed.iter().any(|key| is_inherited(key))
+        let merge_text = &editor.source.text[node.entries[*index].value.range.clone()];
+        merge_text == ALIAS_PLACEHOLDER || removed_keys.iter().any(|key| is_inherited(key))
     });
-    let is_needed = |(key, value): &(&str, &Value)| {
+    let needs_entry = |(key, value): &(&str, &Value)| {
         is_inherited(key)
             && (obsolete_merge.is_some() || !old.get(*key).is_some_and(|old| same(old, value)))
     };
-    let added: Vec<_> = ordered(new)
+    let new_entries: Vec<_> = ordered(new)
         .into_iter()
-        .filter(is_needed)
+        .filter(needs_entry)
         .map(|(key, value)| (Some(key), value))
         .collect();
-    // A block map cannot be empty, so its only entry stays until it has others.
-    if let Some(index) = obsolete_merge.filter(|_| node.entries.len() > 1 || added.is_empty()) {
+    // A block map cannot be empty, so keep its only entry until the new entries are inserted.
+    if let Some(index) = obsolete_merge.filter(|_| node.entries.len() > 1 || new_entries.is_empty())
+    {
         editor.remove_keeping_comments(node, index);
-    } else if let [(Some(key), _), ..] = added[..] {
+    } else if let [(Some(key), _), ..] = new_entries[..] {
         if node.range == editor.source.root.range {
-            editor.insert(node, section_index(node, key), &added[..1]);
+            editor.insert(node, section_index(node, key), &new_entries[..1]);
         } else {
-            editor.insert(node, node.entries.len(), &added);
+            editor.insert(node, node.entries.len(), &new_entries);
         }
-    } else if removed.is_empty() {
+    } else if removed_keys.is_empty() {
         for entry in &node.entries {
             if let Some((old, new)) = entry.name().and_then(|key| old.get(key).zip(new.get(key))) {
                 update_entry(editor, node, entry, old, new);
             }
         }
     } else {
-        remove_alternate(
+        remove_every_other(
             editor,
             node,
-            removed
+            removed_keys
                 .iter()
                 .filter_map(|key| node.position(key))
                 .collect(),
@@ -156,23 +158,25 @@ fn update_map(
 }
 
 /// Removes every second entry of `indices`. Adjacent entries share commas and blank lines, so the rest wait for a later pass.
-fn remove_alternate(editor: &mut Editor<'_>, node: &Node, mut indices: Vec<usize>) {
+fn remove_every_other(editor: &mut Editor<'_>, node: &Node, mut indices: Vec<usize>) {
     indices.sort_unstable();
     for index in indices.into_iter().step_by(2) {
         editor.remove(node, index);
     }
 }
 
-/// A new section of the scenario follows the section that usually precedes it.
+/// Returns the index at which to insert the top-level section `key`: directly after the section that usually precedes it.
 fn section_index(node: &Node, key: &str) -> usize {
     let ranks = node
         .entries
         .iter()
         .map(|entry| section_rank(entry.name().unwrap_or_default()));
-    let earlier = ranks
+    let preceding_sections = ranks
         .zip(1..)
         .filter(|(rank, _)| *rank <= section_rank(key));
-    earlier.max().map_or(node.entries.len(), |(_, index)| index)
+    preceding_sections
+        .max()
+        .map_or(node.entries.len(), |(_, index)| index)
 }
 
 fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value]) {
@@ -180,28 +184,28 @@ fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value
         return;
     }
     let origins = origins(old, new);
-    let pending = editor.splices.len();
+    let prior_splice_count = editor.splices.len();
     if editor.has_comment(node.range.start..editor.source.line_end(node.range.end)) {
         reorder(editor, node, old, new);
-        if editor.splices.len() == pending && old.len() != new.len() {
+        if editor.splices.len() == prior_splice_count && old.len() != new.len() {
             drop_stale_comments(editor, node, (old, new), &origins);
         }
     }
-    if editor.splices.len() > pending {
+    if editor.splices.len() > prior_splice_count {
         return;
     }
-    if let Some(added) = origins.iter().position(Option::is_none) {
-        let previous = origins[..added].last().copied().flatten();
-        let run = new
+    if let Some(first_new_index) = origins.iter().position(Option::is_none) {
+        let previous_origin = origins[..first_new_index].last().copied().flatten();
+        let new_items = new
             .iter()
             .zip(&origins)
-            .skip(added)
+            .skip(first_new_index)
             .take_while(|(_, origin)| origin.is_none());
-        let items: Vec<_> = run.map(|(item, _)| (None, item)).collect();
-        editor.insert(node, previous.map_or(0, |index| index + 1), &items);
+        let items: Vec<_> = new_items.map(|(item, _)| (None, item)).collect();
+        editor.insert(node, previous_origin.map_or(0, |index| index + 1), &items);
     } else if old.len() > new.len() {
         let is_removed = |index: &usize| origins.binary_search(&Some(*index)).is_err();
-        remove_alternate(editor, node, (0..old.len()).filter(is_removed).collect());
+        remove_every_other(editor, node, (0..old.len()).filter(is_removed).collect());
     } else {
         for (entry, (old, new)) in node.entries.iter().zip(old.iter().zip(new)) {
             update_entry(editor, node, entry, old, new);
@@ -226,7 +230,7 @@ fn reorder(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value]) {
     }
 }
 
-/// In a rewritten list, a name that takes the place of another name is a new item, so the old comment does not describe it.
+/// Removes the trailing comment of each list item whose name is replaced, because the comment describes the old name.
 fn drop_stale_comments(
     editor: &mut Editor<'_>,
     node: &Node,

@@ -21,8 +21,8 @@ pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> 
         .and_then(|value| Some((Source::parse(body)?, value)));
     let locate = |path: &str| {
         let (source, value) = parsed.as_ref()?;
-        let entry =
-            find(&source.root, value, &source_path(value, path)).or(source.root.entries.first())?;
+        let entry = find_entry(&source.root, value, &source_path(value, path))
+            .or(source.root.entries.first())?;
         let Range { start, end } = match &entry.key {
             Some(key) if !entry.value.entries.is_empty() => key.range.clone(),
             _ => entry.range(),
@@ -38,8 +38,8 @@ pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> 
         .collect()
 }
 
-/// The deepest entry on a path.
-fn find<'a>(node: &'a Node, value: &Value, path: &str) -> Option<&'a Entry> {
+/// Returns the deepest existing entry along `path`.
+fn find_entry<'a>(node: &'a Node, value: &Value, path: &str) -> Option<&'a Entry> {
     let (entry, value, rest) = if let Value::Array(items) = value {
         let (part, rest) = path.split_once('.').unwrap_or((path, ""));
         let index = place(items, part)?;
@@ -60,5 +60,5 @@ fn find<'a>(node: &'a Node, value: &Value, path: &str) -> Option<&'a Entry> {
         });
         matches.min_by_key(|(.., rest)| rest.len())?
     };
-    find(&entry.value, value, rest).or(Some(entry))
+    find_entry(&entry.value, value, rest).or(Some(entry))
 }

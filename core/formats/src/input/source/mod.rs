@@ -26,8 +26,8 @@ use syntax::Source;
 
 /// Edits the text of a scenario so that it parses to `after`.
 ///
-/// Only values that differ change. Comments, key order, quoting, key aliases and the format stay, and new parts follow the
-/// surrounding style. A removed entry takes only the comments on its own lines with it. A YAML alias stays while it has the right value.
+/// Only the values that differ are rewritten. Comments, key order, quoting, key aliases and the format are preserved, and new text follows the
+/// surrounding style. Removing an entry removes only the comments on its own lines. A YAML alias is kept as long as it has the right value.
 ///
 /// ```
 /// use netsplit_formats::input::{scenario, update_source};
@@ -41,28 +41,28 @@ use syntax::Source;
 /// # Errors
 /// If `text` does not parse, or the edited text would not parse to `after`.
 pub fn update_source(text: &str, after: &Document) -> Result<String, Refusal> {
-    let written = read(text)?;
-    let before = Document::from_value(written.clone()).map_err(|issues| issues.to_string())?;
-    let target = spelling::respell(&written, before.value(), after.value());
+    let source_value = read(text)?;
+    let before = Document::from_value(source_value.clone()).map_err(|issues| issues.to_string())?;
+    let target = spelling::respell(&source_value, before.value(), after.value());
     let body = text.trim_start_matches('\u{feff}');
-    let edited = rewrite(body, written, &target).ok_or_else(|| {
+    let edited = rewrite(body, source_value, &target).ok_or_else(|| {
         "cannot apply this change without reformatting the scenario; edit its text instead"
             .to_owned()
     })?;
     Ok(format!("{}{edited}", &text[..text.len() - body.len()]))
 }
 
-/// A scenario as compact YAML, with its keys in standard terms and in reading order.
+/// Prints a scenario as compact YAML, with standard key names in reading order.
 pub fn print_source(document: &Document) -> String {
     print_map(&standardized(document.value()))
 }
 
-/// A map as compact YAML.
+/// Prints a map as compact YAML.
 pub(crate) fn print_map(map: &Value) -> String {
     Style::default().document(map)
 }
 
-/// The value of a text, with its keys as written.
+/// Parses `text` without normalizing its keys.
 fn read(text: &str) -> Result<Value, Refusal> {
     let json = strict_json(&scenario_json(text.trim_start_matches('\u{feff}'))?);
     read_json(json.as_bytes()).map_err(|issues| issues.to_string().into())
@@ -70,7 +70,7 @@ fn read(text: &str) -> Result<Value, Refusal> {
 
 /// Edits a text in passes until it parses to `target`. Parsing after each pass reveals the aliases that an edited anchor affects.
 fn rewrite(text: &str, mut current: Value, target: &Value) -> Option<String> {
-    /// A value may lose its tag or alias, be renamed, be removed and be inserted.
+    /// A value may need one pass each for dropping its tag or alias, renaming, removal and insertion.
     const PASSES_PER_VALUE: usize = 4;
     let (mut text, mut style) = (text.to_owned(), None);
     for _ in 0..PASSES_PER_VALUE * (align::size(&current) + align::size(target)) {

@@ -4,11 +4,11 @@ use serde_json::{Map, Value};
 
 use super::style::Style;
 
-/// A collection that would pass this column is written on several lines.
-const WIDTH: usize = 100;
+/// The line width beyond which a collection is split over several lines.
+const MAX_WIDTH: usize = 100;
 
-/// The top-level keys in reading order. Others follow.
-const SECTIONS: &str = "$schema v id family title description duration warm_up cool_down nodes calls network requests \
+/// The top-level keys in reading order. Unlisted keys are printed last.
+const SECTION_ORDER: &str = "$schema v id family title description duration warm_up cool_down nodes calls network requests \
     workload global faults objectives slos controls claims story provenance";
 
 /// The keys that identify a map, and therefore come first.
@@ -16,7 +16,7 @@ const LEADING_KEYS: &str = "text kind fault mode loop name label want work call 
 
 /// The position of a new value.
 pub(super) struct Place {
-    /// The indentation of its entry.
+    /// The indentation of the entry that holds the value.
     pub(super) indent: String,
     /// True inside a flow collection (brackets or braces).
     pub(super) in_flow: bool,
@@ -25,35 +25,35 @@ pub(super) struct Place {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Layout {
-    /// One line.
+    /// Print the value on one line.
     Inline,
-    /// One line if it is short and the style is compact.
+    /// Print the value on one line if it fits and the style is compact.
     Fit,
-    /// One line for each entry.
+    /// Print each entry on its own line.
     Expanded,
 }
 
-fn rank(keys: &str, key: &str) -> usize {
+fn key_rank(keys: &str, key: &str) -> usize {
     keys.split(' ')
         .position(|known| known == key)
         .unwrap_or(usize::MAX)
 }
 
 pub(super) fn section_rank(key: &str) -> usize {
-    rank(SECTIONS, key)
+    key_rank(SECTION_ORDER, key)
 }
 
 fn is_collection(value: &Value) -> bool {
     value.is_object() || value.is_array()
 }
 
-/// The entries of a map: leading keys, other scalars, then collections.
+/// Returns a map's entries in print order: leading keys, other scalars, then collections.
 pub(super) fn ordered(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
     let mut entries: Vec<_> = map
         .iter()
         .map(|(key, value)| (key.as_str(), value))
         .collect();
-    entries.sort_by_cached_key(|(key, value)| (rank(LEADING_KEYS, key), is_collection(value)));
+    entries.sort_by_cached_key(|(key, value)| (key_rank(LEADING_KEYS, key), is_collection(value)));
     entries
 }
 
@@ -84,7 +84,7 @@ impl Style {
             .collect()
     }
 
-    /// A map entry or a list item, without the indentation of its first line.
+    /// Prints a map entry or a list item, without indenting its first line.
     pub(super) fn entry(&self, key: Option<&str>, value: &Value, place: &Place) -> String {
         let text = self.value(key, value, place);
         let space = if text.starts_with('\n') {
@@ -108,7 +108,7 @@ impl Style {
         self.entry(key, value, &place)
     }
 
-    /// The value of an entry. A block collection starts with a line break.
+    /// Prints the value of an entry. The text of a block collection starts with a line break.
     pub(super) fn value(&self, key: Option<&str>, value: &Value, place: &Place) -> String {
         let children = children(value);
         let (open, padding, close) = match value {
@@ -125,27 +125,34 @@ impl Style {
             "{open}{padding}{}{padding}{close}",
             inline.join(&format!(",{}", self.space))
         );
-        let fits = self.is_compact
-            && place.indent.len() + key.map_or(0, str::len) + 2 + inline.len() <= WIDTH;
+        let fits_on_line = self.is_compact
+            && place.indent.len() + key.map_or(0, str::len) + 2 + inline.len() <= MAX_WIDTH;
         let is_scalar_list = children
             .iter()
             .all(|(key, value)| key.is_none() && !is_collection(value));
-        if place.layout == Layout::Inline || fits && (place.layout == Layout::Fit || is_scalar_list)
+        if place.layout == Layout::Inline
+            || fits_on_line && (place.layout == Layout::Fit || is_scalar_list)
         {
             return inline;
         }
-        let step = match (place.in_flow, key) {
+        let extra_indent = match (place.in_flow, key) {
             (false, None) => "  ",
             (false, Some(_)) if value.is_array() => self.list_indent,
             _ => self.indent,
         };
-        let inner = Place {
-            indent: format!("{}{step}", place.indent),
+        let child_place = Place {
+            indent: format!("{}{extra_indent}", place.indent),
             in_flow: place.in_flow,
             layout: Layout::Fit,
         };
-        let line = |(key, value)| format!("\n{}{}", inner.indent, self.entry(key, value, &inner));
-        let lines: Vec<_> = children.into_iter().map(line).collect();
+        let print_line = |(key, value)| {
+            format!(
+                "\n{}{}",
+                child_place.indent,
+                self.entry(key, value, &child_place)
+            )
+        };
+        let lines: Vec<_> = children.into_iter().map(print_line).collect();
         if place.in_flow {
             format!("{open}{}\n{}{close}", lines.join(","), place.indent)
         } else {
@@ -153,7 +160,7 @@ impl Style {
         }
     }
 
-    /// A string in the quotes of the scalar that it replaces.
+    /// Prints `text` in the quoting style of `old`, the scalar that it replaces.
     pub(super) fn string_like(&self, old: &str, text: &str, in_flow: bool) -> String {
         match old.chars().next() {
             Some('\'') if !text.contains(needs_escape) => format!("'{}'", text.replace('\'', "''")),
@@ -163,7 +170,7 @@ impl Style {
     }
 
     fn string(&self, text: &str, in_flow: bool) -> String {
-        if !self.is_json && is_plain(text, in_flow) {
+        if !self.is_json && is_safe_unquoted(text, in_flow) {
             text.to_owned()
         } else {
             double_quoted(text)
@@ -171,7 +178,8 @@ impl Style {
     }
 }
 
-/// A string in the style of the block scalar `old` (`|` or `>`), if `old` is one and that style can hold the string.
+/// Prints `text` in the style of the block scalar `old` (`|` or `>`). Returns `None` if `old` is not a block scalar or the style cannot represent
+/// `text`.
 pub(super) fn block_scalar(old: &str, text: &str) -> Option<String> {
     let mut lines = old.strip_prefix(['|', '>'])?.lines();
     let comment = lines
@@ -186,11 +194,11 @@ pub(super) fn block_scalar(old: &str, text: &str) -> Option<String> {
         return None;
     }
     let indicator = if body.contains('\n') { "|" } else { &old[..1] };
-    let mut new = format!("{indicator}{chomping}{comment}");
+    let mut printed = format!("{indicator}{chomping}{comment}");
     for line in body.lines() {
-        new.extend(["\n", if line.is_empty() { "" } else { &indent }, line]);
+        printed.extend(["\n", if line.is_empty() { "" } else { &indent }, line]);
     }
-    Some(new)
+    Some(printed)
 }
 
 fn needs_escape(c: char) -> bool {
@@ -213,7 +221,7 @@ fn double_quoted(text: &str) -> String {
 }
 
 /// True if YAML 1.1 and 1.2 both read the text as a string without quotes.
-fn is_plain(text: &str, in_flow: bool) -> bool {
+fn is_safe_unquoted(text: &str, in_flow: bool) -> bool {
     const KEYWORDS: [&str; 7] = ["yes", "no", "on", "off", "true", "false", "null"];
     let is_numeric = text.starts_with(|c: char| c.is_ascii_digit())
         && (text.starts_with("0x")

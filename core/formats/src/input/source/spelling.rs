@@ -1,4 +1,4 @@
-//! Keeps the user's spelling of keys and values, which a [`Document`] replaces with the canonical one.
+//! Preserves the user's spelling of keys and values, which a [`Document`] normalizes.
 
 use netsplit_model::internal::{standard_entry, standardized};
 use netsplit_model::scenario::{Document, canonical_key, canonical_path};
@@ -8,27 +8,28 @@ use super::align::{origins, renames, same};
 
 /// Rewrites `after` with the aliases and shorthands of `written`, the source form of `before`.
 pub(super) fn respell(written: &Value, before: &Value, after: &Value) -> Value {
-    // New keys get the standard term, unless the text has older spellings and no alias.
-    let standard = (written != before || standardized(before) == *before).then_some(after);
-    let mut target = Speller(before, standard).value(&[], written, before, after);
-    // A new `kind` or `mode` may not accept an alias. The second round replaces only those aliases.
+    // New keys get their standard names, unless the text uses legacy names and no aliases.
+    let naming_context = (written != before || standardized(before) == *before).then_some(after);
+    let mut target = Speller(before, naming_context).value(&[], written, before, after);
+    // A changed `kind` or `mode` may reject an existing alias. The second iteration replaces only the rejected aliases.
     for _ in 0..2 {
-        let Ok(read) = Document::from_value(target.clone()) else {
+        let Ok(parsed) = Document::from_value(target.clone()) else {
             break;
         };
-        if same(read.value(), after) {
+        if same(parsed.value(), after) {
             return target;
         }
-        target = Speller(read.value(), None).value(&[], &target, read.value(), after);
+        target = Speller(parsed.value(), None).value(&[], &target, parsed.value(), after);
     }
     after.clone()
 }
 
-/// Holds the scenario before the edit, which decides the meaning of each alias, and the one after it if new keys get standard terms.
+/// Restores the user's spellings. Field 0 is the scenario before the edit, which determines what each alias means. Field 1 is the edited scenario,
+/// present only if new keys should get their standard names.
 struct Speller<'a>(&'a Value, Option<&'a Value>);
 
 impl Speller<'_> {
-    /// The key and value of an entry that the text does not have yet.
+    /// Returns the key and value to write for an entry that is not yet in the text.
     fn new_entry(&self, parent: &[&str], key: &str, value: &Value) -> (String, Value) {
         match self.1.filter(|_| !key.contains('.')) {
             Some(after) => standard_entry(after, &[parent, &[key]].concat().join("."), value),
@@ -49,26 +50,27 @@ impl Speller<'_> {
                 self.map(path, written, before, after).into()
             }
             (Value::Array(_), Value::Array(before), Value::Array(after)) => {
-                let item = |(index, (origin, new)): (usize, (Option<usize>, &Value))| match origin {
-                    Some(old) => self.value(
-                        &[path, &[&old.to_string()]].concat(),
-                        &written[old],
-                        &before[old],
-                        new,
-                    ),
-                    None if written[0].is_string() && new["want"].is_string() => {
-                        new["want"].clone()
-                    }
-                    None => self.new_entry(path, &index.to_string(), new).1,
-                };
+                let respell_item =
+                    |(index, (origin, new)): (usize, (Option<usize>, &Value))| match origin {
+                        Some(old) => self.value(
+                            &[path, &[&old.to_string()]].concat(),
+                            &written[old],
+                            &before[old],
+                            new,
+                        ),
+                        None if written[0].is_string() && new["want"].is_string() => {
+                            new["want"].clone()
+                        }
+                        None => self.new_entry(path, &index.to_string(), new).1,
+                    };
                 origins(before, after)
                     .into_iter()
                     .zip(after)
                     .enumerate()
-                    .map(item)
+                    .map(respell_item)
                     .collect()
             }
-            // A name stands for a list of one name, or the reverse.
+            // A name and a list of one name are interchangeable, so keep the form that the user wrote.
             (Value::String(_), Value::Array(_), Value::Array(names)) if names.len() == 1 => {
                 names[0].clone()
             }
@@ -89,26 +91,26 @@ impl Speller<'_> {
         after: &Map<String, Value>,
     ) -> Map<String, Value> {
         let renames = renames(before, after);
-        let entry = |(key, new): (&String, &Value)| {
-            let renamed = renames.iter().find(|(_, to)| to == key);
-            let old = renamed.map_or(key.as_str(), |(from, _)| from);
+        let respell_entry = |(key, new): (&String, &Value)| {
+            let rename = renames.iter().find(|(_, to)| to == key);
+            let old_key = rename.map_or(key.as_str(), |(from, _)| from);
             // The keys of `provenance` and of a control's `set` are paths.
-            let is_alias = |(spelled, _): &(&String, &Value)| {
-                canonical_key(self.0, path, spelled) == old
-                    || canonical_path(self.0, spelled) == old
+            let is_alias = |(written_key, _): &(&String, &Value)| {
+                canonical_key(self.0, path, written_key) == old_key
+                    || canonical_path(self.0, written_key) == old_key
             };
             let written_entry = written
-                .get_key_value(old)
+                .get_key_value(old_key)
                 .or_else(|| written.iter().find(is_alias));
-            let Some(((spelling, written), before)) = written_entry.zip(before.get(old)) else {
+            let Some(((spelling, written), before)) = written_entry.zip(before.get(old_key)) else {
                 return self.new_entry(path, key, new);
             };
-            let key = if renamed.is_some() { key } else { spelling };
+            let key = if rename.is_some() { key } else { spelling };
             (
                 key.clone(),
-                self.value(&[path, &[old]].concat(), written, before, new),
+                self.value(&[path, &[old_key]].concat(), written, before, new),
             )
         };
-        after.iter().map(entry).collect()
+        after.iter().map(respell_entry).collect()
     }
 }

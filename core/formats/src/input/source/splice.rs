@@ -12,15 +12,15 @@ use super::syntax::{Entry, Key, Kind, Node, Source};
 /// A byte range and its new text.
 pub(super) type Splice = (Range<usize>, String);
 
-/// The edited text, or `None` if two ranges overlap.
+/// Applies `splices` to `text`. Returns `None` if two ranges overlap.
 pub(super) fn apply(text: &str, mut splices: Vec<Splice>) -> Option<String> {
     splices.sort_by_key(|(range, _)| (range.start, range.end));
-    let (mut edited, mut copied) = (String::new(), 0);
-    for (range, new) in splices {
-        edited.extend([text.get(copied..range.start)?, &new]);
-        copied = range.end;
+    let (mut edited, mut copied_until) = (String::new(), 0);
+    for (range, replacement) in splices {
+        edited.extend([text.get(copied_until..range.start)?, &replacement]);
+        copied_until = range.end;
     }
-    Some(edited + &text[copied..])
+    Some(edited + &text[copied_until..])
 }
 
 /// Byte ranges that do not overlap.
@@ -34,9 +34,9 @@ impl Ranges {
         }
     }
 
-    pub(super) fn contains(&self, at: usize) -> bool {
-        let before = self.0.range(..=at).next_back();
-        before.is_some_and(|(_, end)| at < *end)
+    pub(super) fn contains(&self, offset: usize) -> bool {
+        let preceding_range = self.0.range(..=offset).next_back();
+        preceding_range.is_some_and(|(_, end)| offset < *end)
     }
 }
 
@@ -47,9 +47,9 @@ pub(super) struct Editor<'a> {
     pub(super) splices: Vec<Splice>,
     /// The text that the splices replace.
     pub(super) removed: Ranges,
-    /// The heads of the entries whose value changes in this pass or the next.
+    /// The `Entry::head` ranges of entries whose value changes in this pass or the next.
     pub(super) changed: Ranges,
-    /// The heads of the entries that stop being maps. A merge key can no longer refer to their anchors.
+    /// The `Entry::head` ranges of entries that stop being maps, so that merge keys can no longer refer to their anchors.
     pub(super) former_maps: Ranges,
 }
 
@@ -80,41 +80,44 @@ impl<'a> Editor<'a> {
         self.splice(key.range.clone(), self.style.string_like(old, name, true));
     }
 
-    /// Replaces the value of an entry. Its key, anchor and trailing comment stay.
+    /// Replaces the value of an entry, preserving its key, anchor and trailing comment.
     pub(super) fn replace(&mut self, parent: &Node, entry: &Entry, value: &Value) {
-        let (source, range, head) = (self.source, entry.value.range.clone(), entry.head.end);
+        let (source, range, head_end) = (self.source, entry.value.range.clone(), entry.head.end);
         if let Some(tag) = &entry.tag {
-            // The tag describes the old value. The next pass replaces the value.
-            return self.splice(tag.start..self.after_spaces(tag.end), "");
+            // The tag applies to the old value, so remove it now and replace the value in the next pass.
+            return self.splice(tag.start..self.skip_spaces(tag.end), "");
         }
-        let (old, place) = (
+        let (old_text, place) = (
             &source.text[range.clone()],
             self.place(parent, entry, value),
         );
-        let new = match value {
-            Value::String(text) => block_scalar(old, text)
-                .unwrap_or_else(|| self.style.string_like(old, text, place.in_flow)),
+        let new_text = match value {
+            Value::String(text) => block_scalar(old_text, text)
+                .unwrap_or_else(|| self.style.string_like(old_text, text, place.in_flow)),
             _ => self.style.value(entry.name(), value, &place),
         };
-        let (head_line, is_block) = (source.line_end(head), new.starts_with('\n'));
-        if range.start > head_line && (is_block || entry.value.kind == Kind::Block) {
-            self.splice(self.lines(range), if is_block { &new } else { "" });
+        let (head_line_end, is_block) = (source.line_end(head_end), new_text.starts_with('\n'));
+        if range.start > head_line_end && (is_block || entry.value.kind == Kind::Block) {
+            self.splice(self.lines(range), if is_block { &new_text } else { "" });
             if !is_block {
-                self.splice(head..head, format!(" {new}"));
+                self.splice(head_end..head_end, format!(" {new_text}"));
             }
         } else if is_block && entry.head.len() == 1 {
             // A collection starts on the line of its dash.
-            self.splice(head..range.end, format!(" {}", new.trim_start()));
+            self.splice(head_end..range.end, format!(" {}", new_text.trim_start()));
         } else if is_block {
             let end = source.line_end(range.end);
-            self.splice(head..end, format!("{}{new}", &source.text[range.end..end]));
+            self.splice(
+                head_end..end,
+                format!("{}{new_text}", &source.text[range.end..end]),
+            );
         } else {
             let space = if range.is_empty() { " " } else { "" };
-            self.splice(range, format!("{space}{new}"));
+            self.splice(range, format!("{space}{new_text}"));
         }
     }
 
-    /// Inserts entries, each with its key if it has one, so that the first gets this index.
+    /// Inserts `entries` into `parent`, starting at `index`. List items have no key.
     pub(super) fn insert(
         &mut self,
         parent: &Node,
@@ -123,65 +126,71 @@ impl<'a> Editor<'a> {
     ) {
         let (key, value) = entries[0];
         let Some(neighbour) = parent.entries.get(index.saturating_sub(1)) else {
-            return self.insert_only(parent, key, value);
+            return self.insert_into_empty(parent, key, value);
         };
         let place = self.place(parent, neighbour, value);
         let (start, indent) = (neighbour.head.start, &place.indent);
         let separator = match place.layout {
             Layout::Inline => format!(",{}", self.style.space),
             _ if place.in_flow => format!(",\n{indent}"),
-            _ if self.is_spaced(parent, index) => format!("\n\n{indent}"),
+            _ if self.uses_blank_lines(parent, index) => format!("\n\n{indent}"),
             _ => format!("\n{indent}"),
         };
         let printed = entries
             .iter()
             .map(|(key, value)| self.style.entry(*key, value, &place));
-        let new = printed.collect::<Vec<_>>().join(&separator);
+        let new_text = printed.collect::<Vec<_>>().join(&separator);
         if index > 0 && place.in_flow {
-            self.insert_in_flow(neighbour, &new, &place);
+            self.insert_in_flow(neighbour, &new_text, &place);
         } else if index > 0 {
-            let at = self.after_nested_comments(neighbour);
-            self.splice(at..at, separator + &new);
+            let offset = self.nested_comments_end(neighbour);
+            self.splice(offset..offset, separator + &new_text);
         } else if self.source.starts_line(start) {
-            let at = self.before_comments(start);
-            self.splice(at..at, format!("{indent}{new}{}\n", separator.trim_end()));
+            let offset = self.leading_comments_start(start);
+            self.splice(
+                offset..offset,
+                format!("{indent}{new_text}{}\n", separator.trim_end()),
+            );
         } else {
-            self.splice(start..start, new + &separator);
+            self.splice(start..start, new_text + &separator);
         }
     }
 
     /// Inserts the first entry between brackets that contain only comments.
-    fn insert_only(&mut self, parent: &Node, key: Option<&str>, value: &Value) {
-        let close = parent.range.end - 1;
-        let new = self.style.inline_entry(key, value);
-        if self.source.starts_line(close) {
+    fn insert_into_empty(&mut self, parent: &Node, key: Option<&str>, value: &Value) {
+        let closing_bracket = parent.range.end - 1;
+        let new_text = self.style.inline_entry(key, value);
+        if self.source.starts_line(closing_bracket) {
             let (at, indent) = (
-                self.source.line_start(close),
-                self.source.indentation(close),
+                self.source.line_start(closing_bracket),
+                self.source.indentation(closing_bracket),
             );
-            self.splice(at..at, format!("{indent}{}{new}\n", self.style.indent));
+            self.splice(at..at, format!("{indent}{}{new_text}\n", self.style.indent));
         } else {
-            self.splice(close..close, new);
+            self.splice(closing_bracket..closing_bracket, new_text);
         }
     }
 
-    fn insert_in_flow(&mut self, previous: &Entry, new: &str, place: &Place) {
+    fn insert_in_flow(&mut self, previous: &Entry, new_text: &str, place: &Place) {
         let (end, comma) = (previous.value.range.end, self.comma_after(previous));
-        let after = comma.map_or(end, |comma| comma + 1);
-        if place.layout == Layout::Inline || !self.source.ends_line(after) {
-            return self.splice(end..end, format!(",{}{new}", self.style.space));
+        let previous_end = comma.map_or(end, |comma| comma + 1);
+        if place.layout == Layout::Inline || !self.source.ends_line(previous_end) {
+            return self.splice(end..end, format!(",{}{new_text}", self.style.space));
         }
-        let (previous_comma, added) = if comma.is_some() {
+        let (previous_comma, trailing_comma) = if comma.is_some() {
             ("", ",")
         } else {
             (",", "")
         };
-        let at = self.source.line_end(after);
+        let at = self.source.line_end(previous_end);
         self.splice(end..end, previous_comma);
-        self.splice(at..at, format!("\n{}{new}{added}", place.indent));
+        self.splice(
+            at..at,
+            format!("\n{}{new_text}{trailing_comma}", place.indent),
+        );
     }
 
-    /// Removes an entry, which must not be the only one of a block collection.
+    /// Removes an entry. It must not be the only entry of a block collection.
     pub(super) fn remove(&mut self, parent: &Node, index: usize) {
         let (source, entry) = (self.source, &parent.entries[index]);
         let Range { start, mut end } = entry.range();
@@ -202,7 +211,7 @@ impl<'a> Editor<'a> {
             (false, ends_line) if ends_line || trailing_comma.is_none() => {
                 source.text[..start].trim_end().len()..end
             }
-            _ => start..self.after_spaces(end),
+            _ => start..self.skip_spaces(end),
         };
         self.splice(range, "");
     }
@@ -226,7 +235,7 @@ impl<'a> Editor<'a> {
         self.splice(start..tail.end, comments.join(&separator));
     }
 
-    /// Puts the item `from` of a list in the place of the item `to`, with the comments above and behind it.
+    /// Overwrites the list item `to` with the item `from`, including leading and trailing comments.
     pub(super) fn move_item(&mut self, from: &[Range<usize>; 3], to: &[Range<usize>; 3]) {
         for (from, to) in from.iter().zip(to) {
             let text = self.source.text[from.clone()].replace("\r\n", "\n");
@@ -234,17 +243,18 @@ impl<'a> Editor<'a> {
         }
     }
 
-    /// The comment lines above an entry, the entry and its tail, if it shares no line with another entry.
+    /// Returns the ranges of an entry's leading comments, the entry itself and the rest of its line. Returns `None` if it shares a line with another
+    /// entry.
     pub(super) fn own_lines(&self, entry: &Entry) -> Option<[Range<usize>; 3]> {
         let start = entry.head.start;
         let tail = self
             .tail(entry)
             .filter(|_| self.source.starts_line(start))?;
-        let above = self.before_comments(start)..self.source.line_start(start);
-        Some([above, entry.range(), tail])
+        let leading_comments = self.leading_comments_start(start)..self.source.line_start(start);
+        Some([leading_comments, entry.range(), tail])
     }
 
-    /// The rest of the last line of an entry, after its comma, if that is at most a comment.
+    /// Returns the rest of an entry's last line, after any comma, provided that it is blank or a comment.
     pub(super) fn tail(&self, entry: &Entry) -> Option<Range<usize>> {
         let (end, line_end) = (
             entry.value.range.end,
@@ -257,7 +267,7 @@ impl<'a> Editor<'a> {
     fn remove_from_block(&mut self, range: Range<usize>) {
         let text = self.source.text;
         if self.source.line_start(range.start) == 0 || !self.source.starts_line(range.start) {
-            // The next line moves up, to the start of the text or behind the dash.
+            // Move the next line up, to the start of the text or to just after the dash.
             let rest = text[self.source.line_end(range.end)..].trim_start();
             return self.splice(range.start..text.len() - rest.len(), "");
         }
@@ -272,7 +282,7 @@ impl<'a> Editor<'a> {
         self.splice(lines, "");
     }
 
-    /// Where and how a value is printed in the position of an entry, or next to it.
+    /// Chooses the indentation and layout for a value that replaces `entry` or is inserted next to it.
     fn place(&self, parent: &Node, entry: &Entry, value: &Value) -> Place {
         let (source, start) = (self.source, entry.head.start);
         let in_flow = parent.kind == Kind::Flow;
@@ -297,15 +307,15 @@ impl<'a> Editor<'a> {
         }
     }
 
-    /// The whole lines of a range, with the line break before them.
+    /// Extends `range` to whole lines, including the preceding line break.
     fn lines(&self, range: Range<usize>) -> Range<usize> {
         let before = &self.source.text[..self.source.line_start(range.start)];
         let before = before.strip_suffix('\n').unwrap_or(before);
         before.trim_end_matches('\r').len()..self.source.line_end(range.end)
     }
 
-    fn after_spaces(&self, at: usize) -> usize {
-        self.source.text.len() - self.source.text[at..].trim_start_matches(' ').len()
+    fn skip_spaces(&self, offset: usize) -> usize {
+        self.source.text.len() - self.source.text[offset..].trim_start_matches(' ').len()
     }
 
     fn comma_after(&self, entry: &Entry) -> Option<usize> {
@@ -318,9 +328,9 @@ impl<'a> Editor<'a> {
         self.source.ends_line(start) && self.has_comment(start..self.source.line_end(start))
     }
 
-    /// The start of the comment lines directly above an offset, or else of its own line.
-    fn before_comments(&self, at: usize) -> usize {
-        let mut start = self.source.line_start(at);
+    /// Returns the start of the comment lines directly above `offset`, or the start of its line if there are none.
+    fn leading_comments_start(&self, offset: usize) -> usize {
+        let mut start = self.source.line_start(offset);
         while start > 0 && self.is_comment_line(self.source.line_start(start - 1)) {
             start = self.source.line_start(start - 1);
         }
@@ -328,7 +338,7 @@ impl<'a> Editor<'a> {
     }
 
     /// The end of the last line of an entry, including the comment lines that are indented below it.
-    fn after_nested_comments(&self, entry: &Entry) -> usize {
+    fn nested_comments_end(&self, entry: &Entry) -> usize {
         let source = self.source;
         let mut end = source.line_end(entry.value.range.end);
         while let Some(next) = source.text[end..].find('\n').map(|length| end + length + 1)
@@ -341,7 +351,7 @@ impl<'a> Editor<'a> {
     }
 
     /// True if a blank line separates the two entries before an index.
-    fn is_spaced(&self, parent: &Node, index: usize) -> bool {
+    fn uses_blank_lines(&self, parent: &Node, index: usize) -> bool {
         let [.., first, second] = &parent.entries[..index] else {
             return false;
         };

@@ -35,23 +35,23 @@ impl Default for Style {
 }
 
 impl Style {
-    /// Takes each convention from its first example in the text.
+    /// Infers each convention from its first occurrence in the text.
     pub(super) fn of(source: &Source<'_>) -> Self {
         let (text, entries) = (source.text, descendants(&source.root));
         let is_json = !is_yaml(text);
-        let nesting = |is_map: bool| {
-            let mut nested = entries
+        let nested_indent = |is_map: bool| {
+            let mut expanded_entries = entries
                 .iter()
                 .filter(|entry| entry.key.is_some() && source.is_expanded(&entry.value));
-            let outer = nested.find(|entry| {
+            let outer = expanded_entries.find(|entry| {
                 entry.value.is_map() == is_map && source.starts_line(entry.head.start)
             })?;
-            let inner = source.indentation(outer.value.entries.first()?.head.start);
-            Some(whitespace(
-                inner.strip_prefix(source.indentation(outer.head.start))?,
+            let inner_indent = source.indentation(outer.value.entries.first()?.head.start);
+            Some(normalize_indent(
+                inner_indent.strip_prefix(source.indentation(outer.head.start))?,
             ))
         };
-        let indent = nesting(true)
+        let indent = nested_indent(true)
             .filter(|indent| !indent.is_empty())
             .unwrap_or("  ");
         let mut maps = entries
@@ -59,28 +59,28 @@ impl Style {
             .map(|entry| &entry.value)
             .filter(|node| node.is_map());
         let has_maps = maps.clone().next().is_some();
-        let inline = maps.find(|node| node.kind == Kind::Flow && !source.is_expanded(node));
+        let inline_map = maps.find(|node| node.kind == Kind::Flow && !source.is_expanded(node));
         let is_minified = is_json
             && entries
                 .first()
                 .is_some_and(|first| text[first.head.clone()].ends_with(':'));
-        let is_padded = inline.map_or(!is_minified, |node| {
+        let is_padded = inline_map.map_or(!is_minified, |node| {
             text[node.range.start..].starts_with("{ ")
         });
         Self {
             is_json,
-            is_compact: inline.is_some() || !has_maps,
+            is_compact: inline_map.is_some() || !has_maps,
             newline: if text.contains("\r\n") { "\r\n" } else { "\n" },
             indent,
-            list_indent: nesting(false).unwrap_or(indent),
+            list_indent: nested_indent(false).unwrap_or(indent),
             padding: if is_padded { " " } else { "" },
             space: if is_minified { "" } else { " " },
         }
     }
 }
 
-/// An indentation as a tab or at most eight spaces.
-fn whitespace(indent: &str) -> &'static str {
+/// Normalizes an indentation to one tab or at most eight spaces.
+fn normalize_indent(indent: &str) -> &'static str {
     const SPACES: &str = "        ";
     if indent.starts_with('\t') {
         "\t"

@@ -1,4 +1,4 @@
-//! One syntax tree of byte ranges for YAML and JSON.
+//! A syntax tree with byte ranges, shared by YAML and JSON.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,16 +13,16 @@ use crate::input::tree::{self, Content};
 /// A parsed text without a byte order mark.
 pub(super) struct Source<'a> {
     pub(super) text: &'a str,
-    /// The text with a space for each byte of a comment.
+    /// The text with each comment byte replaced by a space.
     pub(super) code: String,
     pub(super) root: Node,
-    /// The offset of an anchor, and the range of an alias that refers to it, in the order of the aliases.
+    /// Every alias in source order, as the offset of its anchor and its own range.
     pub(super) aliases: Vec<(usize, Range<usize>)>,
 }
 
 pub(super) struct Node {
     pub(super) kind: Kind,
-    /// Excludes the anchor, the tag and trailing comments. It is empty for an omitted value.
+    /// The value's byte range, excluding its anchor, tag and trailing comments. The range is empty if the value is omitted.
     pub(super) range: Range<usize>,
     pub(super) entries: Vec<Entry>,
 }
@@ -41,7 +41,7 @@ pub(super) enum Kind {
 /// A map entry or a list item.
 pub(super) struct Entry {
     pub(super) key: Option<Key>,
-    /// From the start of the entry to the end of its colon, dash, anchor or tag.
+    /// The range from the start of the entry to the end of its colon, dash, anchor or tag.
     pub(super) head: Range<usize>,
     pub(super) tag: Option<Range<usize>>,
     pub(super) value: Node,
@@ -86,7 +86,7 @@ impl Entry {
 }
 
 impl<'a> Source<'a> {
-    /// Parses a text that the scenario reader has accepted, so its size and depth are limited.
+    /// Parses `text`. The scenario reader must already have accepted it, which bounds its size and depth.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
         if is_yaml(text) {
             Self::yaml(text)
@@ -96,11 +96,12 @@ impl<'a> Source<'a> {
     }
 
     fn json(text: &'a str) -> Option<Self> {
-        let collect = CollectOptions {
+        let collect_options = CollectOptions {
             comments: CommentCollectionStrategy::AsTokens,
             tokens: true,
         };
-        let parsed = jsonc_parser::parse_to_ast(text, &collect, &ParseOptions::default()).ok()?;
+        let parsed =
+            jsonc_parser::parse_to_ast(text, &collect_options, &ParseOptions::default()).ok()?;
         let tokens = parsed.tokens.iter().flatten().map(json_range);
         let comments = tokens.filter(|range| text[range.clone()].starts_with('/'));
         Some(Self {
@@ -113,7 +114,7 @@ impl<'a> Source<'a> {
 
     fn yaml(text: &'a str) -> Option<Self> {
         let tree = yaml_parser::parse(text).ok()?;
-        let ranges = |kind| {
+        let ranges_of_kind = |kind| {
             let elements = tree.descendants_with_tokens();
             elements
                 .filter(move |element| element.kind() == kind)
@@ -132,50 +133,51 @@ impl<'a> Source<'a> {
         let is_map = |node: &SyntaxNode| matches!(node.kind(), Yaml::BLOCK_MAP | Yaml::FLOW_MAP);
         Some(Self {
             text,
-            code: blank_comments(text, ranges(Yaml::COMMENT)),
+            code: blank_comments(text, ranges_of_kind(Yaml::COMMENT)),
             root: yaml_node(&tree.descendants().find(is_map)?.into()),
             aliases,
         })
     }
 
-    /// The part of `aliases` that lies in a range.
+    /// Returns the aliases that start within `range`.
     pub(super) fn aliases_in(&self, range: &Range<usize>) -> &[(usize, Range<usize>)] {
         let count_before = |at| self.aliases.partition_point(|(_, alias)| alias.start < at);
         &self.aliases[count_before(range.start)..count_before(range.end)]
     }
 
-    pub(super) fn line_start(&self, at: usize) -> usize {
-        self.code[..at].rfind('\n').map_or(0, |end| end + 1)
+    pub(super) fn line_start(&self, offset: usize) -> usize {
+        self.code[..offset].rfind('\n').map_or(0, |end| end + 1)
     }
 
     /// The offset of the next line break.
-    pub(super) fn line_end(&self, at: usize) -> usize {
-        let length = self.code[at..].find(['\r', '\n']);
-        length.map_or(self.code.len(), |length| at + length)
+    pub(super) fn line_end(&self, offset: usize) -> usize {
+        let length = self.code[offset..].find(['\r', '\n']);
+        length.map_or(self.code.len(), |length| offset + length)
     }
 
-    pub(super) fn column(&self, at: usize) -> usize {
-        at - self.line_start(at)
+    pub(super) fn column(&self, offset: usize) -> usize {
+        offset - self.line_start(offset)
     }
 
     /// The leading white space of the line that contains an offset.
-    pub(super) fn indentation(&self, at: usize) -> &'a str {
-        let line = &self.text[self.line_start(at)..];
+    pub(super) fn indentation(&self, offset: usize) -> &'a str {
+        let line = &self.text[self.line_start(offset)..];
         &line[..line.len() - line.trim_start_matches([' ', '\t']).len()]
     }
 
-    pub(super) fn starts_line(&self, at: usize) -> bool {
-        self.code[self.line_start(at)..at].trim().is_empty()
+    pub(super) fn starts_line(&self, offset: usize) -> bool {
+        self.code[self.line_start(offset)..offset].trim().is_empty()
     }
 
-    pub(super) fn ends_line(&self, at: usize) -> bool {
-        self.code[at..self.line_end(at)].trim().is_empty()
+    pub(super) fn ends_line(&self, offset: usize) -> bool {
+        self.code[offset..self.line_end(offset)].trim().is_empty()
     }
 
     /// True for a collection whose entries start below its key or bracket.
     pub(super) fn is_expanded(&self, node: &Node) -> bool {
-        let first = node.entries.first();
-        node.kind == Kind::Block || first.is_some_and(|first| self.starts_line(first.head.start))
+        let first_entry = node.entries.first();
+        node.kind == Kind::Block
+            || first_entry.is_some_and(|first| self.starts_line(first.head.start))
     }
 }
 
@@ -192,7 +194,7 @@ fn json_range(node: &impl Ranged) -> Range<usize> {
 }
 
 fn json_node(value: &ast::Value<'_>) -> Node {
-    let entry = |key, start, value: &ast::Value<'_>| Entry {
+    let make_entry = |key, start, value: &ast::Value<'_>| Entry {
         key,
         head: start..value.start(),
         tag: None,
@@ -203,9 +205,9 @@ fn json_node(value: &ast::Value<'_>) -> Node {
             property.name.as_str().to_owned(),
             json_range(&property.name),
         );
-        entry(Some(Key { name, range }), property.start(), &property.value)
+        make_entry(Some(Key { name, range }), property.start(), &property.value)
     };
-    let item = |item: &ast::Value<'_>| entry(None, item.start(), item);
+    let item = |item: &ast::Value<'_>| make_entry(None, item.start(), item);
     let (kind, entries) = match value {
         ast::Value::Object(map) => (Kind::Flow, map.properties.iter().map(property).collect()),
         ast::Value::Array(list) => (Kind::Flow, list.elements.iter().map(item).collect()),

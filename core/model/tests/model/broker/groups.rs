@@ -8,8 +8,8 @@ use crate::measured::{holds, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// The system of the other tests, with three workers that share out eight partitions.
-fn grouped(group: &Value, faults: &Value) -> Document {
+/// The shared broker scenario, with a consumer group of three workers over eight partitions.
+fn group_scenario(group: &Value, faults: &Value) -> Document {
     let mut document = system(&json!({ "group": group }), "disk", faults);
     for (path, value) in [
         ("nodes.worker.replicas", json!(3)),
@@ -25,7 +25,7 @@ fn grouped(group: &Value, faults: &Value) -> Document {
 
 #[test]
 fn consumers_without_a_partition_are_reported() {
-    let mut document = grouped(&json!({}), &json!([]));
+    let mut document = group_scenario(&json!({}), &json!([]));
     assert_eq!(runner::plan(&document).unwrap().notices, []);
     document
         .set("nodes.events.topics.jobs.parallel", json!(2))
@@ -41,34 +41,34 @@ fn consumers_without_a_partition_are_reported() {
     );
 }
 
-fn second_worker(fault: &str, duration: &str) -> Value {
+fn second_worker_fault(fault: &str, duration: &str) -> Value {
     json!([{ "fault": fault, "at": "6s", "lasts": duration, "target": "worker/2" }])
 }
 
-/// Processes that handled events of each partition.
+/// Returns, for each partition, the processes that handled its events.
 fn owners(run: &Run) -> [Vec<u32>; 8] {
     let mut owners: [Vec<u32>; 8] = Default::default();
-    for seen in &run.recording.observations {
+    for entry in &run.recording.observations {
         if let Observed::Event {
             event,
             change: netsplit_machines::events::EventChange::Handled,
-        } = seen.what
+        } = entry.what
         {
-            let published =
+            let publishing_request =
                 run.recording
                     .observations
                     .iter()
                     .find_map(|observation| match observation.what {
                         Observed::Event {
-                            event: same,
+                            event: published_event,
                             change: netsplit_machines::events::EventChange::Published { request },
-                        } if same == event => Some(request),
+                        } if published_event == event => Some(request),
                         _ => None,
                     });
-            let request = published.expect("it was published") as usize;
+            let request = publishing_request.expect("it was published") as usize;
             let partition = run.recording.operations[request].key as usize % 8;
-            if !owners[partition].contains(&seen.process) {
-                owners[partition].push(seen.process);
+            if !owners[partition].contains(&entry.process) {
+                owners[partition].push(entry.process);
             }
         }
     }
@@ -77,7 +77,7 @@ fn owners(run: &Run) -> [Vec<u32>; 8] {
 
 #[test]
 fn each_partition_has_one_owner_and_keeps_its_order() {
-    let run = run(&grouped(&json!({}), &json!([])));
+    let run = run(&group_scenario(&json!({}), &json!([])));
     for verdict in ["no-event-lost", "no-event-twice", "events-in-order"] {
         assert!(holds(&run, verdict), "{verdict}");
     }
@@ -92,12 +92,12 @@ fn each_partition_has_one_owner_and_keeps_its_order() {
 
 #[test]
 fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
-    let crashed = |rebalance: &str| {
+    let run_with_crash = |rebalance: &str| {
         let group = json!({ "session": "3s", "rebalance": rebalance });
-        run(&grouped(&group, &second_worker("crash", "8s")))
+        run(&group_scenario(&group, &second_worker_fault("crash", "8s")))
     };
-    let (eager, moved) = (crashed("all"), crashed("moved"));
-    for run in [&eager, &moved] {
+    let (eager, cooperative) = (run_with_crash("all"), run_with_crash("moved"));
+    for run in [&eager, &cooperative] {
         assert!(holds(run, "no-event-lost"));
         assert!(holds(run, "events-in-order"));
         assert_eq!(
@@ -105,28 +105,28 @@ fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
             2.0,
             "when it fails, and when it is back"
         );
-        // The session timeout minus at most one heartbeat, plus at most one heartbeat for the other consumers to rejoin.
-        let ownerless = value(run, "ownerless");
-        assert!((2.5..3.6).contains(&ownerless), "{ownerless}");
-        // 25 events a second to each partition.
+        // A partition is unowned for the session timeout minus at most one heartbeat, plus at most one heartbeat while the other consumers rejoin.
+        let unowned_seconds = value(run, "ownerless");
+        assert!((2.5..3.6).contains(&unowned_seconds), "{unowned_seconds}");
+        // Each partition receives 25 events per second.
         let lag = value(run, "partition_lag");
         assert!((50.0..110.0).contains(&lag), "{lag}");
     }
-    let given_up = |run: &Run| {
-        let seen = run.recording.observations.iter();
-        let seen = seen.filter(|seen| {
+    let count_revocations = |run: &Run| {
+        let observations = run.recording.observations.iter();
+        let revocations = observations.filter(|observation| {
             matches!(
-                seen.what,
+                observation.what,
                 Observed::Group {
                     change: netsplit_machines::events::GroupChange::GivenUp { .. },
                     ..
                 }
             )
         });
-        seen.count()
+        revocations.count()
     };
     assert!(
-        given_up(&eager) > given_up(&moved),
+        count_revocations(&eager) > count_revocations(&cooperative),
         "all stop, or only those that move"
     );
 }
@@ -134,7 +134,7 @@ fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
 #[test]
 fn a_static_member_that_restarts_within_its_session_keeps_its_partitions() {
     let group = json!({ "session": "3s", "static_membership": true });
-    let run = run(&grouped(&group, &second_worker("crash", "1s")));
+    let run = run(&group_scenario(&group, &second_worker_fault("crash", "1s")));
     assert_eq!(value(&run, "rebalances"), 0.0);
     assert!(holds(&run, "no-event-lost"));
     assert_eq!(value(&run, "dead_letters"), 0.0);
@@ -143,7 +143,7 @@ fn a_static_member_that_restarts_within_its_session_keeps_its_partitions() {
 #[test]
 fn a_long_paused_consumer_finishes_events_that_were_reassigned() {
     let group = json!({ "session": "2s", "rebalance": "moved" });
-    let run = run(&grouped(&group, &second_worker("pause", "5s")));
+    let run = run(&group_scenario(&group, &second_worker_fault("pause", "5s")));
     assert_eq!(value(&run, "rebalances"), 2.0);
     assert!(holds(&run, "no-event-lost"));
     assert!(value(&run, "redelivered") >= 1.0);
@@ -155,10 +155,13 @@ fn a_long_paused_consumer_finishes_events_that_were_reassigned() {
 
 #[test]
 fn polling_adds_half_the_poll_interval() {
-    let run = run(&grouped(&json!({ "sends": "when asked" }), &json!([])));
+    let run = run(&group_scenario(
+        &json!({ "sends": "when asked" }),
+        &json!([]),
+    ));
     assert!(holds(&run, "no-event-lost"));
     let mean = value(&run, "event_mean");
-    // Half the 500 ms poll interval, plus 10 ms of work for each earlier event of the partition.
+    // The mean is half the 500 ms poll interval, plus 10 ms of work for each earlier event in the partition.
     assert!((0.25..0.36).contains(&mean), "{mean}");
 }
 
@@ -168,7 +171,7 @@ fn consumer_groups_survive_a_broker_restart() {
         { "fault": "crash", "at": "5s", "lasts": "12s", "target": "worker/2" },
         { "fault": "crash", "at": "10s", "lasts": "1s", "target": "events" }
     ]);
-    let run = run(&grouped(&json!({ "session": "2s" }), &faults));
+    let run = run(&group_scenario(&json!({ "session": "2s" }), &faults));
     assert!(holds(&run, "no-event-lost"));
     assert_eq!(value(&run, "rebalances"), 2.0);
 }
@@ -197,7 +200,7 @@ fn invalid_consumer_groups_are_rejected() {
             "expected the service registry that shop registers with",
         ),
     ] {
-        let mut document = grouped(&json!({}), &json!([]));
+        let mut document = group_scenario(&json!({}), &json!([]));
         document.set(path, value).unwrap();
         let error = runner::run(&document, 1).unwrap_err().to_string();
         assert!(error.contains(message), "{path}: {error}");

@@ -7,7 +7,7 @@ use crate::measured::{holds, value};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-/// The system of the other tests with three replicas. The shop retries after a leader failure.
+/// The shared broker scenario with three broker replicas. The shop retries after a leader failure.
 fn replicated(replicated: &Value, faults: &Value) -> Document {
     let mut settings = json!({ "lag": "2s", "heartbeat": "100ms", "timeout": "500ms" });
     for (name, value) in replicated.as_object().into_iter().flatten() {
@@ -33,7 +33,7 @@ fn run(document: &Document, seed: u32) -> Run {
 }
 
 /// Successive crashes of the current leader.
-fn leaders_crash() -> Value {
+fn leader_crashes() -> Value {
     json!([
         { "fault": "crash", "at": "5s", "lasts": "3s", "target": "leader:events" },
         { "fault": "crash", "at": "12s", "lasts": "1s", "target": "leader:events" }
@@ -55,7 +55,7 @@ fn every_replica_stores_each_event_and_delivery_continues() {
 #[ignore = "slow: cargo xtask test"]
 fn events_on_all_in_sync_replicas_survive_leader_crashes() {
     for seed in 1..=10 {
-        let run = run(&replicated(&json!({}), &leaders_crash()), seed);
+        let run = run(&replicated(&json!({}), &leader_crashes()), seed);
         assert!(holds(&run, "no-event-lost"), "seed {seed}");
         assert!(value(&run, "availability") > 0.9, "seed {seed}");
     }
@@ -69,15 +69,15 @@ fn unreplicated_events_are_lost_with_the_leader() {
         { "fault": "cut", "at": "5s", "lasts": "2s", "from": ["events/1"], "to": ["events/2", "events/3"] },
         { "fault": "crash", "at": "6s", "lasts": "3s", "target": "events/1" }
     ]);
-    for (acknowledge, kept) in [("none", false), ("leader", false), ("all", true)] {
+    for (acknowledge, is_durable) in [("none", false), ("leader", false), ("all", true)] {
         let document = replicated(&json!({ "acknowledge": acknowledge }), &faults);
         for seed in 1..=3 {
             let run = run(&document, seed);
-            assert_eq!(holds(&run, "no-event-lost"), kept, "{acknowledge}");
-            let lost = value(&run, "events_lost");
+            assert_eq!(holds(&run, "no-event-lost"), is_durable, "{acknowledge}");
+            let lost_events = value(&run, "events_lost");
             assert!(
-                kept || (150.0..250.0).contains(&lost),
-                "{acknowledge}: {lost}"
+                is_durable || (150.0..250.0).contains(&lost_events),
+                "{acknowledge}: {lost_events}"
             );
         }
     }
@@ -85,17 +85,21 @@ fn unreplicated_events_are_lost_with_the_leader() {
 
 #[test]
 fn an_unclean_election_loses_committed_events() {
-    // Two replicas are long gone when the last one crashes, and come back before it.
+    // Two replicas have been down for a long time when the third crashes, and they restart first.
     let faults = json!([
         { "fault": "crash", "at": "3s", "lasts": "9s", "target": "events/2" },
         { "fault": "crash", "at": "3s", "lasts": "9s", "target": "events/3" },
         { "fault": "crash", "at": "11s", "lasts": "5s", "target": "events/1" },
         { "fault": "slow", "at": "9s", "lasts": "3s", "target": "worker", "factor": 1000 }
     ]);
-    for (unclean, kept) in [(false, true), (true, false)] {
+    for (unclean, is_durable) in [(false, true), (true, false)] {
         let settings = json!({ "minimum": 1, "unclean": unclean });
         let run = run(&replicated(&settings, &faults), 1);
-        assert_eq!(holds(&run, "no-event-lost"), kept, "unclean: {unclean}");
+        assert_eq!(
+            holds(&run, "no-event-lost"),
+            is_durable,
+            "unclean: {unclean}"
+        );
         assert_eq!(value(&run, "in_sync"), 1.0);
     }
 }
@@ -109,9 +113,9 @@ fn publishes_fail_below_min_in_sync_replicas() {
     let run = run(&replicated(&json!({}), &faults), 1);
     assert!(holds(&run, "no-event-lost"));
     assert!(value(&run, "availability") < 0.3);
-    let until = value(&run, "out_of_sync");
+    let detection_time = value(&run, "out_of_sync");
     // The controller's timeout of 500 ms applies, not the lag limit.
-    assert!((0.4..0.7).contains(&until), "{until}");
+    assert!((0.4..0.7).contains(&detection_time), "{detection_time}");
 }
 
 #[test]

@@ -67,9 +67,12 @@ fn a_consumer_crash_breaks_exactly_once_without_a_transaction() {
         ),
         "none"
     );
-    let whole = run_with_crashes(true, "after", "payment");
-    assert!(holds(&whole, "exactly-once"));
-    assert!(value(&whole, "redelivered") > 0.0, "some crashes hit");
+    let transactional_run = run_with_crashes(true, "after", "payment");
+    assert!(holds(&transactional_run, "exactly-once"));
+    assert!(
+        value(&transactional_run, "redelivered") > 0.0,
+        "some crashes hit"
+    );
 }
 
 #[test]
@@ -82,10 +85,10 @@ fn acknowledgement_and_output_are_atomic_across_a_broker_crash() {
     );
 }
 
-/// The acknowledgement and the events that come with it are one entry of the log, so that no leader has one without the others.
+/// The acknowledgement and its output events form one log entry, so a leader has either both or neither.
 #[test]
 fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
-    for (transactional, kept) in [(true, true), (false, false)] {
+    for (transactional, is_atomic) in [(true, true), (false, false)] {
         let faults = json!([
             { "fault": "crash", "at": "3s", "lasts": "500ms", "target": "leader:events" },
             { "fault": "crash", "at": "5s", "lasts": "500ms", "target": "leader:events" },
@@ -105,7 +108,7 @@ fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
             document.set(path, value).unwrap();
         }
         let run = run(&document);
-        assert_eq!(has_one_output_each(&run), kept, "{transactional}");
+        assert_eq!(has_one_output_each(&run), is_atomic, "{transactional}");
         assert!(holds(&run, "no-event-lost"));
         assert_eq!(value(&run, "published_twice"), 0.0);
         assert!(value(&run, "chain_mean") > value(&run, "event_mean"));
@@ -115,22 +118,22 @@ fn acknowledgement_and_output_are_atomic_across_a_leader_crash() {
 /// An acknowledgement that arrives after a redelivery is ignored, and so are the events in it.
 #[test]
 fn a_timed_out_consumer_publishes_nothing() {
-    let slow =
+    let slowdown =
         json!([{ "fault": "slow", "at": "3s", "lasts": "1s", "target": "payment", "factor": 200 }]);
-    let run = run(&system(true, "after", &slow));
+    let run = run(&system(true, "after", &slowdown));
     assert!(holds(&run, "exactly-once"));
     assert!(value(&run, "events_twice") > 0.0);
 }
 
 #[test]
 fn invalid_transaction_settings_are_rejected() {
-    let refused = |path: &str, value: Value| {
+    let error_for = |path: &str, value: Value| {
         let mut document = system(true, "after", &json!([]));
         document.set(path, value).unwrap();
         runner::run(&document, 1).unwrap_err().to_string()
     };
     let publish = json!({ "publish": "paid", "to": "events", "transactional": true });
-    let many = Value::from(vec![publish.clone(); 5]);
+    let too_many_steps = Value::from(vec![publish.clone(); 5]);
     for (path, value, message) in [
         (
             "nodes.shop.handlers.any",
@@ -139,11 +142,11 @@ fn invalid_transaction_settings_are_rejected() {
         ),
         (
             "nodes.payment.handlers.order",
-            many,
+            too_many_steps,
             "expected at most 4 transactional `publish` steps in one handler, found 5",
         ),
     ] {
-        let refused = refused(path, value);
-        assert!(refused.contains(message), "{refused}");
+        let error = error_for(path, value);
+        assert!(error.contains(message), "{error}");
     }
 }

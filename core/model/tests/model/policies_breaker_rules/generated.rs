@@ -8,7 +8,7 @@ use super::*;
 const SEEDS: u64 = 12;
 const STEPS: u64 = 150;
 
-/// Breakers of every kind that a scenario may have.
+/// Returns a plan for each kind of breaker configuration.
 fn plans() -> Vec<Plan> {
     let breakers = [
         serde_json::json!({ "failures": 2, "open": "10s" }),
@@ -49,7 +49,7 @@ impl History {
     }
 }
 
-/// History of a breaker whose calls begin and end at random.
+/// Generates the history of a breaker whose calls begin and end at random.
 fn random_history(plan: &Plan, seed: u64) -> History {
     let settings = *plan.settings[0].routes[0]
         .gate_as()
@@ -83,28 +83,31 @@ fn random_history(plan: &Plan, seed: u64) -> History {
 }
 
 fn every_history() -> impl Iterator<Item = (Plan, History)> {
-    let seeded = |plan: Plan| {
+    let histories_for = |plan: Plan| {
         (0..SEEDS).map(move |seed| {
             let history = random_history(&plan, seed);
             (plan.clone(), history)
         })
     };
-    plans().into_iter().flat_map(seeded)
+    plans().into_iter().flat_map(histories_for)
 }
 
 fn holds(plan: &Plan, history: &History) -> Holds {
-    judge(plan, &history.recording).holds
+    check_recording(plan, &history.recording).holds
 }
 
 #[test]
 fn generated_histories_are_legal() {
-    let mut changes = 0;
+    let mut transition_count = 0;
     for (plan, history) in every_history() {
-        let verdict = judge(&plan, &history.recording);
+        let verdict = check_recording(&plan, &history.recording);
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
-        changes += history.recording.observations.len();
+        transition_count += history.recording.observations.len();
     }
-    assert!(changes > 500, "only {changes} changes of state");
+    assert!(
+        transition_count > 500,
+        "only {transition_count} changes of state"
+    );
 }
 
 #[test]
@@ -112,8 +115,8 @@ fn a_flipped_admission_is_detected() {
     for (plan, mut history) in every_history() {
         for call in 0..history.recording.guarded.len() {
             let flip_admission = |history: &mut History| {
-                let asked = &mut history.recording.guarded[call].asked;
-                asked.passed = !asked.passed;
+                let admission = &mut history.recording.guarded[call].asked;
+                admission.passed = !admission.passed;
             };
             flip_admission(&mut history);
             assert_eq!(holds(&plan, &history), Holds::No, "call {call}");
@@ -125,14 +128,14 @@ fn a_flipped_admission_is_detected() {
 #[test]
 fn a_missing_or_duplicate_transition_is_detected() {
     for (plan, mut history) in every_history() {
-        let last = history.recording.guarded.last().map_or(0, |call| call.turn);
+        let last_call_sequence = history.recording.guarded.last().map_or(0, |call| call.turn);
         for index in 0..history.recording.observations.len() {
             let change = history.recording.observations.remove(index);
             let Observed::Breaker { turn, .. } = change.what else {
                 panic!("only breakers are observed here");
             };
             // A missing transition to half-open cannot be detected after the last call.
-            if turn < last {
+            if turn < last_call_sequence {
                 assert_eq!(holds(&plan, &history), Holds::No, "without change {index}");
             }
             history.recording.observations.insert(index, change);

@@ -1,4 +1,4 @@
-//! Membership changes in whole systems: all members end with the same configuration, despite faults.
+//! End-to-end membership change tests: all members end with the same configuration, despite faults.
 
 use netsplit_base::summary::{Holds, Summary};
 use serde_json::json;
@@ -7,12 +7,12 @@ use netsplit_model::presets;
 use netsplit_model::runner;
 use netsplit_model::scenario::{Document, changed};
 
-/// The lab with these controls.
+/// Returns the `raft-membership` lab with the given control values.
 fn lab(controls: &[(&str, &str)]) -> Document {
     let document = presets::named("raft-membership").unwrap().document();
     let controls = controls.iter();
-    let set = controls.map(|(name, value)| ((*name).to_owned(), json!(value)));
-    changed(&document, &set.collect()).unwrap()
+    let settings = controls.map(|(name, value)| ((*name).to_owned(), json!(value)));
+    changed(&document, &settings.collect()).unwrap()
 }
 
 /// A server's view of the membership at the end.
@@ -28,50 +28,50 @@ fn holds(summary: &Summary, id: &str) -> bool {
 }
 
 /// Runs the lab with these controls, and checks that the live members agree on the membership and never formed two majorities.
-fn changes(controls: &[(&str, &str)], seed: u32, members: &str) {
+fn assert_change_completes(controls: &[(&str, &str)], seed: u32, members: &str) {
     let document = lab(controls);
     let summary = runner::run(&document, seed).unwrap().summary;
-    let dead = controls.contains(&("trouble", "server 3 is dead"));
+    let is_server_3_dead = controls.contains(&("trouble", "server 3 is dead"));
     for server in members.split(' ').map(|number| number.parse().unwrap()) {
-        let known = final_membership(&summary, server);
-        let is_up = !(dead && server == 3);
+        let server_view = final_membership(&summary, server);
+        let is_up = !(is_server_3_dead && server == 3);
         assert!(
-            !is_up || known == members,
-            "{controls:?}, seed {seed}: {server} goes by {known}"
+            !is_up || server_view == members,
+            "{controls:?}, seed {seed}: {server} goes by {server_view}"
         );
     }
-    for promise in ["one-majority", "nothing-lost", "linearizable"] {
+    for guarantee in ["one-majority", "nothing-lost", "linearizable"] {
         assert!(
-            holds(&summary, promise),
-            "{controls:?}, seed {seed}: {promise}"
+            holds(&summary, guarantee),
+            "{controls:?}, seed {seed}: {guarantee}"
         );
     }
 }
 
 #[test]
 fn every_membership_change_completes_under_faults() {
-    let changed = [
+    let membership_changes = [
         ("add two", "1 2 3 4 5"),
         ("add one", "1 2 3 4"),
         ("replace 3 by 4", "1 2 4"),
         ("remove two", "1 2 3"),
     ];
-    let troubles = [
+    let faults = [
         "the network splits",
         "the leader crashes",
         "server 3 is dead",
         "nothing",
     ];
     for transition in ["joint", "one-by-one"] {
-        for (change, members) in changed {
-            for trouble in troubles {
+        for (change, members) in membership_changes {
+            for fault in faults {
                 let controls = [
                     ("transition", transition),
                     ("members", change),
-                    ("trouble", trouble),
+                    ("trouble", fault),
                     ("pre-vote", "true"),
                 ];
-                (1..=5).for_each(|seed| changes(&controls, seed, members));
+                (1..=5).for_each(|seed| assert_change_completes(&controls, seed, members));
             }
         }
     }
@@ -81,13 +81,13 @@ fn every_membership_change_completes_under_faults() {
 #[test]
 fn a_leader_may_crash_at_any_moment_of_a_change() {
     for millisecond in 0..60 {
-        let at = format!("{}ms", 3_970 + millisecond);
+        let crash_time = format!("{}ms", 3_970 + millisecond);
         let controls = [
             ("transition", "joint"),
             ("trouble", "the leader crashes"),
-            ("at", &*at),
+            ("at", &*crash_time),
         ];
-        changes(&controls, 1, "1 2 3 4 5");
+        assert_change_completes(&controls, 1, "1 2 3 4 5");
     }
 }
 
@@ -107,8 +107,8 @@ fn members_must_be_unique_and_exist() {
         document
             .set("faults.change.value", members.clone())
             .unwrap();
-        let refused = runner::run(&document, 1).unwrap_err().to_string();
-        assert!(refused.contains(problem), "{refused}");
-        assert!(refused.contains("faults.change"), "{refused}");
+        let error = runner::run(&document, 1).unwrap_err().to_string();
+        assert!(error.contains(problem), "{error}");
+        assert!(error.contains("faults.change"), "{error}");
     }
 }

@@ -4,7 +4,7 @@ use netsplit_engine::vocabulary::Observed;
 
 use super::*;
 
-fn compacting(faults: &Value) -> Document {
+fn compacting_store(faults: &Value) -> Document {
     let mut document = store(3, faults);
     let path = "nodes.db.replication.snapshot_after";
     document.set(path, json!(10)).unwrap();
@@ -22,30 +22,31 @@ fn assert_safe(summary: &Summary) {
     }
 }
 
-/// The follower misses 2 s of 32 writes per second, and the leader keeps about 20 entries. One snapshot replaces the gap.
+/// The follower misses 2 s of writes at 32 per second, but the leader keeps only about 20 entries, so it must send a snapshot.
 #[test]
 fn a_follower_that_misses_compacted_entries_installs_a_snapshot() {
     let faults = json!([{ "fault": "crash", "at": "3s", "lasts": "2s", "target": "db/1" }]);
-    let installed = |run: &Run| run.summary.metric("snapshots_installed").unwrap().value;
-    let healthy = runner::run(&compacting(&json!([])), 1).unwrap();
-    assert_eq!(installed(&healthy), Some(0.0));
-    let run = runner::run(&compacting(&faults), 1).unwrap();
-    assert!(installed(&run) >= Some(1.0));
+    let snapshot_count = |run: &Run| run.summary.metric("snapshots_installed").unwrap().value;
+    let healthy_run = runner::run(&compacting_store(&json!([])), 1).unwrap();
+    assert_eq!(snapshot_count(&healthy_run), Some(0.0));
+    let run = runner::run(&compacting_store(&faults), 1).unwrap();
+    assert!(snapshot_count(&run) >= Some(1.0));
     assert_safe(&run.summary);
 
     let mut observations = run.recording.observations.iter();
-    let first = observations.find(|seen| matches!(seen.what, Observed::Installed { .. }));
-    let at = first.unwrap().at;
-    assert!(at >= seconds(5.0));
+    let first_install =
+        observations.find(|observation| matches!(observation.what, Observed::Installed { .. }));
+    let installed_at = first_install.unwrap().at;
+    assert!(installed_at >= seconds(5.0));
     let replay = Replay::new(run.plan, run.recording);
-    let lines = replay.log(at, 200);
+    let lines = replay.log(installed_at, 200);
     assert!(
         lines
             .iter()
             .any(|line| line.says.contains("installs a snapshot"))
     );
     let netsplit_model::figures::Body::Consensus(figure) =
-        replay.figure("consensus", at).unwrap().body
+        replay.figure("consensus", installed_at).unwrap().body
     else {
         panic!("a Raft store has a consensus figure");
     };
@@ -63,7 +64,7 @@ fn snapshots_are_safe_across_partitions_and_crashes() {
         { "fault": "crash", "at": "6.3s", "lasts": "300ms", "target": "db" }
     ]);
     for seed in 1..=20 {
-        let mut document = compacting(&faults);
+        let mut document = compacting_store(&faults);
         document.set("nodes.db.fsync", json!("exp(20ms)")).unwrap();
         assert_safe(&runner::run(&document, seed).unwrap().summary);
     }

@@ -2,48 +2,48 @@
 
 use serde_json::{Value, json};
 
-use super::transfers;
+use super::run_transfers;
 use crate::measured::{check, holds, value, verdict};
 use netsplit_model::runner::Run;
 
-/// Transfers to a participant whose log is in a store.
-fn with_store(rate: &str, replication: &Value, more: &[(&str, Value)]) -> Result<Run, String> {
+/// Runs transfers to a participant that keeps its log in a store.
+fn with_store(rate: &str, replication: &Value, overrides: &[(&str, Value)]) -> Result<Run, String> {
     let store = json!({ "kind": "store", "replication": replication, "write": "4ms" });
     let settings = [
         ("nodes.db", store),
         ("nodes.b.store", json!("db")),
         ("calls.b->db", json!({ "timeout": "100ms" })),
     ];
-    transfers(rate, &[&settings, more].concat())
+    run_transfers(rate, &[&settings, overrides].concat())
 }
 
-/// Transfers to a participant that calls a service.
-fn with_service(more: &[(&str, Value)]) -> Run {
+/// Runs transfers to a participant that calls a service.
+fn with_service(overrides: &[(&str, Value)]) -> Run {
     let service = json!({ "kind": "service", "handlers": { "any": [{ "work": "7ms" }] } });
     let settings = [
         ("nodes.risk", service),
         ("nodes.b.call", json!("risk")),
         ("calls.b->risk", json!({ "timeout": "20ms" })),
     ];
-    transfers("10/s", &[&settings, more].concat()).unwrap()
+    run_transfers("10/s", &[&settings, overrides].concat()).unwrap()
 }
 
-fn single() -> Value {
+fn single_node() -> Value {
     json!({ "mode": "single" })
 }
 
-fn crash(target: &str, at: u32, duration: &str) -> Value {
-    json!({ "fault": "crash", "at": format!("{at}.3ms"), "lasts": duration, "target": target })
+fn crash(target: &str, crash_ms: u32, duration: &str) -> Value {
+    json!({ "fault": "crash", "at": format!("{crash_ms}.3ms"), "lasts": duration, "target": target })
 }
 
 #[test]
 fn a_prepare_vote_waits_for_the_store_and_the_service() {
-    let alone = value(&transfers("10/s", &[]).unwrap(), "p50");
-    let more = |run: &Run| (value(run, "p50") - alone) * 1000.0;
+    let baseline_p50 = value(&run_transfers("10/s", &[]).unwrap(), "p50");
+    let extra_ms = |run: &Run| (value(run, "p50") - baseline_p50) * 1000.0;
     // A round trip, the store's work and its fsync replace the participant's local fsync.
-    let run = with_store("10/s", &single(), &[]).unwrap();
-    assert!((more(&run) - f64::from(2 + 4 + 1 - 2)).abs() < 1e-3);
-    assert!((more(&with_service(&[])) - f64::from(2 + 7)).abs() < 1e-3);
+    let run = with_store("10/s", &single_node(), &[]).unwrap();
+    assert!((extra_ms(&run) - f64::from(2 + 4 + 1 - 2)).abs() < 1e-3);
+    assert!((extra_ms(&with_service(&[])) - f64::from(2 + 7)).abs() < 1e-3);
 }
 
 #[test]
@@ -75,14 +75,18 @@ fn the_log_is_read_back_from_a_store_of_any_mode() {
 #[test]
 fn atomicity_holds_whenever_a_participant_or_its_store_crashes() {
     for protocol in ["two-phase", "cooperative"] {
-        for at in 2000..2030 {
-            let (participant, store) = (crash("b", at, "120ms"), crash("db", at, "400ms"));
+        for crash_ms in 2000..2030 {
+            let (participant, store) = (
+                crash("b", crash_ms, "120ms"),
+                crash("db", crash_ms, "400ms"),
+            );
             // The participant crashes again while it recovers its log.
-            let both = json!([participant, store, crash("b", at + 250, "10ms")]);
-            for faults in [json!([participant]), json!([store]), both] {
+            let both_crashes = json!([participant, store, crash("b", crash_ms + 250, "10ms")]);
+            for faults in [json!([participant]), json!([store]), both_crashes] {
                 let case = format!("{protocol}: {faults}");
                 let protocol = ("nodes.transfer.protocol", json!(protocol));
-                let run = with_store("1/s", &single(), &[protocol, ("faults", faults)]).unwrap();
+                let run =
+                    with_store("1/s", &single_node(), &[protocol, ("faults", faults)]).unwrap();
                 check(&run, &case);
                 assert!(value(&run, "availability") >= 0.75, "{case}");
             }
@@ -92,20 +96,20 @@ fn atomicity_holds_whenever_a_participant_or_its_store_crashes() {
 
 #[test]
 fn a_participant_is_as_available_as_its_store() {
-    let available = |mode: &str| {
+    let availability = |mode: &str| {
         let faults = ("faults", json!([crash("leader:db", 2000, "3s")]));
         let run = with_store("20/s", &json!({ "mode": mode }), &[faults]).unwrap();
         assert!(holds(&run, "atomic"), "{mode}");
         value(&run, "availability")
     };
-    assert!(available("single") < 0.45);
-    assert!(available("raft") > 0.7);
+    assert!(availability("single") < 0.45);
+    assert!(availability("raft") > 0.7);
 }
 
-/// The leader of the store is replaced at that moment, and the participant restarts later.
-fn failover(acknowledge: &str, at: u32) -> Run {
+/// The store's leader crashes at `crash_ms`, and the participant restarts later.
+fn failover(acknowledge: &str, crash_ms: u32) -> Run {
     let store = json!({ "mode": "leader-follower", "acknowledge": acknowledge, "lag": "25ms", "heartbeat": "50ms", "timeout": "200ms" });
-    let faults = json!([crash("leader:db", at, "9s"), crash("b", 3500, "10ms")]);
+    let faults = json!([crash("leader:db", crash_ms, "9s"), crash("b", 3500, "10ms")]);
     with_store("1/s", &store, &[("faults", faults)]).unwrap()
 }
 
@@ -118,19 +122,22 @@ fn a_store_that_loses_acknowledged_writes_breaks_atomicity() {
         evidence.says.contains("no longer has its write"),
         "{evidence:?}"
     );
-    for at in (2005..2095).step_by(5) {
-        assert!(holds(&failover("sync", at), "atomic"), "at {at} ms");
+    for crash_ms in (2005..2095).step_by(5) {
+        assert!(
+            holds(&failover("sync", crash_ms), "atomic"),
+            "at {crash_ms} ms"
+        );
     }
 }
 
 #[test]
 fn either_log_record_suffices_to_recover_a_commit() {
-    // The first failover time loses only the prepare record, and the second only the commit record.
-    for at in [2016, 2042] {
-        let run = failover("async", at);
-        assert_eq!(value(&run, "writes_lost"), 1.0, "at {at} ms");
-        assert!(holds(&run, "atomic"), "at {at} ms");
-        assert!(holds(&run, "nobody-in-doubt"), "at {at} ms");
+    // A failover at 2016 ms loses only the prepare record; a failover at 2042 ms loses only the commit record.
+    for crash_ms in [2016, 2042] {
+        let run = failover("async", crash_ms);
+        assert_eq!(value(&run, "writes_lost"), 1.0, "at {crash_ms} ms");
+        assert!(holds(&run, "atomic"), "at {crash_ms} ms");
+        assert!(holds(&run, "nobody-in-doubt"), "at {crash_ms} ms");
     }
 }
 
@@ -141,13 +148,13 @@ fn invalid_participant_backends_are_rejected() {
         ("nodes.a.store", "b", "expected a store (db)"),
         ("nodes.a.call", "x", "service \"x\"; none is defined"),
     ] {
-        let refused = with_store("1/s", &single(), &[(path, json!(name))]).unwrap_err();
-        assert!(refused.contains(message), "{refused}");
+        let error = with_store("1/s", &single_node(), &[(path, json!(name))]).unwrap_err();
+        assert!(error.contains(message), "{error}");
     }
     let calls_in_saga = [
         ("nodes.transfer.protocol", json!("saga")),
         ("nodes.a.call", json!("x")),
     ];
-    let refused = with_store("1/s", &single(), &calls_in_saga).unwrap_err();
-    assert!(refused.contains("found saga"), "{refused}");
+    let error = with_store("1/s", &single_node(), &calls_in_saga).unwrap_err();
+    assert!(error.contains("found saga"), "{error}");
 }

@@ -1,7 +1,7 @@
 //! Aliases: standard terms and other accepted spellings of keys and options.
 //!
-//! A [`Document`](super::Document) replaces each alias with the *canonical* spelling when it is read or edited, so no other code
-//! sees one. Each alias belongs to one place in the scenario, so names that a user chose are never rewritten.
+//! A [`Document`](super::Document) replaces each alias with the *canonical* spelling when it is read or edited, so other code never sees aliases. An
+//! alias applies only at a specific place in the scenario, so user-chosen names are never rewritten.
 
 mod paths;
 mod schema;
@@ -14,7 +14,7 @@ use netsplit_base::params::{Issues, is_same_term, option_of};
 use serde_json::{Map, Value};
 
 use super::document::step;
-use super::pattern::{Pattern, admits, each_value};
+use super::pattern::{Pattern, each_value, tag_matches};
 pub(super) use paths::{normalize_paths, normalize_targets};
 pub(super) use schema::{annotate, expand};
 use table::{KEYS, Key, OPTIONS};
@@ -36,17 +36,17 @@ pub fn canonical_path(scenario: &Value, path: &str) -> String {
 /// unchanged.
 pub fn source_path(source: &Value, path: &str) -> String {
     let parts: Vec<_> = path.split('.').collect();
-    let (mut spelled, mut here) = (parts.clone(), source);
-    for (depth, part) in spelled.iter_mut().enumerate() {
-        if let Some(map) = here.as_object().filter(|map| !map.contains_key(*part)) {
+    let (mut source_parts, mut current) = (parts.clone(), source);
+    for (depth, part) in source_parts.iter_mut().enumerate() {
+        if let Some(map) = current.as_object().filter(|map| !map.contains_key(*part)) {
             let alias = map
                 .keys()
                 .find(|key| canonical_key(source, &parts[..depth], key) == *part);
             *part = alias.map_or(*part, String::as_str);
         }
-        here = step(here, part).unwrap_or(&Value::Null);
+        current = step(current, part).unwrap_or(&Value::Null);
     }
-    spelled.join(".")
+    source_parts.join(".")
 }
 
 /// The aliases in the object at a canonical path, each as `(alias, canonical key, preferred spelling)`.
@@ -66,30 +66,32 @@ pub(super) fn of_object(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 3
     aliases
 }
 
-/// The canonical value of the option `key` that a user's text stands for.
+/// Returns the canonical word among `words` that the user's `text` means for the option `key`.
 pub(super) fn canonical_word<'a>(key: &str, text: &str, words: &[&'a str]) -> Option<&'a str> {
-    let same = words.iter().find(|word| is_same_term(word, text));
-    same.copied().or_else(|| option_of(key, text, words))
+    let direct_match = words.iter().find(|word| is_same_term(word, text));
+    direct_match
+        .copied()
+        .or_else(|| option_of(key, text, words))
 }
 
-/// Replaces the aliases in a value that is to be set at a canonical path. The path of a whole scenario is empty.
+/// Replaces the aliases in `value`, which is about to be set at the canonical `path`. An empty path means the whole scenario.
 ///
-/// An alias stays if its key is given too, so that reading the scenario reports it.
+/// An alias is kept if its canonical key is also present, so that validation reports the duplicate.
 pub(super) fn normalize(scenario: &Value, path: &str, value: &mut Value) {
     Context::of(scenario).value(path, value);
 }
 
-/// A whole scenario in canonical spelling.
+/// Converts a whole scenario to canonical spelling.
 pub(super) fn normalized(mut scenario: Value) -> Result<Value, Issues> {
     normalize(&Value::Null, "", &mut scenario);
     normalize_paths(&mut scenario, None).or(scenario)
 }
 
-/// The source of the tags that decide which aliases apply.
+/// Looks up the tags, such as `kind` and `mode`, that determine which aliases apply.
 #[derive(Clone, Copy)]
 struct Context<'a> {
     scenario: &'a Value,
-    /// Values by path that take precedence: an option of a control may change a `mode` together with that mode's keys.
+    /// Values that override the scenario, keyed by path. A control's option needs them when it changes a `mode` together with that mode's keys.
     overrides: &'a Value,
 }
 
@@ -102,35 +104,35 @@ impl<'a> Context<'a> {
     }
 
     fn tag(self, owner: &[&str], tag: &str) -> &'a Value {
-        let (mut here, mut path) = (self.scenario, String::new());
+        let (mut current, mut path) = (self.scenario, String::new());
         for part in owner.iter().chain([&tag]) {
             path.push_str(part);
-            here = self
+            current = self
                 .overrides
                 .get(&path)
-                .or(step(here, part))
+                .or(step(current, part))
                 .unwrap_or(&Value::Null);
             path.push('.');
         }
-        here
+        current
     }
 
-    /// The rest of a pattern whose start matches a path.
-    fn below(self, mut pattern: Pattern, path: &[&str]) -> Option<Pattern> {
+    /// Matches the start of `pattern` against `path`, and returns the rest of the pattern.
+    fn remaining_pattern(self, mut pattern: Pattern, path: &[&str]) -> Option<Pattern> {
         for (depth, part) in path.iter().enumerate() {
-            let (first, rest) = self
-                .after_condition(pattern, &path[..depth])?
+            let (segment, rest) = self
+                .strip_condition(pattern, &path[..depth])?
                 .split_first()?;
-            pattern = (*first == "*" || first == part).then_some(rest)?;
+            pattern = (*segment == "*" || segment == part).then_some(rest)?;
         }
         Some(pattern)
     }
 
-    /// A pattern without its leading condition, unless the object at `path` fails it.
-    fn after_condition(self, pattern: Pattern, path: &[&str]) -> Option<Pattern> {
+    /// Strips a leading condition from `pattern`. Returns `None` if the object at `path` does not meet the condition.
+    fn strip_condition(self, pattern: Pattern, path: &[&str]) -> Option<Pattern> {
         match pattern.first().and_then(|first| first.split_once('=')) {
             Some((tag, condition)) => {
-                admits(tag, condition, self.tag(path, tag)).then(|| &pattern[1..])
+                tag_matches(tag, condition, self.tag(path, tag)).then(|| &pattern[1..])
             }
             None => Some(pattern),
         }
@@ -138,8 +140,8 @@ impl<'a> Context<'a> {
 
     fn matches(self, pattern: Pattern, path: &[&str]) -> bool {
         let rest = self
-            .below(pattern, path)
-            .and_then(|rest| self.after_condition(rest, path));
+            .remaining_pattern(pattern, path)
+            .and_then(|rest| self.strip_condition(rest, path));
         rest.is_some_and(<[_]>::is_empty)
     }
 
@@ -162,7 +164,7 @@ impl<'a> Context<'a> {
     fn value(self, path: &str, value: &mut Value) {
         let path: Vec<_> = path.split_terminator('.').collect();
         let visit_matches = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
-            if let Some(rest) = self.below(pattern, &path) {
+            if let Some(rest) = self.remaining_pattern(pattern, &path) {
                 each_value(value, rest, visit);
             }
         };
@@ -170,7 +172,7 @@ impl<'a> Context<'a> {
             for (owner, keys) in KEYS {
                 visit_matches(value, owner, &mut |object| {
                     if let Value::Object(object) = object {
-                        rename(object, keys);
+                        rename_aliases(object, keys);
                     }
                 });
             }
@@ -190,7 +192,7 @@ impl<'a> Context<'a> {
     }
 }
 
-fn rename(object: &mut Map<String, Value>, keys: &[Key]) {
+fn rename_aliases(object: &mut Map<String, Value>, keys: &[Key]) {
     for key in keys {
         for alias in key.aliases {
             if !object.contains_key(key.canonical)
@@ -216,7 +218,7 @@ fn respell(option: &mut Value, key: &str, words: &[&str]) {
     }
 }
 
-/// The error for an alias beside another spelling of its key.
+/// Builds the error message for an alias that appears together with another spelling of the same key.
 pub(super) fn duplicate(alias: &str, canonical: &str) -> String {
     format!("found both `{alias}` and another spelling of `{canonical}`; keep one of them")
 }

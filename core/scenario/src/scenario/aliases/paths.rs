@@ -1,4 +1,4 @@
-//! Aliases in the paths that a scenario contains: those of controls, `set` faults, claims, tries and provenance.
+//! Resolves aliases in the paths that appear in controls, `set` faults, claims, story steps and provenance.
 
 use netsplit_base::params::{Issues, Path, shorten};
 use serde_json::{Map, Value};
@@ -7,19 +7,22 @@ use super::table::PATH_MAPS;
 use super::{Context, duplicate};
 use crate::scenario::pattern::each_value;
 
-/// Normalises the paths in one top-level section, or in all, and the values that are set at them. Returns the duplicates.
-pub(in crate::scenario) fn normalize_paths(scenario: &mut Value, only: Option<&str>) -> Issues {
+/// Normalises embedded paths, and the values set at them, in one top-level section or in all sections. Returns an issue for each duplicate path.
+pub(in crate::scenario) fn normalize_paths(
+    scenario: &mut Value,
+    only_section: Option<&str>,
+) -> Issues {
     let mut issues = Issues::default();
     for name in ["faults", "controls", "claims", "story", "provenance"] {
         let section = scenario
             .get_mut(name)
-            .filter(|_| only.is_none_or(|only| only == name));
+            .filter(|_| only_section.is_none_or(|selected| selected == name));
         let Some(mut section) = section.map(Value::take) else {
             continue;
         };
         for pattern in PATH_MAPS.iter().filter(|pattern| pattern[0] == name) {
             each_value(&mut section, &pattern[1..], &mut |map| {
-                path_map(scenario, name, map, &mut issues);
+                normalize_path_map(scenario, name, map, &mut issues);
             });
         }
         if matches!(name, "faults" | "controls") {
@@ -51,7 +54,7 @@ pub(in crate::scenario) fn normalize_targets(scenario: &Value, item: &mut Value)
     }
 }
 
-/// The value of a setting, if it is itself a path: that of a `set` fault.
+/// Returns `value` as a mutable string if `path` addresses the `path` key of a `set` fault.
 pub(super) fn fault_target<'a>(path: &str, value: &'a mut Value) -> Option<&'a mut String> {
     match (&path.split('.').collect::<Vec<_>>()[..], value) {
         (["faults", _, "path"], Value::String(target)) => Some(target),
@@ -59,7 +62,7 @@ pub(super) fn fault_target<'a>(path: &str, value: &'a mut Value) -> Option<&'a m
     }
 }
 
-fn path_map(scenario: &Value, section: &str, map: &mut Value, issues: &mut Issues) {
+fn normalize_path_map(scenario: &Value, section: &str, map: &mut Value, issues: &mut Issues) {
     let Value::Object(entries) = &*map else {
         return;
     };

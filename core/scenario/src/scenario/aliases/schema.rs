@@ -4,12 +4,12 @@ use netsplit_base::params::OPTION_TERMS;
 use serde_json::{Value, json};
 
 use super::shorthands::ZEROS;
-use super::table::{KEYS, LISTS, OPTIONS, SINGLE, ZERO_IS_NONE};
+use super::table::{CLIENT_ZONE, KEYS, LISTS, OPTIONS, ZERO_IS_NONE};
 use crate::scenario::pattern::each_schema;
 
 const SPELLINGS: &str = "spellings";
 
-/// Gives each key and option that has aliases the list of its `spellings`, with the preferred one first.
+/// Adds a `spellings` list, preferred spelling first, to each key and option that has aliases.
 pub(in crate::scenario) fn annotate(schema: &mut Value) {
     for (owner, keys) in KEYS {
         each_schema(schema, owner, &mut |object| {
@@ -23,8 +23,8 @@ pub(in crate::scenario) fn annotate(schema: &mut Value) {
         });
     }
     for (owner, key, words) in OPTIONS {
-        for inside in [&[*key][..], &[key, "*"]] {
-            each_schema(schema, &[owner, inside].concat(), &mut |option| {
+        for suffix in [&[*key][..], &[key, "*"]] {
+            each_schema(schema, &[owner, suffix].concat(), &mut |option| {
                 if let Some(word) = words.iter().find(|word| option["const"] == **word) {
                     option[SPELLINGS] = option_spellings(key, word).into();
                 }
@@ -43,14 +43,14 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
         .collect();
     spellings.push(word.to_owned());
     spellings.dedup();
-    // The manual and the page name each kind of node by its canonical word.
+    // The manual and the web page use the canonical name of each node kind, so list it first.
     spellings.rotate_right(usize::from(key == "kind"));
     spellings
 }
 
-/// Turns an annotated schema into a standard one that accepts every spelling.
+/// Converts an annotated schema into standard JSON Schema that accepts every spelling.
 ///
-/// In a list of types, the first is the long form and the second is its shorthand.
+/// Where a value has two types, the first type is its long form and the second type is its shorthand.
 pub(in crate::scenario) fn expand(schema: &mut Value) {
     for (pattern, shorthand) in [(["objectives", "*"], "string"), (["calls", "*"], "null")] {
         each_schema(schema, &pattern, &mut |entry| {
@@ -71,7 +71,7 @@ pub(in crate::scenario) fn expand(schema: &mut Value) {
     expand_zones(schema);
 }
 
-/// Accepts a name or a list under either spelling. The long form is a name for `zone`, and a list for `zones`.
+/// Lets both `zone` and `zones` accept a name or a list. The long form is a name for `zone`, and a list for `zones`.
 fn expand_zones(schema: &mut Value) {
     for list in LISTS {
         let owner = &list[..list.len() - 1];
@@ -87,7 +87,7 @@ fn expand_zones(schema: &mut Value) {
             zones["type"] = json!(["array", "string"]);
         });
     }
-    let owner = &SINGLE[..SINGLE.len() - 1];
+    let owner = &CLIENT_ZONE[..CLIENT_ZONE.len() - 1];
     each_schema(schema, owner, &mut |client| {
         let keys = &mut client["properties"];
         keys["zone"]["type"] = json!(["string", "array"]);
@@ -124,9 +124,12 @@ fn expand_spellings(schema: &mut Value) {
         variants.extend(aliases);
     }
     let properties = schema["properties"].as_object().into_iter().flatten();
-    let aliased = properties
+    let aliased_properties = properties
         .filter(|(_, property)| property[SPELLINGS].is_array() && property["const"].is_null());
-    for key in aliased.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
+    for key in aliased_properties
+        .map(|(key, _)| key.clone())
+        .collect::<Vec<_>>()
+    {
         add_key_aliases(schema, &key);
     }
 }
@@ -140,18 +143,22 @@ fn take_spellings(schema: &mut Value) -> Vec<String> {
         .unwrap_or_default()
 }
 
-/// A copy of an option, or of a tagged object, for each of its aliases.
+/// Returns one copy of `variant` (an option or a tagged object) for each of its aliases.
 fn variant_aliases(variant: &mut Value) -> Vec<Value> {
     let mut properties = variant["properties"].as_object().into_iter().flatten();
     let tag = properties.find(|(_, property)| property["const"].is_string());
     let pointer = tag.map_or_else(String::new, |(tag, _)| format!("/properties/{tag}"));
     let spellings = variant.pointer_mut(&pointer).map(take_spellings);
-    let copy = |spelling: String| {
+    let with_spelling = |spelling: String| {
         let mut copy = variant.clone();
         copy.pointer_mut(&pointer)?["const"] = spelling.into();
         (copy != *variant).then_some(copy)
     };
-    spellings.into_iter().flatten().filter_map(copy).collect()
+    spellings
+        .into_iter()
+        .flatten()
+        .filter_map(with_spelling)
+        .collect()
 }
 
 fn add_key_aliases(object: &mut Value, key: &str) {
@@ -161,12 +168,12 @@ fn add_key_aliases(object: &mut Value, key: &str) {
         && let Some(index) = required.iter().position(|name| name == key)
     {
         required.remove(index);
-        let any: Value = spellings
+        let alternatives: Value = spellings
             .iter()
             .map(|spelling| json!({ "required": [spelling] }))
             .collect();
         // An object has at most one required key with aliases, so this overwrites nothing.
-        object["allOf"] = json!([{ "anyOf": any }]);
+        object["allOf"] = json!([{ "anyOf": alternatives }]);
     }
     for (index, spelling) in spellings.iter().enumerate() {
         let copy = &mut object["properties"][spelling];
@@ -174,8 +181,8 @@ fn add_key_aliases(object: &mut Value, key: &str) {
         if index > 0 && spelling != key {
             copy["description"] = format!("Alias of `{}`.", spellings[0]).into();
         }
-        for earlier in &spellings[..index] {
-            object["dependentSchemas"][spelling]["properties"][earlier] = false.into();
+        for earlier_spelling in &spellings[..index] {
+            object["dependentSchemas"][spelling]["properties"][earlier_spelling] = false.into();
         }
     }
 }

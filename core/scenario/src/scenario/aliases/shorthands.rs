@@ -4,7 +4,7 @@ use netsplit_base::params::Field;
 use serde_json::{Map, Value, json};
 
 use super::Context;
-use super::table::{LISTS, SINGLE, ZERO_IS_NONE};
+use super::table::{CLIENT_ZONE, LISTS, ZERO_IS_NONE};
 use crate::scenario::Document;
 use crate::scenario::pattern::each_value;
 
@@ -12,10 +12,10 @@ use crate::scenario::pattern::each_value;
 pub(super) const ZEROS: [&str; 4] = ["0", "0s", "0ms", "0B"];
 
 impl Context<'_> {
-    /// Expands the shorthands in a value that is to be set at a canonical path.
+    /// Expands the shorthands in `value`, which is about to be set at the canonical `path`.
     pub(super) fn shorthands(self, path: &[&str], value: &mut Value) {
         let visit_matches = |value: &mut Value, pattern, visit: &mut dyn FnMut(&mut Value)| {
-            if let Some(rest) = self.below(pattern, path) {
+            if let Some(rest) = self.remaining_pattern(pattern, path) {
                 each_value(value, rest, visit);
             }
         };
@@ -30,9 +30,9 @@ impl Context<'_> {
                 }
             });
         }
-        visit_matches(value, SINGLE, &mut |name| {
-            if let Some([only]) = name.as_array().map(Vec::as_slice) {
-                *name = only.clone();
+        visit_matches(value, CLIENT_ZONE, &mut |name| {
+            if let Some([only_name]) = name.as_array().map(Vec::as_slice) {
+                *name = only_name.clone();
             }
         });
         visit_matches(value, &["objectives", "*"], &mut |slo| {
@@ -53,7 +53,7 @@ impl Context<'_> {
             &["faults", "*", "from", "*"],
             &["faults", "*", "to", "*"],
         ] {
-            visit_matches(value, key, &mut name_leader);
+            visit_matches(value, key, &mut normalize_leader_target);
         }
         for (owner, keys) in ZERO_IS_NONE {
             match path.split_last() {
@@ -92,7 +92,7 @@ fn add_units(value: &mut Value, long_form: &Value) {
             }
         }
         Value::Number(number) if long_form.is_string() => {
-            // Any other number is a rate, which keeps all its digits.
+            // A non-zero number without a unit must be a rate. Append the unit without rounding.
             *value = match number.as_f64() {
                 Some(0.0) => long_form.clone(),
                 _ => format!("{number}/s").into(),
@@ -103,7 +103,7 @@ fn add_units(value: &mut Value, long_form: &Value) {
 }
 
 /// Rewrites `db/leader` and `db/primary` as `leader:db`.
-fn name_leader(target: &mut Value) {
+fn normalize_leader_target(target: &mut Value) {
     let parts = target.as_str().and_then(|text| text.split_once('/'));
     if let Some((node, "leader" | "primary")) = parts.filter(|(node, _)| !node.contains(':')) {
         *target = format!("leader:{node}").into();

@@ -1,4 +1,4 @@
-//! The standard terms of canonical keys, for everything that users read: messages, labels and the text of a new design.
+//! Maps canonical (internal) keys to the standard terms that users see in messages, labels and newly written scenarios.
 
 use serde_json::Value;
 
@@ -9,36 +9,36 @@ use crate::scenario::pattern::each_value;
 
 /// A canonical dotted path in standard terms: `faults.0.lasts` becomes `faults.0.duration`.
 ///
-/// It needs no scenario, because no renamed key has another meaning in another kind of node, fault or mode.
+/// No scenario is needed, because a renamed key means the same in every kind of node, fault or mode.
 pub fn standard_path(path: &str) -> String {
-    spell(path, &|owner, parent| {
+    preferred_path(path, &|owner, parent| {
         let mut owner = owner.iter().filter(|part| !part.contains('='));
-        let is_next = |part: &&str| {
+        let matches_next = |part: &&str| {
             owner
                 .next()
                 .is_some_and(|segment| *segment == "*" || segment == part)
         };
-        parent.iter().all(is_next) && owner.next().is_none()
+        parent.iter().all(matches_next) && owner.next().is_none()
     })
 }
 
 /// Tests whether a pattern matches a canonical path.
 type Matcher<'a> = &'a dyn Fn(&'static [&'static str], &[&str]) -> bool;
 
-fn spell(path: &str, matches: Matcher<'_>) -> String {
+fn preferred_path(path: &str, matches: Matcher<'_>) -> String {
     let parts: Vec<_> = path.split('.').collect();
-    let mut spelled = parts.clone();
-    for (depth, part) in spelled.iter_mut().enumerate() {
-        let standard = KEYS.iter().find_map(|(owner, keys)| {
+    let mut standard_parts = parts.clone();
+    for (depth, part) in standard_parts.iter_mut().enumerate() {
+        let preferred_key = KEYS.iter().find_map(|(owner, keys)| {
             let key = keys.iter().find(|key| key.canonical == *part)?;
             matches(owner, &parts[..depth]).then_some(key.preferred)
         });
-        *part = standard.unwrap_or(part);
+        *part = preferred_key.unwrap_or(part);
     }
-    spelled.join(".")
+    standard_parts.join(".")
 }
 
-/// A canonical scenario with the standard term for each key, also in the paths that it contains.
+/// Converts every key of a canonical scenario to its standard term, including the keys in embedded paths.
 pub fn standardized(scenario: &Value) -> Value {
     let mut standard = scenario.clone();
     for pattern in PATH_MAPS {
@@ -48,7 +48,7 @@ pub fn standardized(scenario: &Value) -> Value {
                 scenario,
                 overrides,
             };
-            let entry = |(path, value): (&String, &Value)| {
+            let standardize_entry = |(path, value): (&String, &Value)| {
                 let mut value = value.clone();
                 // A name without a dot may be a control.
                 if !path.contains('.') {
@@ -61,7 +61,7 @@ pub fn standardized(scenario: &Value) -> Value {
                 (context.standard_path(path), value)
             };
             if let Some(entries) = overrides.as_object() {
-                *map = entries.iter().map(entry).collect();
+                *map = entries.iter().map(standardize_entry).collect();
             }
         });
     }
@@ -82,12 +82,16 @@ pub fn standardized(scenario: &Value) -> Value {
         });
     }
     Context::of(scenario).standard_keys("", &mut standard);
-    // An invalid scenario may have a key beside its alias.
-    let is_same = normalized(standard.clone()).is_ok_and(|read| read == *scenario);
-    if is_same { standard } else { scenario.clone() }
+    // An invalid scenario may contain both a key and its alias. Leave it unchanged if renaming does not round-trip.
+    let round_trips = normalized(standard.clone()).is_ok_and(|canonical| canonical == *scenario);
+    if round_trips {
+        standard
+    } else {
+        scenario.clone()
+    }
 }
 
-/// A new entry of a canonical scenario in standard terms: its key, and its value.
+/// Returns the key and value, in standard terms, for a new entry at `path` in a canonical scenario.
 pub fn standard_entry(scenario: &Value, path: &str, value: &Value) -> (String, Value) {
     let (context, mut value) = (Context::of(scenario), value.clone());
     context.standard_keys(path, &mut value);
@@ -100,14 +104,14 @@ pub fn standard_entry(scenario: &Value, path: &str, value: &Value) -> (String, V
 
 impl Context<'_> {
     fn standard_path(self, path: &str) -> String {
-        spell(path, &|owner, parent| self.matches(owner, parent))
+        preferred_path(path, &|owner, parent| self.matches(owner, parent))
     }
 
-    /// Renames the keys of a value at a canonical path. Inner objects come first, because patterns use canonical keys.
+    /// Renames the keys of the value at `path` to standard terms. Inner objects are renamed first, because patterns match canonical keys.
     fn standard_keys(self, path: &str, value: &mut Value) {
         let path: Vec<_> = path.split_terminator('.').collect();
         for (owner, keys) in KEYS.iter().rev() {
-            let Some(rest) = self.below(owner, &path) else {
+            let Some(rest) = self.remaining_pattern(owner, &path) else {
                 continue;
             };
             each_value(value, rest, &mut |object| {

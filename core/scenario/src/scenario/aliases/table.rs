@@ -7,7 +7,7 @@ use crate::scenario::pattern::Pattern;
 pub struct Key {
     pub canonical: &'static str,
     pub aliases: &'static [&'static str],
-    /// The spelling that completion and the manual lead with.
+    /// The spelling that autocompletion and the manual show first.
     pub preferred: &'static str,
 }
 
@@ -20,7 +20,7 @@ const fn renamed(canonical: &'static str, aliases: &'static [&'static str]) -> K
     }
 }
 
-/// A key that is a standard term itself.
+/// Declares a key whose canonical spelling is already the standard term.
 const fn also(canonical: &'static str, aliases: &'static [&'static str]) -> Key {
     Key {
         canonical,
@@ -185,16 +185,16 @@ pub(super) static OPTIONS: &[(Pattern, &str, &[&str])] = &[
     (&["nodes", "*", "replication", "mode=raft"], "transition", &["joint", "one-by-one"]),
 ];
 
-/// The lists in which a single name needs no brackets.
+/// The list settings that also accept a single name without brackets.
 pub(super) static LISTS: &[Pattern] = &[
     &["nodes", "*", "zones"],
     &["nodes", "*", "replicated", "zones"],
 ];
 
-/// The name that may be written as a list of one.
-pub(super) static SINGLE: Pattern = &["nodes", "*", "kind=client", "zone"];
+/// The single-name setting that also accepts a one-element list.
+pub(super) static CLIENT_ZONE: Pattern = &["nodes", "*", "kind=client", "zone"];
 
-/// The optional limits and intervals for which zero means none, as it does in most products.
+/// The optional limits and intervals that a value of zero disables, as in most real products.
 #[rustfmt::skip]
 pub(super) static ZERO_IS_NONE: &[(Pattern, &[&str])] = &[
     (&["calls", "*"], &["timeout", "deadline"]),

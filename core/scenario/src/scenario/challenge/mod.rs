@@ -1,6 +1,6 @@
 //! The `challenge` section: meet the SLOs by changing only the listed settings.
 //!
-//! It is validated with the scenario but stays in the [`Document`], so it cannot change a result.
+//! The section is validated with the scenario but is kept only in the [`Document`], so it cannot affect a run's result.
 
 pub(crate) mod validate;
 
@@ -15,7 +15,7 @@ pub(crate) const KEY: &str = "challenge";
 
 declare! {
     /// The top-level key.
-    struct Section {
+    struct ChallengeSection {
         /// Makes the scenario a challenge: a solution must meet every SLO on several seeds, and may change only the settings in
         /// `editable`. The budget is an SLO too, such as `cost <= $300`.
         challenge: Option<Challenge> = None, @fixed;
@@ -63,28 +63,28 @@ impl Challenge {
     }
 }
 
-/// Adds the key to the schema of scenarios.
+/// Adds the `challenge` key to the scenario schema.
 pub(super) fn describe(schema: &mut Value) {
-    schema["properties"][KEY] = Section::schema()["properties"][KEY].take();
+    schema["properties"][KEY] = ChallengeSection::schema()["properties"][KEY].take();
 }
 
-/// True if a path is the pattern, in which `*` matches any one key.
+/// Returns true if `path` matches `pattern`, where `*` matches any single key.
 pub(crate) fn matches(pattern: &str, path: &str) -> bool {
     let mut keys = path.split('.');
-    let is_next = |wanted| {
+    let matches_next = |segment| {
         keys.next()
-            .is_some_and(|key| wanted == "*" || wanted == key)
+            .is_some_and(|key| segment == "*" || segment == key)
     };
-    pattern.split('.').all(is_next) && keys.next().is_none()
+    pattern.split('.').all(matches_next) && keys.next().is_none()
 }
 
-/// True if a path is below a match of the pattern.
+/// Returns true if an ancestor of `path` matches `pattern`.
 pub(crate) fn contains(pattern: &str, path: &str) -> bool {
-    let mut ends = path.match_indices('.');
-    ends.any(|(end, _)| matches(pattern, &path[..end]))
+    let mut dots = path.match_indices('.');
+    dots.any(|(end, _)| matches(pattern, &path[..end]))
 }
 
-/// Limits the field of a setting to the values that a challenge's rules allow.
+/// Restricts the form field for `path` to the values that the challenge's rules allow.
 pub(crate) fn narrow(state: &mut ControlState, path: &str, rules: &[Editable]) {
     for rule in rules.iter().filter(|rule| matches(&rule.path, path)) {
         state.optional &=
@@ -124,8 +124,8 @@ impl Document {
 
 impl Editable {
     pub(crate) fn range_text(&self) -> String {
-        let text = |end: &Option<Value>| end.as_ref().map(|end| shorten(&typed(end)));
-        match (text(&self.min), text(&self.max)) {
+        let format_bound = |end: &Option<Value>| end.as_ref().map(|end| shorten(&typed(end)));
+        match (format_bound(&self.min), format_bound(&self.max)) {
             (Some(min), Some(max)) => format!("{min} to {max}"),
             (Some(min), None) => format!("at least {min}"),
             (None, max) => format!("at most {}", max.unwrap_or_default()),

@@ -1,4 +1,4 @@
-//! The extension keys of a call, and [`WholeCall`], which has them beside the released fields.
+//! The extension keys of a call, and [`WholeCall`], which combines them with the fields of the published `Call` struct.
 
 use std::ops::Deref;
 
@@ -105,10 +105,10 @@ impl InstanceLimits {
     }
 }
 
-/// A call with all its keys. It dereferences to the released fields.
+/// A [`Call`] together with its extension keys. It dereferences to the `Call`.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct WholeCall {
-    /// The released fields.
+    /// The fields of the published struct.
     pub call: Call,
     /// The extension keys.
     pub keys: CallKeys,

@@ -1,4 +1,4 @@
-//! The extension keys of a fault. A fault's name is its index.
+//! The extension keys of a fault. Faults are identified by their index.
 
 use std::borrow::Cow;
 
@@ -24,19 +24,21 @@ declare! {
     }
 }
 
-/// Turns `one_at_a_time` on where it is the default. Once it is parsed, an omitted `min_available` looks like 1.
+/// Enables `one_at_a_time` for the rollouts that default to it. This must happen before parsing, after which an omitted `min_available` is
+/// indistinguishable from 1.
 pub(super) fn default_restart_order(scenario: &mut Cow<'_, Value>) {
     for index in 0..scenario["faults"].as_array().map_or(0, Vec::len) {
         let fault = &scenario["faults"][index];
         let node = &scenario["nodes"][fault["target"].as_str().unwrap_or_default()];
-        let has_mode = node["replication"]["mode"]
+        let has_replication_mode = node["replication"]["mode"]
             .as_str()
             .is_some_and(|mode| mode != "single");
-        let has_log = ["locks", "orchestrator"]
+        let has_replicated_log = ["locks", "orchestrator"]
             .iter()
             .any(|kind| node["kind"] == *kind)
             && node["replicas"].as_u64() > Some(1);
-        let is_replicated = has_mode || has_log || node["replicated"].is_object();
+        let is_replicated =
+            has_replication_mode || has_replicated_log || node["replicated"].is_object();
         let is_unset = fault["serve"].is_null() && fault["one_at_a_time"].is_null();
         if fault["fault"] == "rollout" && is_replicated && is_unset {
             scenario.to_mut()["faults"][index]["one_at_a_time"] = true.into();

@@ -1,4 +1,4 @@
-//! Reads, writes and describes a scenario as its released fields plus its extensions.
+//! Implements `Field` for `Scenario` by combining the struct's own fields with its extension keys.
 
 use std::borrow::Cow;
 
@@ -14,7 +14,7 @@ use crate::scenario::{
 };
 
 impl Scenario {
-    fn released_fields(&self) -> Value {
+    fn base_fields(&self) -> Value {
         declared::write(Self::DECLARED, &self.held())
     }
 
@@ -35,7 +35,7 @@ impl Scenario {
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
         let settings = storage::below(self, "");
-        let group_owners = owners::all(&GROUPS, &self.released_fields()).into_iter();
+        let group_owners = owners::all(&GROUPS, &self.base_fields()).into_iter();
         group_owners
             .filter(|(group, _)| !group.is_percentages)
             .map(|(group, owner)| {
@@ -52,10 +52,10 @@ impl Field for Scenario {
     const KIND: Kind = Kind::Group;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        let mut released = Cow::Borrowed(value);
-        super::fault::default_restart_order(&mut released);
-        let settings = take(&GROUPS, &mut released, path, issues);
-        let mut object = Object::open(&released, path, issues)?;
+        let mut base_value = Cow::Borrowed(value);
+        super::fault::default_restart_order(&mut base_value);
+        let settings = take(&GROUPS, &mut base_value, path, issues);
+        let mut object = Object::open(&base_value, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
         introduction::check(&mut object, path, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
@@ -71,17 +71,17 @@ impl Field for Scenario {
     }
 
     fn write(&self) -> Value {
-        let (mut written, stored) = (self.released_fields(), storage::below(self, ""));
-        let mut ownerless = stored.clone();
-        put(&GROUPS, &mut written, &mut ownerless);
-        let placed = stored
+        let (mut json, stored_settings) = (self.base_fields(), storage::below(self, ""));
+        let mut orphaned_settings = stored_settings.clone();
+        put(&GROUPS, &mut json, &mut orphaned_settings);
+        let written_settings = stored_settings
             .iter()
-            .filter(|(path, _)| !ownerless.contains_key(*path));
-        storage::erase(&mut written, placed);
-        if !stored.is_empty() {
-            written["v"] = VERSION.into();
+            .filter(|(path, _)| !orphaned_settings.contains_key(*path));
+        storage::erase(&mut json, written_settings);
+        if !stored_settings.is_empty() {
+            json["v"] = VERSION.into();
         }
-        written
+        json
     }
 
     fn schema() -> Value {
@@ -99,13 +99,13 @@ impl Field for Scenario {
 
     fn find(&self, path: &[&str]) -> Option<Param> {
         declared::find(Self::DECLARED, &self.held(), path).or_else(|| {
-            // Listing writes the whole scenario, so other paths return early.
-            let is_key = |key: &&str| {
+            // Listing the extension parameters serialises the whole scenario, so return early if the path has no extension key.
+            let is_extension_key = |key: &&str| {
                 GROUPS
                     .iter()
                     .any(|group| group.defaults().contains_key(*key))
             };
-            if !path.iter().any(is_key) {
+            if !path.iter().any(is_extension_key) {
                 return None;
             }
             let by_owner = self.extension_params().into_iter();
@@ -121,19 +121,21 @@ impl Field for Scenario {
         declared::list(Self::DECLARED, &self.held(), prefix, into);
         for (owner, params) in self.extension_params() {
             // Forms expect the parameters of an owner to be adjacent.
-            let inside = owners::join(prefix, &owners::join(&owner, ""));
-            let last = into.iter().rposition(|(path, _)| path.starts_with(&inside));
-            let end = last.map_or(into.len(), |last| last + 1);
+            let owner_prefix = owners::join(prefix, &owners::join(&owner, ""));
+            let last_index = into
+                .iter()
+                .rposition(|(path, _)| path.starts_with(&owner_prefix));
+            let insert_at = last_index.map_or(into.len(), |last| last + 1);
             let params = params.into_iter();
             into.splice(
-                end..end,
+                insert_at..insert_at,
                 params.map(|(path, param)| (owners::join(prefix, &path), param)),
             );
         }
     }
 }
 
-/// Adds the keys of steps to the schema of a step, which the scenario's schema only refers to.
+/// Adds extension keys to the schema of a handler step. This is separate because the scenario schema only references the step schema.
 pub(in crate::scenario) fn describe_steps(step: &mut Value) {
     for group in GROUPS.iter() {
         if let Some(wildcard) = group.owner.iter().position(|part| *part == "**") {
@@ -157,7 +159,7 @@ fn describe(group: &Group, owner: &[&str], schema: &mut Value) {
     });
 }
 
-/// Removes the keys of some groups from a scenario. Returns the values that differ from their defaults, unless one is invalid.
+/// Removes the keys of `groups` from `scenario`. Returns the non-default values, or `None` if any value is invalid.
 pub fn take(
     groups: &[&Group],
     scenario: &mut Cow<'_, Value>,
@@ -168,24 +170,24 @@ pub fn take(
     for (group, owner) in owners::all(groups, scenario) {
         let object = get(scenario, &owner).unwrap_or(scenario);
         let is_percentage = |value: &Value| value.as_str().is_some_and(|text| text.ends_with('%'));
-        let is_given = |key: &&String| {
+        let is_present = |key: &&String| {
             object
                 .get(key)
                 .is_some_and(|value| !group.is_percentages || is_percentage(value))
         };
-        let keys: Vec<_> = group.defaults().keys().filter(is_given).collect();
+        let keys: Vec<_> = group.defaults().keys().filter(is_present).collect();
         if keys.is_empty() {
             continue;
         }
         let object = owners::get_mut(scenario.to_mut(), &owner)?;
-        let given: Map<_, _> = keys
+        let entries: Map<_, _> = keys
             .iter()
             .filter_map(|key| object.remove_entry(*key))
             .collect();
         let path = owner
             .split_terminator('.')
             .fold(root.clone(), |path, key| path.child(key));
-        match (group.read)(&given.into(), &path, issues) {
+        match (group.read)(&entries.into(), &path, issues) {
             Some(values) => group.encode(&*values, &owner, &mut settings),
             None => is_valid = false,
         }
@@ -193,8 +195,8 @@ pub fn take(
     is_valid.then_some(settings)
 }
 
-/// Writes the keys of some groups into a scenario, with defaults for those without a value. Only the values without an owner remain
-/// in `settings`.
+/// Writes the keys of `groups` into `scenario`, using defaults for unset keys. Written values are removed from `settings`, which leaves only values
+/// whose owner is missing.
 pub fn put(groups: &[&Group], scenario: &mut Value, settings: &mut Settings) {
     for (group, owner) in owners::all(groups, scenario) {
         let Some(object) = owners::get_mut(scenario, &owner) else {

@@ -9,16 +9,16 @@ use super::owners;
 use super::storage::Settings;
 use crate::scenario::defaults;
 
-/// A declared struct whose keys appear in other objects, its *owners*. Every key needs a default that changes nothing.
+/// A declared struct whose keys appear in other objects, called its *owners*. Each key's default must leave behaviour unchanged.
 pub struct Group {
     /// The [pattern](crate::scenario::pattern) of the owners' paths.
     pub(super) owner: &'static [&'static str],
-    /// True if the keys are optional counts of the owner, and the group holds only the values that are percentages.
+    /// True if the keys duplicate optional count fields of the owner, and this group stores a value only when it is a percentage.
     pub(super) is_percentages: bool,
     pub(super) schema: fn() -> Value,
     /// Validates the keys of one owner.
     pub(super) read: fn(&Value, &Path, &mut Issues) -> Option<Box<dyn Held>>,
-    /// Every read and write of a scenario needs the defaults, so they are listed once.
+    /// The default values, cached because every read and write of a scenario needs them.
     defaults: &'static OnceLock<Map<String, Value>>,
 }
 
@@ -50,34 +50,34 @@ impl Group {
         })
     }
 
-    /// The values of the owner at a path.
+    /// Returns this group's values for the object at the path `owner`.
     pub(super) fn values(&self, settings: &Settings, owner: &str) -> Box<dyn Held> {
         let read = |keys| (self.read)(&keys, &Path::root(), &mut Issues::default());
-        let values = read(self.stored(settings, owner)).or_else(|| read(Map::new().into()));
+        let values = read(self.stored_values(settings, owner)).or_else(|| read(Map::new().into()));
         values.expect("every key has a default")
     }
 
-    fn stored(&self, settings: &Settings, owner: &str) -> Value {
+    fn stored_values(&self, settings: &Settings, owner: &str) -> Value {
         if settings.is_empty() {
             return Map::new().into();
         }
-        let value = |key: &String| {
+        let stored_entry = |key: &String| {
             Some((
                 key.clone(),
                 settings.get(&owners::join(owner, key))?.clone(),
             ))
         };
-        self.defaults().keys().filter_map(value).collect()
+        self.defaults().keys().filter_map(stored_entry).collect()
     }
 
-    /// The values in the call, node, fault or step `name`.
+    /// Decodes this group's values for the call, node, fault or step called `name`.
     pub fn decode<T: Field>(&self, settings: &Settings, name: &str) -> T {
-        // Only a program that edits the stored entries can make them invalid, and `check` refuses those.
-        params::read(&self.stored(settings, &owners::path(self.owner, name)))
+        // The stored entries are invalid only if a program has edited them directly, which `check` rejects.
+        params::read(&self.stored_values(settings, &owners::path(self.owner, name)))
             .unwrap_or_else(|_| defaults())
     }
 
-    /// Adds the values of the owner at a path that differ from their defaults.
+    /// Adds the non-default `values` to `settings`, under the path `owner`.
     pub(super) fn encode(&self, values: &dyn Held, owner: &str, settings: &mut Settings) {
         let values = values.written();
         for (key, default) in self.defaults() {
@@ -88,8 +88,8 @@ impl Group {
     }
 }
 
-/// Declares a struct with one field for each group of a call, node, fault or step. The first pattern matches those objects, and
-/// each field's pattern continues from there.
+/// Declares a struct with one field per extension group of a call, node, fault or step. The struct's pattern matches the call, node, fault or step,
+/// and each field's pattern is relative to it.
 macro_rules! groups {
     ($(#[doc = $about:literal])+ pub struct $name:ident in [$($root:literal),+] $fields:tt) => {
         groups! { @expand $(#[doc = $about])+ $name [$($root),+] $fields }
@@ -112,7 +112,7 @@ macro_rules! groups {
                 &GROUP
             }),+];
 
-            /// The keys of the object with this name in a scenario.
+            /// Reads the extension keys of the object called `name` in `scenario`.
             pub fn of(scenario: &crate::scenario::Scenario, name: &str) -> Self {
                 let owner = super::owners::path(&$root, name);
                 Self::decode(&super::storage::below(scenario, &owner), name)
@@ -127,7 +127,7 @@ macro_rules! groups {
                 if settings.is_empty() { DEFAULT.get_or_init(decode).clone() } else { decode() }
             }
 
-            /// The values that differ from their defaults, by their paths in the object with this name.
+            /// Returns the non-default values, keyed by their paths under the object called `name`.
             pub fn encode(&self, name: &str) -> super::storage::Settings {
                 let mut settings = super::storage::Settings::new();
                 let fields: &[&dyn netsplit_base::params::Held] = &[$( &self.$field ),+];

@@ -1,4 +1,4 @@
-//! Extensions: scenario keys that the released structs have no field for.
+//! Extensions: scenario keys that have no field in the published structs.
 //!
 //! `call`, `node` and `fault` declare the keys, and decode them into plain structs. `Scenario`'s implementation of `Field` merges them in, so
 //! everything that works by path treats them like any other parameter. `docs/adding-a-pattern.md` has an example.
@@ -38,7 +38,7 @@ pub(super) fn keys(scenario: &Value, path: &str) -> Vec<String> {
     keys
 }
 
-/// True if the count with this key may be a percentage.
+/// Returns true if the count setting `key` also accepts a percentage.
 pub(super) fn takes_percentage(key: &str) -> bool {
     let mut groups = GROUPS.iter();
     groups.any(|group| group.is_percentages && group.defaults().contains_key(key))

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use super::Group;
 use crate::scenario::pattern::each_path;
 
-/// The path of a key in an owner.
+/// Appends `key` to the dotted path `owner`.
 pub(super) fn join(owner: &str, key: &str) -> String {
     if owner.is_empty() {
         key.to_owned()
@@ -17,14 +17,14 @@ pub(super) fn join(owner: &str, key: &str) -> String {
     }
 }
 
-/// The path that a pattern matches if its wildcard stands for `name`.
+/// Builds a path from `pattern` by replacing its wildcard with `name`.
 pub(super) fn path(pattern: &[&str], name: &str) -> String {
     let parts = pattern.iter().filter(|part| !part.contains('='));
     let parts = parts.map(|part| if part.starts_with('*') { name } else { part });
     parts.collect::<Vec<_>>().join(".")
 }
 
-/// Each group with the path of each of its owners. List items are named by their index.
+/// Returns every `(group, owner path)` pair in `scenario`. List items are identified by index.
 pub(super) fn all<'a>(groups: &[&'a Group], scenario: &Value) -> Vec<(&'a Group, String)> {
     let mut owners = Vec::new();
     for group in groups {

@@ -1,18 +1,18 @@
 //! Stores the values of extensions inside a `Scenario`.
 //!
-//! Released programs plan a `Scenario` without its `Document`, so the values must travel in it. It is exhaustive and has no private
-//! state, so each value that differs from its default is a reserved entry of `provenance`: `$setting "<path>" <JSON>`. `v` records that
-//! there are such entries, so the planner notices if a program clears the map. Neither appears in a document.
+//! The published API lets programs plan a `Scenario` without its `Document`, so the `Scenario` must carry the values. The struct is exhaustive and has
+//! no private fields, so each non-default value is stored as a reserved `provenance` entry: `$setting "<path>" <JSON>`. A special value of `v` marks
+//! that such entries exist, so the planner notices if a program clears the map. Neither the entries nor the marker appear in a document.
 
 use netsplit_base::params::{Field, Issues, Path};
 use serde_json::{Map, Value};
 
 use crate::scenario::{Provenance, Scenario};
 
-const PREFIX: &str = "$setting ";
+const ENTRY_PREFIX: &str = "$setting ";
 
-/// The `v` of a scenario that has entries.
-const EXTENDED: u32 = u32::MAX;
+/// The value of `v` that marks a scenario as having extension entries.
+const EXTENDED_VERSION: u32 = u32::MAX;
 
 const ADVICE: &str = "change this scenario through its `Document`";
 
@@ -21,19 +21,19 @@ pub type Settings = Map<String, Value>;
 
 /// The entries for the paths that start with `path`.
 fn entries<'a>(scenario: &'a Scenario, path: &str) -> impl Iterator<Item = &'a str> {
-    let mut prefix = format!("{PREFIX}{}", Value::from(path));
+    let mut prefix = format!("{ENTRY_PREFIX}{}", Value::from(path));
     prefix.pop();
-    let from = scenario.provenance.range(prefix.clone()..);
-    from.map_while(move |(entry, _)| entry.starts_with(&prefix).then_some(entry.as_str()))
+    let candidates = scenario.provenance.range(prefix.clone()..);
+    candidates.map_while(move |(entry, _)| entry.starts_with(&prefix).then_some(entry.as_str()))
 }
 
 fn entry(path: &str, value: &Value) -> String {
-    format!("{PREFIX}{} {value}", Value::from(path))
+    format!("{ENTRY_PREFIX}{} {value}", Value::from(path))
 }
 
 pub(super) fn store(scenario: &mut Scenario, settings: &Settings) {
     for (path, value) in settings {
-        scenario.v = EXTENDED;
+        scenario.v = EXTENDED_VERSION;
         scenario
             .provenance
             .insert(entry(path, value), Provenance::Declared);
@@ -46,28 +46,25 @@ pub(super) fn below(scenario: &Scenario, path: &str) -> Settings {
         return Settings::new();
     }
     let parse = |entry: &str| {
-        let (path, value) = entry[PREFIX.len()..].split_once("\" ")?;
+        let (path, value) = entry[ENTRY_PREFIX.len()..].split_once("\" ")?;
         Some((path[1..].to_owned(), serde_json::from_str(value).ok()?))
     };
     entries(scenario, path).filter_map(parse).collect()
 }
 
 /// Removes the entries of these values from a scenario's JSON.
-pub(super) fn erase<'a>(
-    written: &mut Value,
-    settings: impl Iterator<Item = (&'a String, &'a Value)>,
-) {
+pub(super) fn erase<'a>(json: &mut Value, settings: impl Iterator<Item = (&'a String, &'a Value)>) {
     for (path, value) in settings {
-        if let Some(provenance) = written["provenance"].as_object_mut() {
+        if let Some(provenance) = json["provenance"].as_object_mut() {
             provenance.remove(&entry(path, value));
         }
     }
 }
 
-/// Refuses an entry that was read from JSON. Writing a scenario leaves one only if its owner is missing.
+/// Reports an issue if the parsed JSON contains a reserved entry. Serialisation leaves such an entry only if its owner is missing.
 pub(super) fn refuse_entries(scenario: &Scenario, issues: &mut Issues) {
     if let Some(entry) = entries(scenario, "").next() {
-        let setting: String = entry[PREFIX.len()..]
+        let setting: String = entry[ENTRY_PREFIX.len()..]
             .chars()
             .filter(|c| !c.is_control())
             .take(200)
@@ -79,11 +76,11 @@ pub(super) fn refuse_entries(scenario: &Scenario, issues: &mut Issues) {
     }
 }
 
-/// Refuses a scenario from which a program has removed the entries, or the owner of one.
+/// Reports an issue if a program has removed the reserved entries, or an object that owns an entry.
 pub(crate) fn check(scenario: &Scenario, issues: &mut Issues) {
     if entries(scenario, "").next().is_some() {
         Scenario::read(&scenario.write(), &Path::root(), issues);
-    } else if scenario.v == EXTENDED {
+    } else if scenario.v == EXTENDED_VERSION {
         let problem = format!(
             "expected the `$setting` entries that this scenario was read with, found none; {ADVICE}"
         );

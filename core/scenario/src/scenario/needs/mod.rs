@@ -1,6 +1,6 @@
 //! Prerequisites (needs): the settings without which a key has no effect.
 //!
-//! Each row of the table yields the notice of a run and of `lint`, a sentence in the reference, and the greyed field of the inspector.
+//! Each row of the prerequisite table produces a notice in runs and in `lint`, a sentence in the reference, and a greyed-out field in the inspector.
 
 mod table;
 
@@ -16,16 +16,16 @@ use super::typed::typed;
 use super::{Document, FaultKind, Scenario, challenge, parameter};
 use table::{NEEDS, Need};
 
-/// Adds each need to the description of its keys.
+/// Appends each prerequisite to the schema descriptions of the keys that depend on it.
 pub(super) fn describe(schema: &mut Value) {
     for (owner, needs) in NEEDS {
         each_schema(schema, owner, &mut |object| {
-            for (keys, _, words) in *needs {
+            for (keys, _, reason) in *needs {
                 for key in keys.split(' ') {
                     if let Some(Value::String(help)) =
                         object.pointer_mut(&format!("/properties/{key}/description"))
                     {
-                        *help = format!("{help} It has no effect {words}.");
+                        *help = format!("{help} It has no effect {reason}.");
                     }
                 }
             }
@@ -33,15 +33,15 @@ pub(super) fn describe(schema: &mut Value) {
     }
 }
 
-/// Calls `visit` with the path of the object, the key and the need, for each key of `scenario` that has a need.
+/// Calls `visit(object path, key, prerequisite)` for each key in `scenario` that has a prerequisite.
 fn each_need(scenario: &Value, visit: &mut dyn FnMut(&str, &str, &Need)) {
     for (pattern, needs) in NEEDS {
         each_path(scenario, pattern, &mut String::new(), &mut |owner| {
             let object = get(scenario, owner).unwrap_or(&Value::Null);
             // Controls and the inspector refer to a fault by its name.
             let name = item_name(object).filter(|_| pattern[0] == "faults");
-            let named = name.map(|name| format!("faults.{name}"));
-            let owner = named.as_deref().unwrap_or(owner);
+            let named_path = name.map(|name| format!("faults.{name}"));
+            let owner = named_path.as_deref().unwrap_or(owner);
             for need in *needs {
                 for key in need.0.split(' ').filter(|key| object.get(key).is_some()) {
                     visit(owner, key, need);
@@ -51,16 +51,17 @@ fn each_need(scenario: &Value, visit: &mut dyn FnMut(&str, &str, &Need)) {
     }
 }
 
-/// The path of each parameter that has no effect now, whether or not the document sets it, with the reason as a sentence. The object
-/// at `part`, such as a call, is included even if the document omits it.
+/// Returns `(path, reason)` for each parameter that currently has no effect, whether or not the document sets it. The object at `part`, such as a
+/// call, is included even if the document omits it.
 pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, String)> {
     let Ok(scenario) = parameter::create_parents(&mut document.clone(), &format!("{part}.")) else {
         return Vec::new();
     };
-    let (full, variable, mut inactive) = (scenario.write(), fault_paths(&scenario), Vec::new());
-    each_need(&full, &mut |owner, key, (_, condition, words)| {
-        if !may_hold(condition, owner, &full, &variable) {
-            inactive.push((format!("{owner}.{key}"), format!("No effect {words}.")));
+    let (json, mutable_paths, mut inactive) =
+        (scenario.write(), fault_paths(&scenario), Vec::new());
+    each_need(&json, &mut |owner, key, (_, condition, reason)| {
+        if !may_hold(condition, owner, &json, &mutable_paths) {
+            inactive.push((format!("{owner}.{key}"), format!("No effect {reason}.")));
         }
     });
     inactive
@@ -68,24 +69,24 @@ pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, Stri
 
 /// A notice for each key that is set but has no effect, unless a control or a `set` fault can meet its prerequisite.
 pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
-    // Writing a scenario takes longer than the rest of planning.
-    let (full, variable) = (
+    // Serialise the scenario lazily, because doing so takes longer than the rest of planning.
+    let (json, mutable_paths) = (
         LazyCell::new(|| scenario.write()),
         LazyCell::new(|| variable_paths(scenario)),
     );
     let mut notices: Vec<Notice> = Vec::new();
     each_need(
         document.value(),
-        &mut |owner, key, (_, condition, words)| {
-            if may_hold(condition, owner, &full, &variable)
-                || !is_chosen(document, scenario, &full, owner, key)
+        &mut |owner, key, (_, condition, reason)| {
+            if may_hold(condition, owner, &json, &mutable_paths)
+                || !is_set_deliberately(document, scenario, &json, owner, key)
             {
                 return;
             }
             let path = format!("{owner}.{key}");
             if notices.iter().all(|earlier| earlier.path != path) {
                 let (problem, advice) = (
-                    format!("has no effect {words}"),
+                    format!("has no effect {reason}"),
                     "change that, or remove this setting".to_owned(),
                 );
                 notices.push(Notice {
@@ -96,7 +97,7 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
             }
         },
     );
-    // The solver of a challenge can do nothing about a locked setting.
+    // In a challenge, drop notices about locked settings, because the user cannot change them.
     if let Some(challenge) = document.challenge().filter(|_| !notices.is_empty()) {
         let covers = |rule: &str, path: &str| {
             challenge::matches(rule, path) || challenge::contains(rule, path)
@@ -111,26 +112,26 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     notices
 }
 
-/// True if a key was set deliberately. A default value counts only if it is a quantity, as in `base: 100ms`, and the object was not
-/// written out in full.
-fn is_chosen(
+/// Returns true if the key appears to be set deliberately. A value equal to the default counts only if it is a non-zero duration or percentage (`base:
+/// 100ms`) and its object does not list every key.
+fn is_set_deliberately(
     document: &Document,
     scenario: &Scenario,
-    full: &Value,
+    json: &Value,
     owner: &str,
     key: &str,
 ) -> bool {
     let path = format!("{owner}.{key}");
-    let (Some(value), Some(param)) = (get(full, &path), parameter::find(scenario, &path)) else {
+    let (Some(value), Some(param)) = (get(json, &path), parameter::find(scenario, &path)) else {
         return false;
     };
-    let count = |root| {
+    let key_count = |root| {
         get(root, owner)
             .and_then(Value::as_object)
             .map(serde_json::Map::len)
     };
     let is_quantity = matches!(param.kind, Kind::Time | Kind::Share) && is_on(value);
-    *value != param.default || is_quantity && count(document.value()) < count(full)
+    *value != param.default || is_quantity && key_count(document.value()) < key_count(json)
 }
 
 /// The paths that `set` faults change. A disabled fault counts if there are controls, which may enable it.
@@ -147,7 +148,7 @@ fn fault_paths(scenario: &Scenario) -> Vec<&str> {
         .collect()
 }
 
-/// The paths that `set` faults, controls, tries and claims change.
+/// Returns the paths that `set` faults, controls, story steps and claims can change.
 fn variable_paths(scenario: &Scenario) -> Vec<&str> {
     let mut paths = fault_paths(scenario);
     let mut maps: Vec<_> = scenario
@@ -168,7 +169,8 @@ fn variable_paths(scenario: &Scenario) -> Vec<&str> {
     paths
 }
 
-/// True if a `set` fault, control, try or claim changes something at, above or below one of these paths, in which `*` matches any key.
+/// Returns true if a `set` fault, control, story step or claim changes a value at, above or below any of `patterns`. In a pattern, `*` matches any
+/// key.
 pub(crate) fn is_variable(scenario: &Scenario, patterns: &[&str]) -> bool {
     let paths = variable_paths(scenario);
     patterns
@@ -176,12 +178,12 @@ pub(crate) fn is_variable(scenario: &Scenario, patterns: &[&str]) -> bool {
         .any(|pattern| overlaps(&pattern.split('.').collect::<Vec<_>>(), "", &paths))
 }
 
-/// True if a condition holds for the object at `owner`, or reads one of the `variable` paths.
-fn may_hold(condition: &str, owner: &str, full: &Value, variable: &[&str]) -> bool {
+/// Returns true if `condition` holds for the object at `owner`, or could hold because it depends on one of `mutable_paths`.
+fn may_hold(condition: &str, owner: &str, json: &Value, mutable_paths: &[&str]) -> bool {
     let name = owner.split('.').nth(1).unwrap_or_default();
     condition.split(" | ").any(|term| {
         let test = term.trim_start_matches('!');
-        let (path, words) = test.split_once('=').unwrap_or((test, ""));
+        let (path, allowed_values) = test.split_once('=').unwrap_or((test, ""));
         let mut parts: Vec<_> = owner
             .split('.')
             .filter(|_| !path.starts_with('/'))
@@ -193,12 +195,12 @@ fn may_hold(condition: &str, owner: &str, full: &Value, variable: &[&str]) -> bo
                 _ => parts.push(part),
             }
         }
-        let is_met = |value: &Value| match words {
+        let is_met = |value: &Value| match allowed_values {
             "" => is_on(value),
-            _ => words.split('|').any(|word| word == typed(value)),
+            _ => allowed_values.split('|').any(|word| word == typed(value)),
         };
-        any_at(full, &parts, name, &is_met) != term.starts_with('!')
-            || overlaps(&parts, name, variable)
+        any_match_at(json, &parts, name, &is_met) != term.starts_with('!')
+            || overlaps(&parts, name, mutable_paths)
     })
 }
 
@@ -221,17 +223,22 @@ fn overlaps(parts: &[&str], name: &str, paths: &[&str]) -> bool {
     paths.iter().any(overlaps)
 }
 
-fn any_at(value: &Value, parts: &[&str], name: &str, is_met: &dyn Fn(&Value) -> bool) -> bool {
+fn any_match_at(
+    value: &Value,
+    parts: &[&str],
+    name: &str,
+    is_met: &dyn Fn(&Value) -> bool,
+) -> bool {
     let Some((part, rest)) = parts.split_first() else {
         return is_met(value);
     };
-    let inside = |inner: &Value| any_at(inner, rest, name, is_met);
+    let child_matches = |inner: &Value| any_match_at(inner, rest, name, is_met);
     match value {
         Value::Object(map) if part.starts_with('*') => map
             .iter()
-            .any(|(key, inner)| matches(part, name, key) && inside(inner)),
-        Value::Array(items) if *part == "*" => items.iter().any(inside),
-        _ => get(value, part).is_some_and(inside),
+            .any(|(key, inner)| matches(part, name, key) && child_matches(inner)),
+        Value::Array(items) if *part == "*" => items.iter().any(child_matches),
+        _ => get(value, part).is_some_and(child_matches),
     }
 }
 

@@ -2,16 +2,17 @@
 
 use crate::scenario::pattern::Pattern;
 
-/// Keys separated by spaces, the condition under which they have an effect, and the words that complete "has no effect".
+/// A prerequisite, as `(space-separated keys, condition under which they take effect, text that follows "has no effect")`.
 ///
-/// A condition has alternatives separated by ` | `. Each is a path, which must hold a value other than null, false, zero or an empty
-/// one; or `path=a|b`, which must hold one of those words. `!` negates it. A path starts at the keys' object, at its parent after `^.`,
-/// or at the root after `/`. In a path, `*` matches any entry, `$` is the name of the node or call, and `*->$` any call to the node.
+/// A condition is a list of alternatives separated by ` | `. An alternative is either `path`, which requires a value that is not null, false, zero or
+/// empty, or `path=a|b`, which requires one of the listed values. A leading `!` negates an alternative. Paths are relative to the object that holds
+/// the keys; the prefix `^.` starts at its parent, and `/` at the root. In a path, `*` matches any entry, `$` is the name of the node or call, and
+/// `*->$` matches any call to the node.
 pub(super) type Need = (&'static str, &'static str, &'static str);
 
-const ONE_ATTEMPT: &str = "unless `attempts` is above 1";
+const NEEDS_RETRIES: &str = "unless `attempts` is above 1";
 
-/// The needs of the keys of each object. The first unmet need of a key is reported.
+/// The prerequisites, grouped by object. Only the first unmet prerequisite of a key is reported.
 #[rustfmt::skip]
 pub(super) static NEEDS: &[(Pattern, &[Need])] = &[
     (&["calls", "*"], &[
@@ -19,10 +20,10 @@ pub(super) static NEEDS: &[(Pattern, &[Need])] = &[
         ("request_size response_size", "/network.bandwidth | /network.links.$.bandwidth", "without a `bandwidth` in `network`"),
     ]),
     (&["calls", "*", "retry"], &[
-        ("backoff backoff_on base cap factor jitter budget active after_reset redispatch retry_after wait_for_deadline", "!attempts=1", ONE_ATTEMPT),
-        ("tokens", "!attempts=1 | ^.hedge", ONE_ATTEMPT),
-        ("on idempotent_only", "!attempts=1 | ^.hedge | ^.eject.retried_only", ONE_ATTEMPT),
-        ("host", "!attempts=1 | ^.hedge | ^.connections", ONE_ATTEMPT),
+        ("backoff backoff_on base cap factor jitter budget active after_reset redispatch retry_after wait_for_deadline", "!attempts=1", NEEDS_RETRIES),
+        ("tokens", "!attempts=1 | ^.hedge", NEEDS_RETRIES),
+        ("on idempotent_only", "!attempts=1 | ^.hedge | ^.eject.retried_only", NEEDS_RETRIES),
+        ("host", "!attempts=1 | ^.hedge | ^.connections", NEEDS_RETRIES),
         ("base cap factor jitter backoff_on", "backoff=exponential", "without `backoff: exponential`"),
         ("wait_for_deadline", "^.deadline | /calls.*.propagate | /calls.*.discovery", "without a `deadline`"),
         ("wait_for_deadline", "backoff=exponential | retry_after", "without `backoff: exponential` or `retry_after`"),

@@ -91,7 +91,7 @@ impl Field for StepLists {
         self.0.write()
     }
 
-    /// An empty list is read as a list of nodes.
+    /// The schema requires at least one item, because an empty list is parsed as a list of node names.
     fn schema() -> Value {
         json!({ "type": "array", "items": Steps::schema(), "minItems": 1 })
     }

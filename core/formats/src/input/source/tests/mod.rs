@@ -1,4 +1,4 @@
-//! Exact results of single edits. `property` tests random ones.
+//! Tests the exact results of single edits. The `property` module tests random edits.
 
 mod property;
 
@@ -10,12 +10,14 @@ fn document(text: &str) -> Document {
     Document::from_value(read(text).unwrap()).unwrap()
 }
 
-/// Asserts that editing each text to the value of the expected text gives exactly that text.
+/// For each `(before, after)` pair, asserts that updating `before` to the value of `after` produces exactly the text `after`.
 fn assert_edits(prefix: &str, cases: &[(&str, &str)]) {
     for (before, after) in cases {
-        for (mark, newline, end) in [("", "\n", "\n"), ("", "\n", ""), ("\u{feff}", "\r\n", "\n")] {
+        for (bom, newline, final_newline) in
+            [("", "\n", "\n"), ("", "\n", ""), ("\u{feff}", "\r\n", "\n")]
+        {
             let [before, after] = [before, after]
-                .map(|text| format!("{mark}{prefix}{text}{end}").replace('\n', newline));
+                .map(|text| format!("{bom}{prefix}{text}{final_newline}").replace('\n', newline));
             assert_eq!(
                 update_source(&before, &document(&after)),
                 Ok(after),
@@ -46,7 +48,7 @@ fn a_new_value_keeps_quotes_and_comments() {
 
 #[test]
 fn inserts_and_removals_follow_the_surrounding_style() {
-    let yaml = [
+    let yaml_cases = [
         ("a: {b: 1} # c", "a: {b: 1, c: {d: 2}} # c"),
         ("a: [2]", "a: [1, 2, 3]"),
         (
@@ -64,7 +66,7 @@ fn inserts_and_removals_follow_the_surrounding_style() {
         ),
         ("nodes: {}", "nodes: {}\ncalls:\n  a->b: { timeout: 1s }"),
     ];
-    let json = [
+    let json_cases = [
         ("\"v\":1}", "\"v\":1,\"a\":{\"b\":[1,2]}}"),
         ("\n\t\"v\": 1 // c\n}", "\n\t\"v\": 1, // c\n\t\"a\": 2\n}"),
         (
@@ -76,9 +78,12 @@ fn inserts_and_removals_follow_the_surrounding_style() {
             "\"v\": 1, \"a\": [\n  // c\n  1\n]}",
         ),
     ];
-    for (prefix, cases) in [("v: 1\n", &yaml[..]), ("{", &json)] {
-        for (short, long) in cases {
-            assert_edits(prefix, &[(short, long), (long, short)]);
+    for (prefix, cases) in [("v: 1\n", &yaml_cases[..]), ("{", &json_cases)] {
+        for (without_entry, with_entry) in cases {
+            assert_edits(
+                prefix,
+                &[(without_entry, with_entry), (with_entry, without_entry)],
+            );
         }
     }
     assert_edits(
@@ -115,7 +120,7 @@ fn an_edit_does_not_leak_through_anchors() {
 }
 
 #[test]
-fn a_merge_key_that_is_written_out_leaves_its_comments() {
+fn expanding_a_merge_key_keeps_its_comments() {
     assert_edits(
         "v: 1\na: &s { p: 1, q: 2 }\nb:",
         &[
@@ -186,7 +191,7 @@ fn aliases_and_shorthands_keep_their_spelling() {
 
 #[test]
 fn unusual_layouts_can_be_edited() {
-    let far = " ".repeat(70);
+    let deep_indent = " ".repeat(70);
     for text in [
         "%YAML 1.2\n---\nv: 1\na: OLD\n...\n",
         "v: 1\na: OLD\n---\n",
@@ -200,13 +205,13 @@ fn unusual_layouts_can_be_edited() {
         "v: 1\nb:\n- c:\n  - d:\n    - x\n  e: OLD",
         "v: 1\nb: [a@b, x#z, \"\\\n  q\"]\na: OLD",
         "v: 1\n? b\n: OLD",
-        &format!("v: 1\nb: # c\n{far}# c\n  c: 1\n{far}# c\na: OLD"),
+        &format!("v: 1\nb: # c\n{deep_indent}# c\n  c: 1\n{deep_indent}# c\na: OLD"),
     ] {
         assert_edits("", &[(text, &text.replace("OLD", "new"))]);
     }
 }
 
-/// `yaml_parser` takes the lines after an empty list item for its value.
+/// `yaml_parser` misreads the lines after an empty list item as that item's value.
 #[test]
 fn an_edit_that_cannot_be_verified_is_refused() {
     let refusal = update_source("v: 1\na:\n-\nb: 1", &document("v: 1\na:\n-\nb: 2")).unwrap_err();

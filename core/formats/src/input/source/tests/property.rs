@@ -35,13 +35,13 @@ impl Generator {
             text,
             entries: Vec::new(),
         };
-        generator.collection("/a", 1 + (seed % 4) as usize, is_json);
-        generator.line_break(0);
+        generator.write_collection("/a", 1 + (seed % 4) as usize, is_json);
+        generator.write_line_break(0);
         generator.text += if is_json { "}" } else { "z: 0" };
         generator
     }
 
-    /// A word that occurs only once.
+    /// Appends a unique word to the text and returns it.
     fn word(&mut self) -> String {
         let word = format!("w{}é", self.text.len());
         let quote = if self.is_json {
@@ -53,7 +53,7 @@ impl Generator {
         word
     }
 
-    fn line_break(&mut self, indent: usize) {
+    fn write_line_break(&mut self, indent: usize) {
         let marker = if self.is_json { "//" } else { "#" };
         for _ in 0..self.rng.usize(1..3) {
             let comment = format!(" {marker} note{}, [\n", self.text.len());
@@ -62,7 +62,7 @@ impl Generator {
         self.text += &" ".repeat(indent);
     }
 
-    fn collection(&mut self, pointer: &str, indent: usize, in_flow: bool) {
+    fn write_collection(&mut self, pointer: &str, indent: usize, in_flow: bool) {
         let (is_map, is_flow) = (self.rng.bool(), in_flow || self.rng.usize(..3) == 0);
         let is_expanded = !is_flow || self.rng.bool();
         if is_flow {
@@ -75,7 +75,7 @@ impl Generator {
             if self.text.ends_with('-') && self.rng.bool() {
                 self.text += " ";
             } else if is_expanded {
-                self.line_break(indent);
+                self.write_line_break(indent);
             }
             let start = self.text.len();
             let key = if is_map {
@@ -92,7 +92,7 @@ impl Generator {
             };
             let pointer = format!("{pointer}/{key}");
             if indent < 7 && self.rng.bool() {
-                self.collection(&pointer, indent + 2, is_flow);
+                self.write_collection(&pointer, indent + 2, is_flow);
             } else {
                 self.text += " ";
                 self.word();
@@ -101,7 +101,7 @@ impl Generator {
         }
         if is_flow && is_expanded {
             self.text += if self.rng.bool() { "," } else { "" };
-            self.line_break(indent);
+            self.write_line_break(indent);
         }
         if is_flow {
             self.text += if is_map { "}" } else { "]" };
@@ -199,12 +199,14 @@ fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
         let edit = random_edit(&mut rng, &mut after, &pointer);
         let edited = checked_update(&text, &after);
         let (head, tail) = (&text[..range.start], &text[range.end..]);
-        // A comment directly behind the entry belongs to it.
-        let (line, below) = tail.split_once('\n').unwrap();
-        let is_last_on_line = line.trim_start_matches([',', ' ']).starts_with(['#', '/']);
-        let others = if is_last_on_line { below } else { tail };
-        let is_local = match edit {
-            Edit::Set => edited.starts_with(head) && edited.ends_with(others),
+        // A trailing comment belongs to the entry.
+        let (rest_of_line, later_lines) = tail.split_once('\n').unwrap();
+        let is_last_on_line = rest_of_line
+            .trim_start_matches([',', ' '])
+            .starts_with(['#', '/']);
+        let untouched_suffix = if is_last_on_line { later_lines } else { tail };
+        let is_local_change = match edit {
+            Edit::Set => edited.starts_with(head) && edited.ends_with(untouched_suffix),
             Edit::Insert => is_subsequence(&text, &edited),
             Edit::Rename => {
                 let name = edited
@@ -213,19 +215,20 @@ fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
                 edited == text.replace(pointer.rsplit('/').next().unwrap(), name.unwrap())
             }
             Edit::Remove => {
-                let kept = format!("{head}{others}").replace([',', ' ', '\n'], "");
-                let remains = [" {}", " []", "{}", "[]"]
+                let preserved_text =
+                    format!("{head}{untouched_suffix}").replace([',', ' ', '\n'], "");
+                let remaining_text = [" {}", " []", "{}", "[]"]
                     .iter()
                     .fold(edited.clone(), |text, empty| text.replace(empty, ""));
-                is_subsequence(&kept, &edited) && is_subsequence(&remains, &text)
+                is_subsequence(&preserved_text, &edited) && is_subsequence(&remaining_text, &text)
             }
         };
         assert!(
-            is_local,
+            is_local_change,
             "seed {seed}: {edit:?} {pointer}\n{text}\n{edited}"
         );
-        let windows = checked_update(&text.replace('\n', "\r\n"), &after);
-        assert_eq!(windows, edited.replace('\n', "\r\n"), "seed {seed}");
+        let edited_crlf = checked_update(&text.replace('\n', "\r\n"), &after);
+        assert_eq!(edited_crlf, edited.replace('\n', "\r\n"), "seed {seed}");
     }
 }
 property_test!(any_edit_changes_only_its_own_part_of_the_text);
