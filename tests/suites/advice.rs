@@ -1,4 +1,4 @@
-//! Lint: advice follows every kind of step, starts from what failed, and is applied only if it does no harm.
+//! Tests that lint checks every kind of step, explains failed checks, and applies only fixes that do no harm.
 
 mod failures;
 mod fixes;
@@ -25,7 +25,7 @@ fn cases() -> Value {
     serde_json::from_str(include_str!("advice/failing.json")).expect("it is JSON")
 }
 
-/// A healthy design, `users -> api -> search`, with values set by path.
+/// Builds the healthy design `users -> api -> search` and applies `changes`, a map from path to value.
 fn design(changes: &Value) -> Document {
     let mut document = Document::from_value(cases()["base"].clone()).expect("it is a scenario");
     for (path, value) in changes.as_object().expect("an object") {

@@ -9,9 +9,9 @@ use netsplit_core::params::{Field, Kind, Param};
 use netsplit_core::scenario::{self, Document, Limit};
 use serde_json::{Value, json};
 
-const CALL: &str = "calls.web->shop.";
+const CALL_PREFIX: &str = "calls.web->shop.";
 
-/// A call with every policy, so that every key has an owner.
+/// Builds a scenario whose call enables every policy, so that every nested key can be set.
 fn document(limit: &str) -> Document {
     let mut call = json!({
         "timeout": "1s", "deadline": "5s", "balance": "consistent-hash",
@@ -29,10 +29,10 @@ fn document(limit: &str) -> Document {
     ] {
         call[policy] = json!({});
     }
-    let calling = json!({ "kind": "service", "handlers": { "any": [{ "call": "shop" }] } });
+    let caller_node = json!({ "kind": "service", "handlers": { "any": [{ "call": "shop" }] } });
     Document::from_value(json!({
         "v": 1,
-        "nodes": { "users": { "kind": "client" }, "web": calling, "shop": { "kind": "service", "replicas": 3 } },
+        "nodes": { "users": { "kind": "client" }, "web": caller_node, "shop": { "kind": "service", "replicas": 3 } },
         "calls": { "web->shop": call },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "10/s" } },
     }))
@@ -49,37 +49,37 @@ fn other_value(param: &Param, current: &Value) -> Value {
         Kind::Names | Kind::Group | Kind::Any => json!([7]),
         Kind::Distribution => json!("7ms"),
         kind => {
-            let now = kind.magnitude(current).unwrap_or(0.0);
-            let step = if matches!(kind, Kind::Count | Kind::Bytes) {
-                now + 2.0
+            let magnitude = kind.magnitude(current).unwrap_or(0.0);
+            let increased_value = if matches!(kind, Kind::Count | Kind::Bytes) {
+                magnitude + 2.0
             } else {
-                now * 1.5 + 0.25
+                magnitude * 1.5 + 0.25
             };
-            kind.value(if step <= param.max {
-                step.max(param.min)
+            kind.value(if increased_value <= param.max {
+                increased_value.max(param.min)
             } else {
-                now / 2.0
+                magnitude / 2.0
             })
         }
     }
 }
 
-/// Each key of a call, with a document that lacks a value for it and one that has it.
+/// Returns each call key with two documents: before and after changing the key's value.
 fn cases() -> Vec<(String, Document, Document)> {
     let mut cases = Vec::new();
     for (index, limit) in Limit::WORDS.iter().enumerate() {
         let (before, mut params) = (document(limit), Vec::new());
         let scenario = before.scenario().unwrap();
         scenario.list("", &mut params);
-        let full = scenario.write();
+        let scenario_json = scenario.write();
         for (path, param) in &params {
             let Some(key) = path
-                .strip_prefix(CALL)
+                .strip_prefix(CALL_PREFIX)
                 .filter(|key| index == 0 || key.starts_with("limit."))
             else {
                 continue;
             };
-            let current = full
+            let current = scenario_json
                 .pointer(&format!("/{}", path.replace('.', "/")))
                 .unwrap_or(&Value::Null);
             if !param.tag && !current.is_object() {
@@ -102,7 +102,7 @@ fn cases() -> Vec<(String, Document, Document)> {
     cases
 }
 
-/// The paths of the leaves of an object's schema.
+/// Appends the path of every leaf property of `schema` to `keys`.
 fn schema_keys(schema: &Value, prefix: &str, keys: &mut Vec<String>) {
     let variants = ["anyOf", "oneOf"]
         .iter()
@@ -110,16 +110,16 @@ fn schema_keys(schema: &Value, prefix: &str, keys: &mut Vec<String>) {
         .flatten();
     variants.for_each(|variant| schema_keys(variant, prefix, keys));
     for (key, property) in schema["properties"].as_object().into_iter().flatten() {
-        let count = keys.len();
+        let count_before = keys.len();
         schema_keys(property, &format!("{prefix}{key}."), keys);
-        if keys.len() == count && property.get("const").is_none() {
+        if keys.len() == count_before && property.get("const").is_none() {
             keys.push(format!("{prefix}{key}"));
         }
     }
 }
 
-/// True if a text names a key, or a policy that contains it as a whole.
-fn names(text: &str, key: &str) -> bool {
+/// Whether `text` mentions `key` or the policy that contains it.
+fn mentions_key(text: &str, key: &str) -> bool {
     let words =
         text.split(|letter: char| !letter.is_ascii_alphanumeric() && !"._".contains(letter));
     let mut words = words.map(|word| word.trim_end_matches('.'));
@@ -144,25 +144,25 @@ fn the_cases_cover_the_schema() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_key_is_exported_or_reported() {
-    let mut lost = Vec::new();
+    let mut dropped_keys = Vec::new();
     for (key, before, after) in cases() {
         for (name, format) in Format::ALL {
             let [before, after] = [&before, &after].map(|document| {
                 let exported = export_selected(document, format, &|_| true).unwrap();
-                let is_remark = |line: &&str| line.starts_with(['#', '/']);
+                let is_comment = |line: &&str| line.starts_with(['#', '/']);
                 (
-                    exported.text.lines().filter(is_remark).collect::<String>()
+                    exported.text.lines().filter(is_comment).collect::<String>()
                         + &exported.notes.join("\n"),
                     exported,
                 )
             });
             // Message sizes are not call policies.
-            if before.1 == after.1 && !names(&after.0, &key) && !key.ends_with("_size") {
-                lost.push(format!("{key} in {name}"));
+            if before.1 == after.1 && !mentions_key(&after.0, &key) && !key.ends_with("_size") {
+                dropped_keys.push(format!("{key} in {name}"));
             }
         }
     }
-    assert_eq!(lost, [""; 0]);
+    assert_eq!(dropped_keys, [""; 0]);
 }
 
 #[test]
@@ -173,7 +173,7 @@ fn every_key_is_merged_or_listed() {
         "backend shop\n  timeout server 2s\n  retries 2\n  server a a:80 maxconn 5\n",
         "resilience4j: { bulkhead: { instances: { shop: { maxConcurrentCalls: 9 } } } }",
     ];
-    let mut lost = Vec::new();
+    let mut dropped_keys = Vec::new();
     for text in files {
         let (format, import) = (
             detect(text).unwrap(),
@@ -183,20 +183,25 @@ fn every_key_is_merged_or_listed() {
             let [before, after] = [before, after]
                 .map(|document| WholeCall::of(&document.scenario().unwrap(), "web->shop"));
             let merged = merge(&import, format, "web->shop", &after).unwrap();
-            let set: Vec<_> = merged
+            let merged_keys: Vec<_> = merged
                 .settings
                 .iter()
-                .map(|(path, _)| &path[CALL.len()..])
+                .map(|(path, _)| &path[CALL_PREFIX.len()..])
                 .collect();
             let is_default = after
                 .write()
                 .pointer(&format!("/{}", key.replace('.', "/")))
                 .is_none();
             assert_ne!(before, after, "{key}");
-            if !is_default && !names(&(set.join(" ") + " " + &merged.notes.join(" ")), &key) {
-                lost.push(format!("{key} from {}", format.name()));
+            if !is_default
+                && !mentions_key(
+                    &(merged_keys.join(" ") + " " + &merged.notes.join(" ")),
+                    &key,
+                )
+            {
+                dropped_keys.push(format!("{key} from {}", format.name()));
             }
         }
     }
-    assert_eq!(lost, [""; 0]);
+    assert_eq!(dropped_keys, [""; 0]);
 }

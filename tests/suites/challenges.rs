@@ -1,6 +1,6 @@
-//! Challenges: the start fails, the solution in the last hint passes, and shortcuts fail or are refused.
+//! Tests each challenge: the initial design fails, the solution in the last hint passes, and shortcuts fail or are rejected.
 //!
-//! `challenges.json` lists solutions and permitted designs that fail. Without `--full`, only the first of each is graded.
+//! `challenges.json` lists solutions, and designs that are allowed but fail. Without `--full`, only the first entry of each list is graded.
 
 use netsplit_core::editor::{self, Edit};
 use netsplit_core::experiment::challenge::{Grade, grade};
@@ -11,17 +11,17 @@ use netsplit_core::scenario::{self, Document, Locks};
 use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
-fn graded(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
+fn grade_solution(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
     grade(challenge, solution, &|_| ())
 }
 
-fn has_warning(grade: &Grade) -> bool {
+fn passed_with_warning(grade: &Grade) -> bool {
     let mut requirements = grade.requirements.iter();
     grade.passed && requirements.any(|requirement| !requirement.warnings.is_empty())
 }
 
 /// Applies a setting or a workspace edit.
-fn after_step(document: &Document, step: &str) -> Result<Document, Issues> {
+fn apply_step(document: &Document, step: &str) -> Result<Document, Issues> {
     if let Some((name, value)) = step.split_once('=') {
         let mut changed = document.clone();
         scenario::apply(&mut changed, name, value)?;
@@ -46,15 +46,17 @@ fn after_step(document: &Document, step: &str) -> Result<Document, Issues> {
     Ok(editor::edit(document, &edit)?.document)
 }
 
-/// Applies steps as the page does, which refuses any step that breaks a lock.
-fn after_steps(start: &Document, steps: &str) -> Result<Document, Issues> {
-    steps.split("; ").try_fold(start.clone(), |document, step| {
-        let next = after_step(&document, step)?;
-        start.check_solution(&next).map(|()| next)
-    })
+/// Applies `steps` in order. Like the web page, it rejects any step that changes a locked setting.
+fn apply_steps(challenge: &Document, steps: &str) -> Result<Document, Issues> {
+    steps
+        .split("; ")
+        .try_fold(challenge.clone(), |document, step| {
+            let next = apply_step(&document, step)?;
+            challenge.check_solution(&next).map(|()| next)
+        })
 }
 
-fn with(document: &Document, path: &str, value: Value) -> Document {
+fn with_value(document: &Document, path: &str, value: Value) -> Document {
     let mut changed = document.clone();
     changed
         .set(path, value)
@@ -68,15 +70,15 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
     for path in LEARNING_PATHS {
         assert_eq!(path.challenges.len(), 3);
         for (index, (id, title)) in path.challenges.iter().enumerate() {
-            let start = challenges
+            let challenge = challenges
                 .next()
                 .expect("the challenge and its solution are valid")
                 .document();
             let (scenario, locks) = (
-                start
+                challenge
                     .scenario()
                     .expect("the challenge and its solution are valid"),
-                Locks::of(&start).expect("the challenge and its solution are valid"),
+                Locks::of(&challenge).expect("the challenge and its solution are valid"),
             );
             assert_eq!(
                 (scenario.id.as_deref(), &*scenario.title),
@@ -111,16 +113,16 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
 fn only_solutions_pass_when_their_links_are_graded() {
     let cases: Value = serde_json::from_str(include_str!("challenges.json"))
         .expect("the challenge and its solution are valid");
-    let count = if netsplit_tests::is_full() {
+    let max_cases = if netsplit_tests::is_full() {
         usize::MAX
     } else {
         1
     };
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     for preset in presets::challenges() {
-        let (id, start) = (preset.id, preset.document());
+        let (id, challenge) = (preset.id, preset.document());
         assert!(
-            !graded(&start, &start)
+            !grade_solution(&challenge, &challenge)
                 .expect("the challenge and its solution are valid")
                 .passed,
             "{id}"
@@ -130,10 +132,10 @@ fn only_solutions_pass_when_their_links_are_graded() {
                 .as_array()
                 .expect("the challenge and its solution are valid")
                 .iter()
-                .take(count)
+                .take(max_cases)
             {
-                let result = after_steps(
-                    &start,
+                let result = apply_steps(
+                    &challenge,
                     steps
                         .as_str()
                         .expect("the challenge and its solution are valid"),
@@ -144,29 +146,29 @@ fn only_solutions_pass_when_their_links_are_graded() {
                         ..Link::follow(&format!("?lab={id}"))?
                     };
                     let link = Link::follow(&link.address())?;
-                    graded(&link.original, &link.document)
+                    grade_solution(&link.original, &link.document)
                 });
                 if !result
                     .as_ref()
-                    .is_ok_and(|grade| grade.passed == passes && !has_warning(grade))
+                    .is_ok_and(|grade| grade.passed == passes && !passed_with_warning(grade))
                 {
-                    wrong.push(format!("{id}, {steps}: {result:?}"));
+                    mismatches.push(format!("{id}, {steps}: {result:?}"));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 
 /// Settings that make a challenge easier without improving its design.
-fn easier_settings(start: &Document) -> Vec<(String, Value)> {
+fn easier_settings(challenge: &Document) -> Vec<(String, Value)> {
     let mut settings = json!({
         "global.load": 0.1, "duration": "4.5s", "warm_up": "10.5s", "cool_down": "10.5s", "network.latency": "0ms",
         "faults": [], "faults.0.enabled": false, "faults.0.lasts": "1ms", "objectives": [{ "want": "conservation" }],
         "nodes.free": { "kind": "service", "price": "$0" }, "nodes.cache": { "kind": "cache" },
         "challenge.seeds": 2, "challenge.editable": [{ "path": "nodes.*.concurrency" }], "challenge": null,
     });
-    let scenario = start
+    let scenario = challenge
         .scenario()
         .expect("the challenge and its solution are valid");
     for name in scenario.nodes.keys() {
@@ -177,7 +179,7 @@ fn easier_settings(start: &Document) -> Vec<(String, Value)> {
         settings[format!("nodes.{name}")] = Value::Null;
         settings[format!("nodes.{name}.price")] = json!("$0");
         settings[format!("nodes.{name}.concurrency")] = json!(999);
-        match start.get(&format!("nodes.{name}.handlers")) {
+        match challenge.get(&format!("nodes.{name}.handlers")) {
             Some(_) => settings[format!("nodes.{name}.handlers.any")] = json!([{ "work": "0ms" }]),
             None => settings[format!("nodes.{name}.fsync")] = json!("0.01ms"),
         }
@@ -197,33 +199,36 @@ fn easier_settings(start: &Document) -> Vec<(String, Value)> {
 #[ignore = "slow: cargo xtask test"]
 fn shortcuts_are_refused_even_in_a_link_that_carries_the_whole_challenge() {
     for preset in presets::challenges() {
-        let start = preset.document();
+        let challenge = preset.document();
         let assert_refused = |name: &str, easier: &Document| {
-            // Such a link carries the edited scenario as both the challenge and the solution.
-            let error = graded(easier, easier).expect_err(name).to_string();
-            let is_about_the_rules =
+            // A self-contained link carries the edited scenario as both the challenge and the solution.
+            let error = grade_solution(easier, easier).expect_err(name).to_string();
+            let is_rule_violation =
                 error.contains("this challenge") || error.contains("challenge.editable");
-            assert!(is_about_the_rules, "{}, {name}: {error}", preset.id);
+            assert!(is_rule_violation, "{}, {name}: {error}", preset.id);
         };
-        for (path, value) in easier_settings(&start) {
-            assert_refused(&path, &with(&start, &path, value));
+        for (path, value) in easier_settings(&challenge) {
+            assert_refused(&path, &with_value(&challenge, &path, value));
         }
-        for name in start
+        for name in challenge
             .scenario()
             .expect("the challenge and its solution are valid")
             .nodes
             .keys()
         {
-            let node = start.value()["nodes"][name].clone();
-            let copied = with(&start, "nodes.renamed", node);
-            assert_refused(name, &with(&copied, &format!("nodes.{name}"), Value::Null));
+            let node = challenge.value()["nodes"][name].clone();
+            let with_copy = with_value(&challenge, "nodes.renamed", node);
+            assert_refused(
+                name,
+                &with_value(&with_copy, &format!("nodes.{name}"), Value::Null),
+            );
         }
         let link = Link::open(&format!("lab={}&global.load=0.1", preset.id), "");
         assert_eq!(
             link.problems[0].problem,
             "this challenge does not allow changing global.load"
         );
-        assert_eq!(link.document, start);
+        assert_eq!(link.document, challenge);
     }
 }
 
@@ -246,16 +251,16 @@ fn workspace_edits_stay_within_the_listed_values() {
         ("stale-leader", "timeout=4s"),
         ("dual-write", "remove orders->db"),
     ] {
-        let start = presets::named(&format!("challenge-{id}"))
+        let challenge = presets::named(&format!("challenge-{id}"))
             .expect("the challenge and its solution are valid")
             .document();
-        let error = after_steps(&start, steps).expect_err(steps).to_string();
+        let error = apply_steps(&challenge, steps).expect_err(steps).to_string();
         assert!(error.contains("this challenge"), "{steps}: {error}");
     }
 }
 
-/// The example in the manual.
-fn example() -> Document {
+/// Parses the example challenge in `docs/challenges.md`.
+fn example_challenge() -> Document {
     let page = include_str!("../../docs/challenges.md");
     let yaml = page
         .split("```yaml\n")
@@ -269,56 +274,60 @@ fn example() -> Document {
 
 #[test]
 fn a_custom_challenge_is_graded_and_identified_by_its_locked_part() {
-    let start = example();
+    let challenge = example_challenge();
     let steps = "nodes.app.replicas=2; calls.users->app.retry.attempts=2; nodes.app.label=Shop";
-    let solution = after_steps(&start, steps).expect("the challenge and its solution are valid");
+    let solution =
+        apply_steps(&challenge, steps).expect("the challenge and its solution are valid");
     assert!(
-        !graded(&start, &start)
+        !grade_solution(&challenge, &challenge)
             .expect("the challenge and its solution are valid")
             .passed
     );
     assert!(
-        graded(&start, &solution)
+        grade_solution(&challenge, &solution)
             .expect("the challenge and its solution are valid")
             .passed
     );
-    assert_eq!(start.locked_part(), solution.locked_part());
+    assert_eq!(challenge.locked_part(), solution.locked_part());
     assert_ne!(
-        start.locked_part(),
-        with(&start, "faults", json!([])).locked_part()
+        challenge.locked_part(),
+        with_value(&challenge, "faults", json!([])).locked_part()
     );
     for timeout in [json!("3s"), Value::Null] {
-        let unlimited = with(&solution, "calls.users->app.timeout", timeout);
-        let error = graded(&unlimited, &unlimited).unwrap_err().to_string();
+        let out_of_range = with_value(&solution, "calls.users->app.timeout", timeout);
+        let error = grade_solution(&out_of_range, &out_of_range)
+            .unwrap_err()
+            .to_string();
         assert!(error.contains("expected 100ms to 2s"), "{error}");
     }
-    let unlisted = with(&solution, "calls", Value::Null);
-    assert!(graded(&start, &unlisted).is_err());
+    let without_calls = with_value(&solution, "calls", Value::Null);
+    assert!(grade_solution(&challenge, &without_calls).is_err());
 }
 
 #[test]
 fn an_inconclusive_slo_or_a_fault_without_a_target_is_no_pass() {
-    let events = presets::named("challenge-fast-checkout")
+    let checkout_challenge = presets::named("challenge-fast-checkout")
         .expect("the challenge and its solution are valid")
         .document();
-    let custom = with(&events, "id", Value::Null);
-    let idle = with(&custom, "objectives", json!([{ "want": "no-event-lost" }]));
-    let grade = graded(&idle, &idle).expect("the challenge and its solution are valid");
+    let custom = with_value(&checkout_challenge, "id", Value::Null);
+    let without_events = with_value(&custom, "objectives", json!([{ "want": "no-event-lost" }]));
+    let grade = grade_solution(&without_events, &without_events)
+        .expect("the challenge and its solution are valid");
     assert_eq!(
         (grade.passed, grade.requirements[0].runs[0].0),
         (false, Holds::Undecided)
     );
-    let dodged = with(&example(), "faults.0.target", json!("app/2"));
-    assert!(graded(&dodged, &dodged).is_err());
+    let missing_target = with_value(&example_challenge(), "faults.0.target", json!("app/2"));
+    assert!(grade_solution(&missing_target, &missing_target).is_err());
     let raft = presets::named("challenge-majority")
         .expect("the challenge and its solution are valid")
         .document();
-    let late = graded(
+    let late_election_grade = grade_solution(
         &raft,
-        &after_steps(&raft, "timeout=6s").expect("the challenge and its solution are valid"),
+        &apply_steps(&raft, "timeout=6s").expect("the challenge and its solution are valid"),
     )
     .expect("the challenge and its solution are valid");
-    let condition = late
+    let condition = late_election_grade
         .requirements
         .last()
         .expect("the challenge and its solution are valid");
@@ -327,7 +336,7 @@ fn an_inconclusive_slo_or_a_fault_without_a_target_is_no_pass() {
 
 #[test]
 fn invalid_rules_are_reported() {
-    for (rule, part) in [
+    for (rule, expected_text) in [
         (json!({ "path": "workload.users.rate" }), "always locked"),
         (json!({ "path": "" }), "always locked"),
         (json!({ "path": "nodes.app" }), "`values`"),
@@ -344,30 +353,30 @@ fn invalid_rules_are_reported() {
             "in order",
         ),
     ] {
-        let invalid = with(&example(), "challenge.editable", json!([rule]));
-        let error = invalid.scenario().expect_err(part).to_string();
+        let invalid = with_value(&example_challenge(), "challenge.editable", json!([rule]));
+        let error = invalid.scenario().expect_err(expected_text).to_string();
         assert!(
-            error.starts_with("challenge.editable.0") && error.contains(part),
+            error.starts_with("challenge.editable.0") && error.contains(expected_text),
             "{error}"
         );
     }
     assert!(
-        with(&example(), "objectives", json!([]))
+        with_value(&example_challenge(), "objectives", json!([]))
             .scenario()
             .is_err()
     );
-    let alias = with(
-        &example(),
+    let alias = with_value(
+        &example_challenge(),
         "challenge.editable",
         json!([{ "path": "nodes.app.threads" }]),
     );
-    after_steps(&alias, "nodes.app.concurrency=3")
+    apply_steps(&alias, "nodes.app.concurrency=3")
         .expect("the challenge and its solution are valid");
 }
 
 #[test]
 fn fields_offer_only_the_values_that_the_rules_allow() {
-    let range = |field: &scenario::ControlState| match field.editor {
+    let slider_range = |field: &scenario::ControlState| match field.editor {
         scenario::Editor::Slider { min, max, .. } => (min, max),
         _ => panic!("{} is no slider", field.name),
     };
@@ -380,24 +389,28 @@ fn fields_offer_only_the_values_that_the_rules_allow() {
         fields.find(|field| field.name == path).unwrap()
     };
     assert_eq!(
-        range(&field("nodes.db.replication.replicas")).0.to_string(),
+        slider_range(&field("nodes.db.replication.replicas"))
+            .0
+            .to_string(),
         "2"
     );
     assert_eq!(
-        range(&field("calls.east->db.retry.attempts")).1.to_string(),
+        slider_range(&field("calls.east->db.retry.attempts"))
+            .1
+            .to_string(),
         "3"
     );
     for challenge in presets::challenges() {
-        let start = challenge.document();
-        for control in scenario::controls(&start, &start) {
+        let original = challenge.document();
+        for control in scenario::controls(&original, &original) {
             if let scenario::Editor::Slider { kind, min, max, .. } = control.editor {
-                for end in [min, max] {
-                    let mut moved = start.clone();
-                    scenario::apply(&mut moved, &control.name, &kind.print(end)).unwrap();
-                    let checked = start.check_solution(&moved);
+                for bound in [min, max] {
+                    let mut solution = original.clone();
+                    scenario::apply(&mut solution, &control.name, &kind.print(bound)).unwrap();
+                    let result = original.check_solution(&solution);
                     assert!(
-                        checked.is_ok(),
-                        "{} {}: {checked:?}",
+                        result.is_ok(),
+                        "{} {}: {result:?}",
                         challenge.id,
                         control.name
                     );

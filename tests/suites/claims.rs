@@ -1,7 +1,7 @@
-//! The lessons of the labs hold over many seeds.
+//! Tests that the claims of each lab hold over many seeds.
 //!
-//! On a change each claim is tested on its first seeds; `NETSPLIT_SEEDS=100` tests all of them. `NETSPLIT_LAB=quorum` tests the
-//! claims of that lab only.
+//! By default, each claim is tested on its first few seeds; `NETSPLIT_SEEDS=100` tests all its seeds. `NETSPLIT_LAB=quorum` tests only the claims of
+//! that lab.
 
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
 use netsplit_core::presets::{self, Preset};
@@ -9,24 +9,24 @@ use netsplit_core::scenario::Claim;
 use netsplit_core::summary::Holds;
 use rayon::prelude::*;
 
-/// Seeds for each claim, unless the environment says otherwise.
+/// The number of seeds per claim, unless `NETSPLIT_SEEDS` overrides it.
 const DEFAULT_SEEDS: u32 = 10;
 
-/// Seeds that settle a claim in the default tests, if it agrees with all of them.
+/// By default, a claim that holds on this many initial seeds passes without running the rest.
 const SCREENING_SEEDS: u32 = 2;
 
-/// The labs that are tested: all, unless the environment names one.
+/// Returns all labs, or only the lab that `NETSPLIT_LAB` names.
 pub(super) fn labs() -> Vec<Preset> {
-    let only = std::env::var("NETSPLIT_LAB").ok();
-    let wanted = |preset: &&Preset| only.as_ref().is_none_or(|id| *id == preset.id);
-    let labs: Vec<_> = presets::all().iter().filter(wanted).copied().collect();
-    assert!(!labs.is_empty(), "there is no lab {only:?}");
+    let selected_id = std::env::var("NETSPLIT_LAB").ok();
+    let is_selected = |preset: &&Preset| selected_id.as_ref().is_none_or(|id| *id == preset.id);
+    let labs: Vec<_> = presets::all().iter().filter(is_selected).copied().collect();
+    assert!(!labs.is_empty(), "there is no lab {selected_id:?}");
     labs
 }
 
-/// The verdict on a claim, as a line; an error if it does not hold.
-fn line(preset: &Preset, result: &ClaimResult) -> Result<String, String> {
-    let line = format!(
+/// Formats the result of a claim as one line, which is returned as `Err` if the claim failed.
+fn result_line(preset: &Preset, result: &ClaimResult) -> Result<String, String> {
+    let result_line = format!(
         "{}: {:.0} % of {} seeds (needed: {:.0} %): {}",
         preset.id,
         result.share * 100.0,
@@ -34,46 +34,50 @@ fn line(preset: &Preset, result: &ClaimResult) -> Result<String, String> {
         result.needed * 100.0,
         result.says
     );
-    if result.holds { Ok(line) } else { Err(line) }
+    if result.holds {
+        Ok(result_line)
+    } else {
+        Err(result_line)
+    }
 }
 
-/// Runs a group on its `first` seeds, and on the rest too if any claim disagrees with any of those.
-fn run(group: &ClaimGroup, claims: &[Claim], first: u32) -> Vec<ClaimRun> {
-    let early = group.seeds().filter(|seed| *seed <= first);
-    let mut runs: Vec<_> = early.flat_map(|seed| group.run(seed)).collect();
-    let agrees = |run: &ClaimRun| match claims[run.claim].violates {
+/// Runs a group on the seeds up to `screening_seeds`. Runs the remaining seeds only if a result contradicts a claim.
+fn run(group: &ClaimGroup, claims: &[Claim], screening_seeds: u32) -> Vec<ClaimRun> {
+    let early_seeds = group.seeds().filter(|seed| *seed <= screening_seeds);
+    let mut runs: Vec<_> = early_seeds.flat_map(|seed| group.run(seed)).collect();
+    let matches_claim = |run: &ClaimRun| match claims[run.claim].violates {
         Some(_) => run.holds == Holds::No,
         None => run.holds == Holds::Yes,
     };
-    if !runs.iter().all(agrees) {
-        let late = group.seeds().filter(|seed| *seed > first);
-        runs.extend(late.flat_map(|seed| group.run(seed)));
+    if !runs.iter().all(matches_claim) {
+        let remaining_seeds = group.seeds().filter(|seed| *seed > screening_seeds);
+        runs.extend(remaining_seeds.flat_map(|seed| group.run(seed)));
     }
     runs
 }
 
 #[test]
 fn every_lab_claims_what_its_cure_improves() {
-    let has_none = |preset: &&Preset| {
+    let claims_no_improvement = |preset: &&Preset| {
         let scenario = preset.document().scenario().expect("a preset");
         scenario
             .claims
             .iter()
             .all(|claim| claim.improves.is_empty())
     };
-    let without: Vec<_> = presets::all()
+    let incomplete_labs: Vec<_> = presets::all()
         .iter()
-        .filter(has_none)
+        .filter(claims_no_improvement)
         .map(|preset| preset.id)
         .collect();
-    assert!(without.is_empty(), "{without:?}");
+    assert!(incomplete_labs.is_empty(), "{incomplete_labs:?}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
     let (labs, max_seeds) = (labs(), netsplit_tests::seeds(DEFAULT_SEEDS));
-    let first = if max_seeds > DEFAULT_SEEDS {
+    let screening_seeds = if max_seeds > DEFAULT_SEEDS {
         max_seeds
     } else {
         SCREENING_SEEDS
@@ -93,7 +97,7 @@ fn every_claim_of_every_preset_holds_over_its_seeds() {
     let runs: Vec<(usize, ClaimRun)> = groups
         .par_iter()
         .flat_map_iter(|(lab, scenario, group)| {
-            let runs = run(group, &scenario.claims, first);
+            let runs = run(group, &scenario.claims, screening_seeds);
             runs.into_iter().map(|run| (*lab, run))
         })
         .collect();
@@ -104,17 +108,17 @@ fn every_claim_of_every_preset_holds_over_its_seeds() {
         let results = claim_results(claims, &lab_runs);
         results
             .into_iter()
-            .map(|result| line(preset, &result))
+            .map(|result| result_line(preset, &result))
             .collect::<Vec<_>>()
     });
     let results: Vec<_> = results.collect();
-    for line in &results {
-        println!("{}", line.as_ref().unwrap_or_else(|failed| failed));
+    for result_line in &results {
+        println!("{}", result_line.as_ref().unwrap_or_else(|failed| failed));
     }
-    let failed: Vec<_> = results.into_iter().filter_map(Result::err).collect();
+    let failures: Vec<_> = results.into_iter().filter_map(Result::err).collect();
     assert!(
-        failed.is_empty(),
+        failures.is_empty(),
         "claims that do not hold:\n{}",
-        failed.join("\n")
+        failures.join("\n")
     );
 }

@@ -10,18 +10,18 @@ use serde_json::{Value, json};
 /// The default number of seeds on which every guarantee must hold.
 const SEEDS: u32 = 6;
 
-/// In-doubt transactions are resolved, because the last fault ends more than 4 s before the run. Some may be in doubt at the very
-/// end, since two transactions can deadlock until their coordinator times out.
-const DECIDED: &str = "in_doubt <= 4s";
+/// An objective that checks that in-doubt transactions are resolved. The last fault ends more than 4 s before the run does. A few transactions may
+/// still be in doubt at the end, because two can deadlock until their coordinator times out.
+const IN_DOUBT_SLO: &str = "in_doubt <= 4s";
 
-/// The protocols, each with its guarantees. Three-phase commit has none under message loss.
+/// The protocols and their guarantees. Three-phase commit is omitted because it guarantees nothing under message loss.
 const PROTOCOLS: [(&str, &[&str]); 3] = [
     (
         "saga",
         &["all-or-compensated", "money-conserved", "nothing-stuck"],
     ),
-    ("two-phase", &["atomic", "money-conserved", DECIDED]),
-    ("cooperative", &["atomic", "money-conserved", DECIDED]),
+    ("two-phase", &["atomic", "money-conserved", IN_DOUBT_SLO]),
+    ("cooperative", &["atomic", "money-conserved", IN_DOUBT_SLO]),
 ];
 
 fn faults() -> [Value; 4] {
@@ -33,13 +33,13 @@ fn faults() -> [Value; 4] {
     ]
 }
 
-/// Transfers from one service to another, and a fault at three random moments.
+/// Builds a scenario that transfers money between two services and injects `fault` at three random times.
 fn scenario(protocol: &str, guarantees: &[&str], fault: &Value, seed: u32) -> Document {
-    let mut dice = Dice::new(u64::from(seed));
+    let mut rng = Dice::new(u64::from(seed));
     let faults = [500, 1300, 2100].map(|start| {
         let mut fault = fault.clone();
-        fault["at"] = json!(format!("{}ms", start + dice.between(0, 300)));
-        fault["lasts"] = json!(format!("{}ms", dice.between(100, 450)));
+        fault["at"] = json!(format!("{}ms", start + rng.between(0, 300)));
+        fault["lasts"] = json!(format!("{}ms", rng.between(100, 450)));
         fault
     });
     let service = json!({ "kind": "participant", "accounts": 50, "balance": 100_000, "refuse": "15%", "work": "exp(3ms)", "fsync": "exp(2ms)" });
@@ -79,17 +79,17 @@ fn every_transfer_completes_atomically() {
         for fault in faults() {
             for seed in 1..=netsplit_tests::seeds(SEEDS) {
                 let run = labs::run(&scenario(protocol, guarantees, &fault, seed), seed);
-                let broken = labs::broken(&run);
+                let violations = labs::broken(&run);
                 assert!(
-                    broken.is_empty(),
-                    "{protocol} under {fault}, seed {seed}: {broken:?}"
+                    violations.is_empty(),
+                    "{protocol} under {fault}, seed {seed}: {violations:?}"
                 );
             }
         }
     }
 }
 
-/// Two faults hit the store of a service, which then restarts, and knows only what the store returns.
+/// Two faults hit a service's store. The service then restarts and must recover its state from that store.
 #[test]
 fn transfers_are_atomic_on_durable_stores() {
     let restart = json!({ "fault": "crash", "target": "b", "at": "2500ms", "lasts": "50ms" });
@@ -99,7 +99,7 @@ fn transfers_are_atomic_on_durable_stores() {
             json!({ "fault": "cut", "from": ["db/1"] }),
         ] {
             for seed in 1..=netsplit_tests::seeds(SEEDS) {
-                let guarantees = ["atomic", DECIDED, "availability >= 10%"];
+                let guarantees = ["atomic", IN_DOUBT_SLO, "availability >= 10%"];
                 let mut document = scenario("two-phase", &guarantees, &fault, seed);
                 let store = json!({ "kind": "store", "replication": { "mode": mode } });
                 for (path, value) in [
@@ -111,10 +111,10 @@ fn transfers_are_atomic_on_durable_stores() {
                     document.set(path, value).expect("a place of the scenario");
                 }
                 let run = labs::run(&document, seed);
-                let broken = labs::broken(&run);
+                let violations = labs::broken(&run);
                 assert!(
-                    broken.is_empty(),
-                    "{mode} under {fault}, seed {seed}: {broken:?}"
+                    violations.is_empty(),
+                    "{mode} under {fault}, seed {seed}: {violations:?}"
                 );
             }
         }

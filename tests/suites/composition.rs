@@ -1,4 +1,4 @@
-//! Every call policy and shared option has an effect on every node kind, or Netsplit says why not.
+//! Tests that every call policy and shared option either affects every node kind or produces a message that explains why it does not.
 //!
 //! The kinds, policies and options come from the schema, and `composition.json` must cover each:
 //!
@@ -19,7 +19,7 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-const COMMAND: &str = "UPDATE_DOCS=1 cargo test -p netsplit-tests composition";
+const UPDATE_COMMAND: &str = "UPDATE_DOCS=1 cargo test -p netsplit-tests composition";
 
 const INTRODUCTION: &str = "# Combinations reference
 
@@ -41,7 +41,7 @@ enum Role {
     Option,
 }
 
-struct Matrix {
+struct CombinationMatrix {
     data: Value,
     schema: Value,
 }
@@ -59,8 +59,8 @@ fn run(scenario: &Value) -> Result<Summary, Issues> {
     Ok(experiment::run(&labs::document(scenario.clone()), 1)?.summary)
 }
 
-/// The results that every run has. A setting's own metrics do not count as an effect.
-fn results(summary: &Summary) -> String {
+/// Formats the results common to all runs for comparison. Metrics that a setting adds are omitted, because they do not prove an effect.
+fn common_results(summary: &Summary) -> String {
     let metrics = summary.metrics.iter();
     let metrics =
         metrics.filter(|metric| ["availability", "mean", "cost"].contains(&metric.id.as_str()));
@@ -69,7 +69,7 @@ fn results(summary: &Summary) -> String {
     format!("{metrics:?} {attempts:?} {:?}", summary.nodes)
 }
 
-impl Matrix {
+impl CombinationMatrix {
     fn new() -> Self {
         Self {
             data: serde_json::from_str(include_str!("composition.json")).expect("valid JSON"),
@@ -91,7 +91,7 @@ impl Matrix {
         kinds.any(|(name, keys)| kind == name && keys.get(key).is_some())
     }
 
-    /// The system of a kind, with faults on `target`, and with the settings under which `setting` matters.
+    /// Builds a scenario for `system`, with faults on `target` and the prerequisites that `setting` needs to have an effect.
     fn scenario(&self, system: &str, target: &str, route: Option<&str>, setting: &Value) -> Value {
         let mut scenario = self.data["scenario"].clone();
         for (name, node) in entries(&self.data["systems"][system]) {
@@ -121,7 +121,7 @@ impl Matrix {
         scenario
     }
 
-    /// The result of one combination, as the last two cells of its row. `None` if the kind never has that role.
+    /// Tests one combination and returns the last two cells of its table row, or `None` if the kind never has this role.
     fn result(&self, role: Role, kind: &str, key: &str, setting: &Value) -> Option<String> {
         if role == Role::Option && !self.has_key(&json!(kind), key) {
             return Some("refused | The kind has no such key.".to_owned());
@@ -137,34 +137,34 @@ impl Matrix {
             Role::Option => ("nodes", target),
             Role::Caller | Role::Callee => ("calls", call.as_deref()?),
         };
-        // Sizes and options also apply where a call takes no policies.
+        // Message sizes and node options apply even to calls that accept no policies.
         let needs_policies =
             setting.get("call").is_some() || role != Role::Option && !key.ends_with("_size");
         let route = call.as_deref().filter(|_| needs_policies);
-        let without = self.scenario(entry["system"].as_str()?, target, route, setting);
-        let mut with_setting = without.clone();
+        let baseline = self.scenario(entry["system"].as_str()?, target, route, setting);
+        let mut with_setting = baseline.clone();
         with_setting[section][name][key] = setting["value"].clone();
         let path = format!("{section}.{name}.{key}");
         let with_setting = match run(&with_setting) {
             Ok(summary) => summary,
             Err(issues) => {
-                let whole_call = call.as_ref().map(|call| format!("calls.{call}"));
+                let call_path = call.as_ref().map(|call| format!("calls.{call}"));
                 let issue = issues.0.iter().find(|issue| {
-                    issue.path.starts_with(&path) || Some(&issue.path) == whole_call.as_ref()
+                    issue.path.starts_with(&path) || Some(&issue.path) == call_path.as_ref()
                 });
                 let issue = issue.unwrap_or_else(|| panic!("{path} with {kind}: {issues}"));
                 return Some(format!("refused | {}", issue.problem));
             }
         };
-        let without =
-            run(&without).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
-        let shown = netsplit_core::internal::standard_path(&path);
+        let baseline =
+            run(&baseline).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
+        let display_path = netsplit_core::internal::standard_path(&path);
         let notice = with_setting
             .notices
             .iter()
-            .find(|notice| notice.starts_with(&shown));
+            .find(|notice| notice.starts_with(&display_path));
         let notice = notice.and_then(|notice| notice.split_once(": "));
-        if results(&with_setting) == results(&without) {
+        if common_results(&with_setting) == common_results(&baseline) {
             let (_, notice) =
                 notice.unwrap_or_else(|| panic!("{path} with {kind} has no effect, and no notice"));
             return Some(format!("reported | {notice}"));
@@ -177,20 +177,23 @@ impl Matrix {
         Some("effect |".to_owned())
     }
 
-    /// The rows of a kind: one for each result, with all settings that have it.
+    /// Renders the table rows for a node kind. Settings with the same result share a row.
     fn rows(&self, role: Role, kind: &str) -> String {
-        let settings = if role == Role::Option {
+        let section = if role == Role::Option {
             "options"
         } else {
             "policies"
         };
-        let settings = &self.data[settings];
+        let settings = &self.data[section];
         let mut rows: Vec<(String, Vec<String>)> = Vec::new();
         for key in keys(settings) {
             let Some(result) = self.result(role, kind, key, &settings[key]) else {
                 continue;
             };
-            match rows.iter_mut().find(|(known, _)| *known == result) {
+            match rows
+                .iter_mut()
+                .find(|(row_result, _)| *row_result == result)
+            {
                 Some((_, keys)) => keys.push(format!("`{key}`")),
                 None => rows.push((result, vec![format!("`{key}`")])),
             }
@@ -206,7 +209,7 @@ impl Matrix {
 
 #[test]
 fn the_scenarios_cover_every_kind_policy_and_option() {
-    let matrix = Matrix::new();
+    let matrix = CombinationMatrix::new();
     let kinds: BTreeSet<_> = matrix.kinds().map(|(name, _)| name).collect();
     assert_eq!(keys(&matrix.data["kinds"]), kinds);
     let policies = &matrix.schema["properties"]["calls"]["additionalProperties"]["properties"];
@@ -224,9 +227,10 @@ fn the_scenarios_cover_every_kind_policy_and_option() {
 
 #[test]
 fn every_combination_has_an_effect_or_a_reason_and_the_manual_lists_it() {
-    let matrix = Matrix::new();
+    let matrix = CombinationMatrix::new();
     let kinds: Vec<_> = matrix.kinds().map(|(name, _)| name).collect();
-    let mut page = format!("<!-- Generated by `{COMMAND}`. Do not edit. -->\n\n{INTRODUCTION}");
+    let mut page =
+        format!("<!-- Generated by `{UPDATE_COMMAND}`. Do not edit. -->\n\n{INTRODUCTION}");
     for (role, title) in [
         (Role::Callee, "Call policies by callee"),
         (Role::Caller, "Call policies by caller"),
@@ -236,8 +240,8 @@ fn every_combination_has_an_effect_or_a_reason_and_the_manual_lists_it() {
             .par_iter()
             .map(|kind| matrix.rows(role, kind))
             .collect();
-        let head = "| kind | settings | result | reason |\n|---|---|---|---|";
-        write!(page, "\n## {title}\n\n{head}\n{rows}").expect("a string");
+        let table_header = "| kind | settings | result | reason |\n|---|---|---|---|";
+        write!(page, "\n## {title}\n\n{table_header}\n{rows}").expect("a string");
     }
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
@@ -247,5 +251,5 @@ fn every_combination_has_an_effect_or_a_reason_and_the_manual_lists_it() {
         fs::write(file, &page).expect("the manual is writable");
     }
     let is_current = fs::read_to_string(file).is_ok_and(|on_disk| on_disk == page);
-    assert!(is_current, "{file} is out of date; run `{COMMAND}`");
+    assert!(is_current, "{file} is out of date; run `{UPDATE_COMMAND}`");
 }

@@ -4,8 +4,8 @@ use netsplit_core::vocabulary::Observed;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// The database's open connections at the end of the run. Three callers keep five each.
-fn open_at_end(fault: &Value) -> Option<u32> {
+/// Returns the number of connections open at the database when the run ends. Each of the three callers keeps five.
+fn final_connection_count(fault: &Value) -> Option<u32> {
     let recording = labs::record(
         &labs::document(json!({
             "v": 1,
@@ -21,8 +21,8 @@ fn open_at_end(fault: &Value) -> Option<u32> {
         })),
         1,
     );
-    let mut seen = recording.observations.iter().rev();
-    seen.find_map(|seen| match seen.what {
+    let mut observations = recording.observations.iter().rev();
+    observations.find_map(|observation| match observation.what {
         Observed::Connections { open, .. } => Some(open),
         _ => None,
     })
@@ -30,7 +30,7 @@ fn open_at_end(fault: &Value) -> Option<u32> {
 
 #[test]
 fn a_crash_closes_connections_unless_the_host_is_lost() {
-    for (fault, left) in [
+    for (fault, expected_open) in [
         (json!({ "target": "app/9" }), 15),
         (json!({ "target": "app/1" }), 10),
         (json!({ "target": "app/1", "lasts": "1s" }), 15),
@@ -49,6 +49,10 @@ fn a_crash_closes_connections_unless_the_host_is_lost() {
         let name = fault.to_string();
         let mut fault = fault;
         (fault["fault"], fault["at"]) = (json!("crash"), json!("2s"));
-        assert_eq!(open_at_end(&fault), Some(left), "{name}");
+        assert_eq!(
+            final_connection_count(&fault),
+            Some(expected_open),
+            "{name}"
+        );
     }
 }

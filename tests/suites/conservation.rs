@@ -18,10 +18,10 @@ use serde_json::Value;
 
 use crate::sample::{Sample, property_test};
 
-const ARCHITECTURES: u64 = 300;
+const ARCHITECTURE_COUNT: u64 = 300;
 
-/// Some architectures multiply their load; they are truncated here, and must be accounted for too.
-const BUDGET: u64 = 40_000;
+/// The event budget of a run. Some architectures amplify their load and are truncated; conservation must still hold for them.
+const EVENT_BUDGET: u64 = 40_000;
 
 /// Verdicts that hold for every system.
 const INVARIANTS: [&str; 7] = [
@@ -34,30 +34,30 @@ const INVARIANTS: [&str; 7] = [
     "atomic",
 ];
 
-fn record(document: &Document, slice: u32) -> Recording {
-    let mut simulation: Simulation = labs::simulation(document, 1).with_budget(BUDGET);
-    while simulation.advance(slice) == Progress::Running {}
+fn record(document: &Document, slice_size: u32) -> Recording {
+    let mut simulation: Simulation = labs::simulation(document, 1).with_budget(EVENT_BUDGET);
+    while simulation.advance(slice_size) == Progress::Running {}
     simulation.finish()
 }
 
 fn requests_are_conserved_in_random_architectures(sample: Sample) {
-    for seed in sample.of(0..ARCHITECTURES) {
+    for seed in sample.of(0..ARCHITECTURE_COUNT) {
         let document = architecture(seed);
         let plan = labs::plan(&document)
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
         let recording = record(&document, u32::MAX);
         let verdicts = experiment::judge(&plan, &recording).verdicts;
         // Three-phase commit assumes that a silent process has crashed, which these faults violate.
-        let may_tear = document.text().contains("\"three-phase\"");
-        // Linearizability depends on the promises of stores and network; these verdicts do not.
+        let may_violate_atomicity = document.text().contains("\"three-phase\"");
+        // Check only the verdicts that hold for every system. Linearizability, for example, depends on the stores and the network.
         for verdict in verdicts
             .iter()
             .filter(|verdict| INVARIANTS.contains(&&*verdict.id))
-            .filter(|verdict| verdict.id != "atomic" || !may_tear)
+            .filter(|verdict| verdict.id != "atomic" || !may_violate_atomicity)
         {
-            let is_excused =
+            let is_undecidable =
                 recording.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-            let expected = if is_excused {
+            let expected = if is_undecidable {
                 Holds::Undecided
             } else {
                 Holds::Yes
@@ -91,21 +91,21 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
         let names = names.filter_map(Value::as_str);
         names.filter_map(|name| shape.route(broker, name))
     };
-    let mut open = BTreeSet::new();
-    for seen in &recording.observations {
-        let Observed::Event { event, change } = seen.what else {
+    let mut pending_deliveries = BTreeSet::new();
+    for observation in &recording.observations {
+        let Observed::Event { event, change } = observation.what else {
             continue;
         };
         match change {
             EventChange::Published { .. } => {
                 let topic = shape.topic_name(event.topic());
-                open.extend(subscribers(topic).map(|to| (event, to)));
+                pending_deliveries.extend(subscribers(topic).map(|to| (event, to)));
             }
             EventChange::Acknowledged { to }
             | EventChange::Dead { to }
             | EventChange::Dropped { to }
             | EventChange::Expired { to } => {
-                open.remove(&(event, to));
+                pending_deliveries.remove(&(event, to));
             }
             EventChange::Delivered { .. } | EventChange::Handled | EventChange::Led => {}
         }
@@ -115,25 +115,25 @@ fn check_events(seed: u64, document: &Document, plan: &Arc<Plan>, recording: Rec
     let frame = Replay::first_frame(plan, &Arc::new(recording), end);
     let broker = &frame.processes[process];
     let mut rows = broker.rows.iter();
-    let waiting = rows.find(|row| row.label == "event backlog");
-    let waiting: usize = waiting.map_or(0, |row| row.value.parse().expect("a number"));
+    let backlog_row = rows.find(|row| row.label == "event backlog");
+    let backlog: usize = backlog_row.map_or(0, |row| row.value.parse().expect("a number"));
     // A crashed broker keeps its events on disk, and may redeliver those whose acknowledgement was not yet durable.
     assert!(
-        broker.status != "up" || open.len() <= waiting,
-        "architecture {seed}: {} events have not come to an end, and the broker has {waiting}",
-        open.len()
+        broker.status != "up" || pending_deliveries.len() <= backlog,
+        "architecture {seed}: {} events have not come to an end, and the broker has {backlog}",
+        pending_deliveries.len()
     );
 }
 
 fn a_recording_does_not_depend_on_the_slice_size(sample: Sample) {
-    for seed in sample.of(0..ARCHITECTURES) {
+    for seed in sample.of(0..ARCHITECTURE_COUNT) {
         let document = architecture(seed);
         let digest = record(&document, u32::MAX).digest();
-        for slice in [1, 977] {
+        for slice_size in [1, 977] {
             assert_eq!(
-                record(&document, slice).digest(),
+                record(&document, slice_size).digest(),
                 digest,
-                "architecture {seed}, slices of {slice}"
+                "architecture {seed}, slices of {slice_size}"
             );
         }
     }
@@ -213,30 +213,30 @@ const REQUIRED_FEATURES: &[&str] = &[
     "\"set\"",
 ];
 
-/// The architectures must be mixed, or the tests above would prove little.
+/// The tests above are meaningful only if the generated architectures cover every feature.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn random_architectures_cover_every_feature() {
-    let texts: Vec<_> = (0..ARCHITECTURES)
+    let texts: Vec<_> = (0..ARCHITECTURE_COUNT)
         .map(|seed| architecture(seed).text())
         .collect();
-    for part in REQUIRED_FEATURES {
-        let having = texts.iter().filter(|text| text.contains(part)).count();
+    for feature in REQUIRED_FEATURES {
+        let match_count = texts.iter().filter(|text| text.contains(feature)).count();
         assert!(
-            having * 30 >= texts.len(),
-            "{part} stands in {having} of {} only",
+            match_count * 30 >= texts.len(),
+            "{feature} stands in {match_count} of {} only",
             texts.len()
         );
     }
 }
 
-/// Number of attempts without an outcome: those in flight.
-fn open_attempts(recording: &Recording, route: usize) -> u64 {
+/// Counts the attempts on a route that are still in flight.
+fn attempts_in_flight(recording: &Recording, route: usize) -> u64 {
     let series = &recording.routes[route];
-    let ended: u64 = series.outcomes.iter().sum();
+    let finished_attempts: u64 = series.outcomes.iter().sum();
     series
         .total()
-        .checked_sub(ended)
+        .checked_sub(finished_attempts)
         .expect("no more attempts end than begin")
 }
 
@@ -246,18 +246,18 @@ fn has_background_calls(document: &Document, service: &str) -> bool {
     handlers.is_some_and(|handlers| handlers.to_string().contains("\"async\""))
 }
 
-/// True if a call may wait between two attempts, with none in flight: for its back-off, or, in a truncated run, for the
-/// refusal of its breaker, which is an event of its own.
+/// Whether a call can be pending with no attempt in flight. This happens during backoff, or when a run is truncated before a circuit breaker's
+/// rejection, a separate event, is delivered.
 fn waits_between_attempts(document: &Document, route: &str) -> bool {
     let policy = |name: &str| document.get(&format!("calls.{route}.{name}"));
     let backs_off = policy("retry.backoff").is_some_and(|backoff| backoff == "exponential");
     let has_policy = |name: &str| policy(name).is_some_and(|policy| !policy.is_null());
-    let gates = ["breaker", "bulkhead", "connections", "limit"];
-    backs_off || gates.into_iter().any(has_policy)
+    let admission_policies = ["breaker", "bulkhead", "connections", "limit"];
+    backs_off || admission_policies.into_iter().any(has_policy)
 }
 
 /// True if a node's callers cancel requests. The node's outbound calls may then outlive their request.
-fn is_cancelled(document: &Document, node: &str) -> bool {
+fn has_cancelling_caller(document: &Document, node: &str) -> bool {
     let calls = document.get("calls").and_then(Value::as_object);
     let mut calls = calls.into_iter().flatten();
     calls.any(|(name, call)| name.ends_with(&format!("->{node}")) && call["cancel"] == true)
@@ -271,57 +271,57 @@ fn max_concurrent_attempts(document: &Document, route: &str) -> u64 {
 
 /// Checks that the calls in flight from a node agree with the requests inside the node.
 fn check_routes(seed: u64, document: &Document, plan: &Plan, recording: &Recording) {
-    let mut requests = 0;
+    let mut client_requests = 0;
     for (node, shape) in plan.shape.topology.nodes.iter().enumerate() {
         let routes = plan.shape.routes.iter().enumerate();
-        let outgoing: Vec<_> = routes
+        let outgoing_routes: Vec<_> = routes
             .filter(|(_, route)| route.from as usize == node)
             .map(|(index, _)| index)
             .collect();
-        let open: u64 = outgoing
+        let in_flight: u64 = outgoing_routes
             .iter()
-            .map(|index| open_attempts(recording, *index))
+            .map(|index| attempts_in_flight(recording, *index))
             .sum();
-        let inside = recording.nodes[node].arrived - recording.nodes[node].left;
-        let names = || {
-            outgoing
+        let active_requests = recording.nodes[node].arrived - recording.nodes[node].left;
+        let route_names = || {
+            outgoing_routes
                 .iter()
                 .map(|index| &plan.shape.topology.routes[*index].name)
         };
-        let max_open = inside
-            * names()
+        let max_in_flight = active_requests
+            * route_names()
                 .map(|name| max_concurrent_attempts(document, name))
                 .max()
                 .unwrap_or(1);
-        let fits = match shape.kind.as_str() {
-            _ if is_cancelled(document, &shape.name) => true,
+        let is_consistent = match shape.kind.as_str() {
+            _ if has_cancelling_caller(document, &shape.name) => true,
             "client" | "balancer"
-                if max_open > inside
-                    || names().any(|name| waits_between_attempts(document, name)) =>
+                if max_in_flight > active_requests
+                    || route_names().any(|name| waits_between_attempts(document, name)) =>
             {
-                open <= max_open
+                in_flight <= max_in_flight
             }
-            "client" | "balancer" => open == inside,
+            "client" | "balancer" => in_flight == active_requests,
             "service" if has_background_calls(document, &shape.name) => true,
             // A step makes at most four calls at once.
-            "service" => open <= max_open * 4,
-            // Messages within a store are counted when sent, and have no outcome. A saga has at most one command in
+            "service" => in_flight <= max_in_flight * 4,
+            // Other kinds have no such bound. A store's internal messages are counted when sent and have no outcome. A saga has at most one command in
             // flight, but resumes without a request when its orchestrator restarts.
             _ => true,
         };
         let name = &shape.name;
         assert!(
-            fits,
-            "architecture {seed}, {name}: {open} attempts for {inside} requests inside"
+            is_consistent,
+            "architecture {seed}, {name}: {in_flight} attempts for {active_requests} requests inside"
         );
-        requests += if plan.shape.is_client(node as u16) {
-            inside
+        client_requests += if plan.shape.is_client(node as u16) {
+            active_requests
         } else {
             0
         };
     }
     assert_eq!(
-        requests, recording.in_flight,
+        client_requests, recording.in_flight,
         "architecture {seed}: requests in flight"
     );
 }

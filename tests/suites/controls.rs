@@ -1,4 +1,4 @@
-//! Controls have an effect, describe themselves, and travel in links.
+//! Tests that controls affect the results, display their current value, and survive a round trip through a link.
 
 use netsplit_core::kinds;
 use netsplit_core::link::Link;
@@ -10,11 +10,11 @@ use netsplit_tests::labs;
 
 use crate::sample::{Sample, property_test};
 
-/// Settings of a control: both ends and a value between them.
+/// Returns values to test for a control. For a slider, these are both ends and the midpoint.
 fn settings(control: &ControlState) -> Vec<String> {
     match &control.editor {
         Editor::Slider { kind, min, max, .. } => [0.0, 0.5, 1.0]
-            .map(|place| slider(*kind, *min, *max, place))
+            .map(|position| slider(*kind, *min, *max, position))
             .to_vec(),
         Editor::Choice { options } | Editor::Several { options } => options.clone(),
         Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
@@ -23,7 +23,7 @@ fn settings(control: &ControlState) -> Vec<String> {
     }
 }
 
-fn changed(document: &Document, name: &str, text: &str) -> Document {
+fn with_setting(document: &Document, name: &str, text: &str) -> Document {
     let mut document = document.clone();
     if let Err(issue) = apply(&mut document, name, text) {
         panic!("{name} = {text} is refused: {issue}");
@@ -37,23 +37,28 @@ fn every_control_changes_a_metric_or_a_verdict() {
     for preset in crate::claims::labs() {
         let document = preset.document();
         for control in controls(&document, &document) {
-            let texts = settings(&control);
+            let values = settings(&control);
             assert!(
-                texts.len() >= 2,
+                values.len() >= 2,
                 "{}: {} has nothing to choose from",
                 preset.id,
                 control.name
             );
-            let figures = |text| {
-                let run = labs::run(&changed(&document, &control.name, text), 1);
+            let results_for = |text| {
+                let run = labs::run(&with_setting(&document, &control.name, text), 1);
                 labs::figures(&run.summary)
             };
-            let first = figures(&texts[0]);
-            let moved = texts[1..].iter().any(|text| figures(text) != first);
-            let names: Vec<_> = first.iter().map(|(name, _)| name.as_str()).collect();
+            let first_results = results_for(&values[0]);
+            let has_effect = values[1..]
+                .iter()
+                .any(|text| results_for(text) != first_results);
+            let names: Vec<_> = first_results
+                .iter()
+                .map(|(name, _)| name.as_str())
+                .collect();
             assert!(
-                moved,
-                "{}: {} = {texts:?} changes none of {names:?}",
+                has_effect,
+                "{}: {} = {values:?} changes none of {names:?}",
                 preset.id, control.name
             );
         }
@@ -93,20 +98,21 @@ fn the_printed_value_of_a_parameter_changes_nothing() {
     for preset in presets::all() {
         let document = preset.document();
         let scenario = document.scenario().expect("a preset");
-        for place in places(&scenario).into_iter().chain(["faults".to_owned()]) {
-            let listed = parameters(&document, &document, &place);
+        for path in places(&scenario).into_iter().chain(["faults".to_owned()]) {
+            let parameter_states = parameters(&document, &document, &path);
             // A client's traffic is set in `workload`, so its node has no numeric parameters.
-            let bare = |name: &str| {
+            let is_client = |name: &str| {
                 let node = scenario.nodes.get(name);
                 node.is_some_and(|node| kinds::of(node).traits().sends)
             };
-            let may_be_empty = place == "faults" || place.strip_prefix("nodes.").is_some_and(bare);
+            let may_be_empty =
+                path == "faults" || path.strip_prefix("nodes.").is_some_and(is_client);
             assert!(
-                !listed.is_empty() || may_be_empty,
-                "{}: {place} has no parameters",
+                !parameter_states.is_empty() || may_be_empty,
+                "{}: {path} has no parameters",
                 preset.id
             );
-            for parameter in listed {
+            for parameter in parameter_states {
                 check_unchanged(preset, &document, &parameter);
             }
         }
@@ -114,7 +120,7 @@ fn the_printed_value_of_a_parameter_changes_nothing() {
 }
 
 fn check_unchanged(preset: &Preset, document: &Document, state: &ControlState) {
-    let after = changed(document, &state.name, &state.text);
+    let after = with_setting(document, &state.name, &state.text);
     assert_eq!(
         after.scenario(),
         document.scenario(),
@@ -126,30 +132,30 @@ fn check_unchanged(preset: &Preset, document: &Document, state: &ControlState) {
 }
 
 /// A random value that the control offers.
-fn random_setting(control: &ControlState, dice: &mut Dice) -> String {
+fn random_setting(control: &ControlState, rng: &mut Dice) -> String {
     match &control.editor {
-        Editor::Slider { kind, min, max, .. } => slider(*kind, *min, *max, dice.uniform()),
+        Editor::Slider { kind, min, max, .. } => slider(*kind, *min, *max, rng.uniform()),
         Editor::Choice { .. }
         | Editor::Several { .. }
         | Editor::Flag
         | Editor::Text
-        | Editor::Part => dice.pick(&settings(control)),
+        | Editor::Part => rng.pick(&settings(control)),
     }
 }
 
 fn links_carry_sampled_settings_of_the_controls(sample: Sample) {
-    let settings = if netsplit_tests::is_full() { 15 } else { 3 };
+    let link_count = if netsplit_tests::is_full() { 15 } else { 3 };
     for preset in sample.of(presets::all()) {
-        for number in 0..settings {
-            let mut dice = Dice::new(number);
+        for seed in 0..link_count {
+            let mut rng = Dice::new(seed);
             let mut link = Link::open(&format!("lab={}", preset.id), "");
-            for place in 0..controls(&link.original, &link.original).len() {
-                // One by one, because a control may bound those after it.
-                let control = &controls(&link.document, &link.original)[place];
-                let text = random_setting(control, &mut dice);
-                link.document = changed(&link.document, &control.name, &text);
+            for index in 0..controls(&link.original, &link.original).len() {
+                // Recompute the controls after each change, because one control may limit the range of a later one.
+                let control = &controls(&link.document, &link.original)[index];
+                let text = random_setting(control, &mut rng);
+                link.document = with_setting(&link.document, &control.name, &text);
             }
-            link.seed = dice.between(0, u32::MAX - 1);
+            link.seed = rng.between(0, u32::MAX - 1);
             check_round_trip(preset, &link);
         }
     }
@@ -163,15 +169,15 @@ fn check_round_trip(preset: &Preset, link: &Link) {
         "readable: {address}"
     );
     let (query, fragment) = address.split_once('#').unwrap_or((&address, ""));
-    let arrived = Link::open(query, fragment);
-    assert_eq!(arrived.problems, [], "{address}");
-    assert_eq!(arrived.seed, link.seed, "{address}");
+    let reopened = Link::open(query, fragment);
+    assert_eq!(reopened.problems, [], "{address}");
+    assert_eq!(reopened.seed, link.seed, "{address}");
     assert_eq!(
-        arrived.document.scenario(),
+        reopened.document.scenario(),
         link.document.scenario(),
         "{address}"
     );
-    assert_eq!(arrived.address(), address);
+    assert_eq!(reopened.address(), address);
 }
 
 /// An optional group of settings takes its defaults when it is added.
@@ -181,14 +187,15 @@ fn every_optional_group_can_be_added_and_removed() {
     for preset in presets::all() {
         let document = preset.document();
         let scenario = document.scenario().expect("a preset");
-        for place in places(&scenario) {
-            let listed = parameters(&document, &document, &place).into_iter();
-            let parts = listed.filter(|state| state.editor == Editor::Part && state.text == "none");
-            for part in parts.map(|part| part.name) {
-                let added = changed(&document, &part, "default");
+        for path in places(&scenario) {
+            let states = parameters(&document, &document, &path).into_iter();
+            let unset_groups =
+                states.filter(|state| state.editor == Editor::Part && state.text == "none");
+            for part in unset_groups.map(|part| part.name) {
+                let with_group = with_setting(&document, &part, "default");
                 // A group that conflicts with a sibling setting is refused at their parent's path.
                 let (group, _) = part.rsplit_once('.').expect("parts stand in something");
-                let issues = labs::plan(&added).err().unwrap_or_default();
+                let issues = labs::plan(&with_group).err().unwrap_or_default();
                 for issue in issues.0 {
                     assert!(
                         issue.path.starts_with(group),
@@ -196,9 +203,9 @@ fn every_optional_group_can_be_added_and_removed() {
                         preset.id
                     );
                 }
-                let removed = changed(&added, &part, "none");
+                let without_group = with_setting(&with_group, &part, "none");
                 assert_eq!(
-                    removed.scenario(),
+                    without_group.scenario(),
                     document.scenario(),
                     "{}: {part}",
                     preset.id
@@ -211,7 +218,7 @@ fn every_optional_group_can_be_added_and_removed() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_choice_shows_the_option_that_was_chosen() {
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     for preset in presets::all() {
         let document = preset.document();
         for (index, control) in controls(&document, &document).iter().enumerate() {
@@ -219,31 +226,31 @@ fn a_choice_shows_the_option_that_was_chosen() {
                 continue;
             };
             for option in options {
-                let shown = controls(&changed(&document, &control.name, option), &document);
-                if shown[index].text != *option {
-                    wrong.push(format!(
+                let states = controls(&with_setting(&document, &control.name, option), &document);
+                if states[index].text != *option {
+                    mismatches.push(format!(
                         "{}: {option} shows as {}",
-                        preset.id, shown[index].text
+                        preset.id, states[index].text
                     ));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
 fn none_does_not_fall_back_to_a_default() {
     let document = Link::open("lab=caching&ttl=none", "").document;
-    let shown = controls(&document, &document);
+    let states = controls(&document, &document);
     assert!(
-        shown
+        states
             .iter()
             .any(|control| control.name == "ttl" && control.text == "none")
     );
-    let written = netsplit_core::params::Field::write(&*document.scenario().unwrap());
+    let scenario_json = netsplit_core::params::Field::write(&*document.scenario().unwrap());
     assert_eq!(
-        written["nodes"]["cache"].get("ttl"),
+        scenario_json["nodes"]["cache"].get("ttl"),
         Some(&serde_json::Value::Null)
     );
 }

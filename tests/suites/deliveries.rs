@@ -1,7 +1,7 @@
-//! The guarantees of each event delivery mode under each kind of fault: a table, tested over random seeds.
+//! Tests a table of the guarantees that each event delivery mode gives under each kind of fault, over random seeds.
 //!
-//! A guarantee must hold on every seed; `NETSPLIT_SEEDS=100` tries more. A `Broken` cell must fail on some seed. A shop publishes orders
-//! to the payment consumer group, which publishes an event to shipping for each. Every other seed replicates the broker three times.
+//! A shop publishes orders to the payment consumer group, which publishes one event per order to shipping. On even seeds, the broker has three
+//! replicas. A `Kept` guarantee must hold on every seed (`NETSPLIT_SEEDS=100` runs more), and a `Broken` one must fail on some seed.
 
 use netsplit_core::scenario::Document;
 use netsplit_tests::dice::Dice;
@@ -21,7 +21,7 @@ enum Guarantee {
     Kept,
     /// Some seed violates the guarantee.
     Broken,
-    /// Not guaranteed, but violations are too rare to require.
+    /// The guarantee may be violated, but too rarely for the test to require a violation.
     Unspecified,
 }
 
@@ -66,7 +66,7 @@ const GUARANTEES: [&str; 5] = [NO_LOSS, PAID_ONCE, LOGGED_ONCE, SHIPPED_ONCE, IN
 /// An at-most-once consumer may still be handling a timed-out event when the next arrives. A broker that crashes before a delivery is
 /// durable repeats it. Only transactions make a consumer's output atomic with its acknowledgement.
 #[rustfmt::skip]
-const TABLE: [(Faults, &str, [Guarantee; MODES.len()]); 40] = [
+const GUARANTEE_TABLE: [(Faults, &str, [Guarantee; MODES.len()]); 40] = [
     //                                at most   at least  idempotent  transactional
     (Faults::None,         NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
     (Faults::None,         PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
@@ -114,13 +114,13 @@ const TABLE: [(Faults, &str, [Guarantee; MODES.len()]); 40] = [
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Faults {
     None,
-    /// A process of payment crashes and restarts.
+    /// A payment instance crashes and restarts.
     Consumer,
     /// A payment instance pauses until its partitions are reassigned.
     Rebalance,
-    /// The broker crashes, or the process that leads it.
+    /// The broker crashes. If it is replicated, its leader crashes.
     Broker,
-    /// Acknowledgements of payment are lost.
+    /// The payment service's acknowledgements are lost.
     Acknowledged,
     /// The broker's publish confirmations are lost.
     Confirmed,
@@ -131,12 +131,12 @@ enum Faults {
 }
 
 impl Faults {
-    /// Faults of this kind at random moments, one after another.
-    fn draw(self, dice: &mut Dice, is_replicated: bool) -> Vec<Value> {
-        let starts = [500, 1300, 2100].map(|start| start + dice.between(0, 300));
+    /// Generates consecutive faults of this kind at random times.
+    fn draw(self, rng: &mut Dice, is_replicated: bool) -> Vec<Value> {
+        let starts = [500, 1300, 2100].map(|start| start + rng.between(0, 300));
         let fault_at = |start: u32| {
-            let lasts = dice.between(100, 450);
-            let process = format!("payment/{}", dice.between(1, 2));
+            let duration_ms = rng.between(100, 450);
+            let process = format!("payment/{}", rng.between(1, 2));
             let broker = if is_replicated {
                 "leader:events"
             } else {
@@ -156,7 +156,7 @@ impl Faults {
                 }
             };
             fault["at"] = json!(format!("{start}ms"));
-            fault["lasts"] = json!(format!("{lasts}ms"));
+            fault["lasts"] = json!(format!("{duration_ms}ms"));
             Some(fault)
         };
         starts.into_iter().filter_map(fault_at).collect()
@@ -165,13 +165,13 @@ impl Faults {
 
 fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
     let is_replicated = seed.is_multiple_of(2);
-    let drawn = faults.draw(&mut Dice::new(u64::from(seed)), is_replicated);
-    let copies = json!({ "heartbeat": "20ms", "timeout": "100ms", "lag": "200ms" });
-    let before = mode == DeliveryMode::AtMostOnce;
-    let deliveries = (faults == Faults::Poison).then_some(3);
-    let poison = json!({ "fail": { "400": if deliveries.is_some() { "5%" } else { "0%" } } });
-    let tell = json!({ "publish": "paid", "to": "events", "transactional": mode == DeliveryMode::Transactional });
-    let publisher = json!({ "timeout": "100ms", "retry": { "attempts": 12, "base": "20ms", "backoff": "exponential", "cap": "100ms" } });
+    let fault_list = faults.draw(&mut Dice::new(u64::from(seed)), is_replicated);
+    let replication = json!({ "heartbeat": "20ms", "timeout": "100ms", "lag": "200ms" });
+    let acknowledges_first = mode == DeliveryMode::AtMostOnce;
+    let max_deliveries = (faults == Faults::Poison).then_some(3);
+    let poison = json!({ "fail": { "400": if max_deliveries.is_some() { "5%" } else { "0%" } } });
+    let publish_step = json!({ "publish": "paid", "to": "events", "transactional": mode == DeliveryMode::Transactional });
+    let publish_policy = json!({ "timeout": "100ms", "retry": { "attempts": 12, "base": "20ms", "backoff": "exponential", "cap": "100ms" } });
     let mut links = json!({ "events->payment": { "transport": "datagram" }, "shop->events": { "transport": "datagram" } });
     if is_replicated {
         links["events->events"] = json!({ "latency": "exp(5ms)" });
@@ -187,14 +187,14 @@ fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
             "events": {
                 "kind": "broker",
                 "idempotent": mode >= DeliveryMode::Idempotent,
-                "replicated": is_replicated.then_some(copies),
+                "replicated": is_replicated.then_some(replication),
                 "topics": {
                     "order": {
                         "to": ["payment"],
                         "parallel": 4,
                         "pause": "50ms",
-                        "acknowledge": if before { "before" } else { "after" },
-                        "deliveries": deliveries,
+                        "acknowledge": if acknowledges_first { "before" } else { "after" },
+                        "deliveries": max_deliveries,
                         "group": { "session": "100ms" }
                     },
                     "paid": { "to": ["shipping"], "pause": "50ms" }
@@ -204,13 +204,13 @@ fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
                 "kind": "service",
                 "replicas": 2,
                 "registers": { "at": "events", "every": "30ms" },
-                "handlers": { "order": [poison, { "work": "exp(3ms)" }, tell, { "work": "exp(3ms)" }] }
+                "handlers": { "order": [poison, { "work": "exp(3ms)" }, publish_step, { "work": "exp(3ms)" }] }
             },
             "shipping": { "kind": "service", "handlers": { "paid": [{ "work": "1ms" }] } }
         },
         "calls": {
-            "shop->events": publisher,
-            "payment->events": publisher,
+            "shop->events": publish_policy,
+            "payment->events": publish_policy,
             "events->payment": { "timeout": "150ms" }
         },
         "network": {
@@ -218,59 +218,61 @@ fn scenario(mode: DeliveryMode, faults: Faults, seed: u32) -> Document {
             "links": links
         },
         "workload": { "users": { "loop": "open", "to": "shop", "rate": "60/s", "mix": { "reads": "0%", "keys": 20 } } },
-        "faults": drawn,
+        "faults": fault_list,
         "objectives": GUARANTEES.map(|want| json!({ "want": want })),
     }))
 }
 
-/// Problems of one column of the table under one kind of fault.
+/// Runs one delivery mode under one kind of fault and describes each result that contradicts the table.
 fn column_problems(
     mode: DeliveryMode,
     faults: Faults,
     guarantees: &[(&str, Guarantee)],
 ) -> Vec<String> {
-    let mut shown: Vec<String> = Vec::new();
-    let mut wrong = Vec::new();
+    let mut violations: Vec<String> = Vec::new();
+    let mut mismatches = Vec::new();
     let seeds = netsplit_tests::seeds(SEEDS);
-    let is_shown = |shown: &[String], want: &str| shown.iter().any(|violated| violated == want);
+    let was_violated =
+        |violations: &[String], want: &str| violations.iter().any(|violated| violated == want);
     for seed in 1..=seeds.max(VIOLATION_SEEDS) {
-        let mut open = guarantees.iter();
-        let is_open = open.any(|(want, guarantee)| *guarantee == Broken && !is_shown(&shown, want));
-        if seed > seeds && !is_open {
+        let mut cells = guarantees.iter();
+        let needs_violation =
+            cells.any(|(want, guarantee)| *guarantee == Broken && !was_violated(&violations, want));
+        if seed > seeds && !needs_violation {
             break;
         }
-        for (want, says) in labs::broken(&labs::run(&scenario(mode, faults, seed), seed)) {
+        for (want, message) in labs::broken(&labs::run(&scenario(mode, faults, seed), seed)) {
             // A restarted broker also redelivers to shipping, which no transaction covers.
             if faults == Faults::Broker
-                && says.contains("duplicate output: 0; with missing output: 0")
-                && says.contains("lost: 0")
+                && message.contains("duplicate output: 0; with missing output: 0")
+                && message.contains("lost: 0")
             {
                 continue;
             }
             let (_, guarantee) = guarantees
                 .iter()
-                .find(|(known, _)| *known == want)
+                .find(|(name, _)| *name == want)
                 .expect("it is one of them");
-            if *guarantee == Kept && !is_shown(&shown, &want) {
-                wrong.push(format!(
-                    "{mode:?} under {faults:?}, seed {seed}, {want}: {says}"
+            if *guarantee == Kept && !was_violated(&violations, &want) {
+                mismatches.push(format!(
+                    "{mode:?} under {faults:?}, seed {seed}, {want}: {message}"
                 ));
             }
-            shown.push(want);
+            violations.push(want);
         }
     }
-    let unseen = guarantees
+    let never_violated = guarantees
         .iter()
-        .filter(|(want, guarantee)| *guarantee == Broken && !is_shown(&shown, want));
-    let unseen =
-        unseen.map(|(want, _)| format!("{mode:?} under {faults:?}: nothing breaks {want}"));
-    wrong.into_iter().chain(unseen).collect()
+        .filter(|(want, guarantee)| *guarantee == Broken && !was_violated(&violations, want));
+    let never_violated =
+        never_violated.map(|(want, _)| format!("{mode:?} under {faults:?}: nothing breaks {want}"));
+    mismatches.into_iter().chain(never_violated).collect()
 }
 
 #[test]
 fn every_delivery_mode_keeps_its_guarantees() {
     let mut problems = Vec::new();
-    for rows in TABLE.chunk_by(|row, next| row.0 == next.0) {
+    for rows in GUARANTEE_TABLE.chunk_by(|row, next| row.0 == next.0) {
         for (column, mode) in MODES.into_iter().enumerate() {
             let guarantees: Vec<_> = rows
                 .iter()
@@ -295,7 +297,7 @@ fn a_partition_is_reassigned_from_an_unresponsive_owner() {
         ] {
             document.set(path, value).expect("it is there");
         }
-        let broken = labs::broken(&labs::run(&document, seed));
-        assert!(broken.is_empty(), "seed {seed}: {broken:?}");
+        let violations = labs::broken(&labs::run(&document, seed));
+        assert!(violations.is_empty(), "seed {seed}: {violations:?}");
     }
 }

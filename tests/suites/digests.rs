@@ -1,8 +1,8 @@
-//! Labs and random architectures give their frozen recordings, to the bit, natively and in the browser.
+//! Tests that labs and random architectures reproduce their recordings bit for bit, natively and in the browser.
 //!
-//! `digests.txt` holds the digests, one line for each lab and seed, and one for each architecture. After an intended change of recordings,
-//! `UPDATE_DIGESTS=1 cargo test --package netsplit-tests digests` writes it anew. If a released digest changes, the suite
-//! `compatibility` fails until `ENGINE` is higher than that of the release.
+//! `digests.txt` has one digest per lab and seed, and one per architecture. After an intended change to recordings, regenerate it with
+//! `UPDATE_DIGESTS=1 cargo test --package netsplit-tests digests`. If a released digest changes, the `compatibility` suite fails until `ENGINE` is
+//! higher than the released version.
 
 use netsplit_core::presets::{self, Preset};
 use netsplit_tests::architecture::architecture;
@@ -10,12 +10,12 @@ use netsplit_tests::labs;
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
-const FROZEN: &str = include_str!("digests.txt");
+const EXPECTED_DIGESTS: &str = include_str!("digests.txt");
 const SEEDS: u32 = 5;
-const ARCHITECTURES: u64 = 100;
+const ARCHITECTURE_COUNT: u64 = 100;
 
-/// Some architectures multiply their load; they are cut off here.
-const BUDGET: u64 = 20_000;
+/// The event budget of a run, which truncates architectures that amplify their load.
+const EVENT_BUDGET: u64 = 20_000;
 
 /// The digest line of a lab on one seed.
 fn lab_line(preset: &Preset, seed: u32) -> String {
@@ -24,9 +24,9 @@ fn lab_line(preset: &Preset, seed: u32) -> String {
 }
 
 /// The digest line of a random architecture.
-fn architecture_line(number: u64) -> String {
-    let simulation = labs::simulation(&architecture(number), 1).with_budget(BUDGET);
-    format!("architecture {number} {}", simulation.run().digest())
+fn architecture_line(seed: u64) -> String {
+    let simulation = labs::simulation(&architecture(seed), 1).with_budget(EVENT_BUDGET);
+    format!("architecture {seed} {}", simulation.run().digest())
 }
 
 #[cfg(not(target_arch = "wasm32"))]
@@ -51,35 +51,35 @@ fn update(_: &[String]) {}
 #[test]
 fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
     if is_update() {
-        return update(&all_lines());
+        return update(&all_digest_lines());
     }
     let labs = presets::all().iter().map(|preset| lab_line(preset, 1));
     for digest in labs.chain((0..5).map(architecture_line)) {
         assert!(
-            FROZEN.lines().any(|frozen| frozen == digest),
+            EXPECTED_DIGESTS.lines().any(|expected| expected == digest),
             "digests.txt lacks `{digest}`"
         );
     }
 }
 
-fn all_lines() -> Vec<String> {
-    let seeds = |preset| (1..=SEEDS).map(move |seed| lab_line(preset, seed));
-    let labs = presets::all().iter().flat_map(seeds);
-    labs.chain((0..ARCHITECTURES).map(architecture_line))
+fn all_digest_lines() -> Vec<String> {
+    let lines_for_lab = |preset| (1..=SEEDS).map(move |seed| lab_line(preset, seed));
+    let labs = presets::all().iter().flat_map(lines_for_lab);
+    labs.chain((0..ARCHITECTURE_COUNT).map(architecture_line))
         .collect()
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn each_run_gives_its_frozen_recording() {
-    let digests = all_lines();
-    let frozen: Vec<_> = FROZEN.lines().collect();
-    for (actual, frozen) in digests.iter().zip(&frozen) {
-        assert_eq!(actual, frozen, "found, then frozen in digests.txt");
+    let digests = all_digest_lines();
+    let expected_lines: Vec<_> = EXPECTED_DIGESTS.lines().collect();
+    for (actual, expected) in digests.iter().zip(&expected_lines) {
+        assert_eq!(actual, expected, "found, then frozen in digests.txt");
     }
     assert_eq!(
         digests.len(),
-        frozen.len(),
+        expected_lines.len(),
         "digests.txt has a line for each run"
     );
 }

@@ -1,4 +1,4 @@
-//! `search`, `inevitable` and `why` on designs whose answers are known.
+//! Tests the `search`, `inevitable` and `why` commands on designs with known answers.
 
 mod change;
 mod parts;
@@ -13,7 +13,7 @@ fn document(scenario: &Value) -> Document {
     Document::from_value(scenario.clone()).expect("the test sets it up")
 }
 
-/// Users call `app`, which runs these steps; `target` is another node.
+/// Builds a design in which users call `app`, whose handler runs `steps`. The steps may call the node `target`.
 fn design(steps: &Value, target: &Value) -> Value {
     json!({
         "v": 1, "duration": "10s",
@@ -31,7 +31,7 @@ fn service(steps: &Value) -> Value {
     json!({ "kind": "service", "concurrency": 1000, "handlers": { "any": steps } })
 }
 
-/// A database whose transaction `pay` locks its only row and holds it for a time.
+/// A database whose transaction `pay` locks the only row for the duration `work`.
 fn database(work: &str) -> Value {
     json!({
         "kind": "database", "values": { "paid": 0 }, "statement": "1ms", "fsync": "2ms",
@@ -39,7 +39,7 @@ fn database(work: &str) -> Value {
     })
 }
 
-/// `app` publishes to the broker `target`, which delivers to `mail`.
+/// Builds a design in which `app` publishes to the broker `target`, which delivers to `mail`.
 fn with_events(mut topic: Value, handler: &Value) -> Value {
     topic["to"] = json!(["mail"]);
     let broker =
@@ -52,26 +52,29 @@ fn with_events(mut topic: Value, handler: &Value) -> Value {
 
 /// For each kind of step that calls a node, a design in which `app` reaches `target` by that step.
 fn one_design_per_step() -> Vec<(&'static str, Value)> {
-    let (plain, store) = (
+    let (simple_service, store) = (
         service(&json!([{ "work": "1ms" }])),
         json!({ "kind": "store" }),
     );
     let work = json!([{ "work": "1ms" }]);
     let designs = [
-        design(&json!([{ "call": "target" }]), &plain),
-        design(&json!([{ "parallel": ["target"] }]), &plain),
-        design(&json!([{ "async": ["target"] }]), &plain),
+        design(&json!([{ "call": "target" }]), &simple_service),
+        design(&json!([{ "parallel": ["target"] }]), &simple_service),
+        design(&json!([{ "async": ["target"] }]), &simple_service),
         design(&json!([{ "read": "target" }]), &store),
         design(
             &json!([{ "read": "target" }, { "compare_and_set": "target" }]),
             &store,
         ),
-        design(&json!([{ "try": [{ "call": "target" }] }]), &plain),
+        design(&json!([{ "try": [{ "call": "target" }] }]), &simple_service),
         design(
             &json!([{ "cached": "target", "load": work }]),
             &json!({ "kind": "cache" }),
         ),
-        design(&json!([{ "fan_out": "target", "calls": 2 }]), &plain),
+        design(
+            &json!([{ "fan_out": "target", "calls": 2 }]),
+            &simple_service,
+        ),
         design(
             &json!([{ "transaction": "pay", "at": "target" }]),
             &database("1ms"),
@@ -80,23 +83,29 @@ fn one_design_per_step() -> Vec<(&'static str, Value)> {
             &json!([{ "locked": "target", "do": work }]),
             &json!({ "kind": "locks" }),
         ),
-        design(&json!([{ "call": "target", "endpoint": "any" }]), &plain),
+        design(
+            &json!([{ "call": "target", "endpoint": "any" }]),
+            &simple_service,
+        ),
         design(
             &json!([{ "branch": [{ "weight": 1, "do": [{ "call": "target" }] }] }]),
-            &plain,
+            &simple_service,
         ),
         design(
             &json!([{ "repeat": 2, "do": [{ "call": "target" }] }]),
-            &plain,
+            &simple_service,
         ),
         design(
             &json!([{ "parallel": [[{ "call": "target" }], work] }]),
-            &plain,
+            &simple_service,
         ),
-        design(&json!([{ "async": [[{ "call": "target" }]] }]), &plain),
+        design(
+            &json!([{ "async": [[{ "call": "target" }]] }]),
+            &simple_service,
+        ),
         with_events(json!({}), &work),
     ];
-    let named = |design: Value| {
+    let with_step_name = |design: Value| {
         let steps = design["nodes"]["app"]["handlers"]["any"]
             .as_array()
             .expect("the test sets it up");
@@ -105,10 +114,10 @@ fn one_design_per_step() -> Vec<(&'static str, Value)> {
             design,
         )
     };
-    designs.into_iter().map(named).collect()
+    designs.into_iter().map(with_step_name).collect()
 }
 
-/// The match is exhaustive, so that a new kind of step fails to compile until it has a design above.
+/// Names the kind of a step. The match is exhaustive, so a new kind fails to compile here as a reminder to add a design above.
 fn step_name(step: &Value) -> &'static str {
     use netsplit_core::params::{Field, Issues, Path};
     match Step::read(step, &Path::root(), &mut Issues::default()).expect("the test sets it up") {

@@ -90,8 +90,8 @@ fn a_clock_fault_without_skew_is_not_shaded() {
     assert!(is_active(&document));
 }
 
-/// The label and the time range of each fault in a service with these fields.
-fn spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
+/// Runs the service `app` under `faults` and returns the label, start and end of each fault.
+fn fault_spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
     app["kind"] = json!("service");
     let document = labs::document(json!({
         "v": 1,
@@ -100,21 +100,23 @@ fn spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
         "faults": faults,
     }));
-    let spans = labs::run(&document, 1).summary.faults.into_iter();
-    spans.map(|span| (span.label, span.from, span.to)).collect()
+    let fault_spans = labs::run(&document, 1).summary.faults.into_iter();
+    fault_spans
+        .map(|span| (span.label, span.from, span.to))
+        .collect()
 }
 
 #[test]
 fn a_set_ends_when_another_replaces_its_value() {
-    let set = |at, rate| json!({ "fault": "set", "at": at, "path": "workload.users.rate", "value": rate });
+    let set_rate = |at, rate| json!({ "fault": "set", "at": at, "path": "workload.users.rate", "value": rate });
     let faults = json!([
-        set("2s", "20/s"),
-        set("4s", "30/s"),
-        set("6s", "10.0/s"),
-        set("8s", "20/s")
+        set_rate("2s", "20/s"),
+        set_rate("4s", "30/s"),
+        set_rate("6s", "10.0/s"),
+        set_rate("8s", "20/s")
     ]);
-    let spans = spans(json!({}), &faults).into_iter();
-    let ranges: Vec<_> = spans.map(|(_, from, to)| (from, to)).collect();
+    let fault_spans = fault_spans(json!({}), &faults).into_iter();
+    let ranges: Vec<_> = fault_spans.map(|(_, from, to)| (from, to)).collect();
     assert_eq!(ranges, [(2.0, 4.0), (4.0, 6.0), (6.0, 6.0), (8.0, 30.0)]);
 }
 
@@ -128,18 +130,18 @@ fn a_rollout_has_the_name_of_its_strategy_and_ends_when_it_is_complete() {
         ("canary", "canary release"),
     ] {
         let app = json!({ "replicas": 2, "rollout": { "strategy": strategy } });
-        let (label, _, to) = spans(app, &faults).remove(0);
+        let (label, _, to) = fault_spans(app, &faults).remove(0);
         assert_eq!(label, format!("{name} of app"));
         assert!((3.0..20.0).contains(&to), "{strategy}: {to}");
     }
 }
 
-/// Such a fault moves the epoch of every clock.
+/// A fault that sets a clock back shifts the epoch of every clock, which must not affect any request.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_clock_set_back_at_the_end_changes_no_request() {
     for lab in netsplit_core::presets::all() {
-        let requests = |offset: &str| {
+        let requests_with_offset = |offset: &str| {
             let mut document = lab.document();
             let scenario = document.scenario().expect("a lab is valid");
             let at = format!("{}us", scenario.duration.0 / 1000 - 1);
@@ -154,6 +156,10 @@ fn a_clock_set_back_at_the_end_changes_no_request() {
                 .expect("faults is a key");
             labs::run(&document, 1).recording.operations.clone()
         };
-        assert!(requests("1ms") == requests("24h"), "{}", lab.id);
+        assert!(
+            requests_with_offset("1ms") == requests_with_offset("24h"),
+            "{}",
+            lab.id
+        );
     }
 }

@@ -1,7 +1,8 @@
 //! Verdicts on sagas, two-phase commit and outboxes agree with the final data of seeded designs.
 //!
-//! Each design runs three times: until it is idle, for the verdicts; beyond that, to read the data back; and only until the middle of its
-//! traffic, where work in flight must raise no alarm. `NETSPLIT_SEEDS=100` tries 2,000 designs. [`stores`] does the same for durability.
+//! Each design runs three times. The first run ends when the system is idle and gives the verdicts. The second runs longer to read the data back. The
+//! third stops during the traffic, to check that in-flight work causes no false alarm. `NETSPLIT_SEEDS=100` tests 2,000 designs. [`stores`] tests the
+//! durability verdict in the same way.
 
 mod audit;
 mod design;
@@ -22,7 +23,7 @@ use crate::sample::{Sample, property_test};
 const DESIGNS_PER_SEED: u32 = 20;
 
 /// The verdicts that a safe design never fails.
-const GUARANTEED: [&str; 4] = [
+const GUARANTEED_VERDICTS: [&str; 4] = [
     "all-or-compensated",
     "atomic",
     "money-conserved",
@@ -47,7 +48,7 @@ struct Report {
     failures: Vec<String>,
 }
 
-/// The verdicts that a design must have.
+/// Returns the IDs of the verdicts that apply to `design`.
 fn verdicts(design: &Design) -> impl Iterator<Item = &'static str> {
     let has_outbox = |name| design.scenario["nodes"][name]["outbox"].is_object();
     [
@@ -81,7 +82,7 @@ fn compare(id: &str, holds: Holds, findings: &Findings) -> Agreement {
         (Holds::No, true) => Agreement::TrueAlarm,
         // A prepared branch can still commit, and its lock hides the row until then.
         (Holds::Yes, true) if id == "atomic" && is_blocked => Agreement::Unverified,
-        // Rules also apply to commits that a failover discards later.
+        // The invariant check also covers commits that a failover later discards, which the final data cannot show.
         (Holds::No, false) if id == "rules-hold" && findings.has_lost_commits => {
             Agreement::Unverified
         }
@@ -90,13 +91,13 @@ fn compare(id: &str, holds: Holds, findings: &Findings) -> Agreement {
     }
 }
 
-/// The alarms of a safe design whose run ends with transactions in flight.
+/// Stops a safe design while transactions are in flight, and describes each guaranteed verdict that wrongly fails.
 fn early_alarms(design: &Design, seed: u32) -> Vec<String> {
     let mut scenario = design.scenario.clone();
     scenario["duration"] = "3s".into();
     let run = labs::run(&labs::document(scenario), seed);
     // Saga steps change the same row of a database, so its counters are equal whenever no saga is open.
-    let is_guaranteed = |id| GUARANTEED.contains(&id) || design.is_saga && id == "adds-up";
+    let is_guaranteed = |id| GUARANTEED_VERDICTS.contains(&id) || design.is_saga && id == "adds-up";
     let verdicts = run.summary.verdicts.iter();
     let alarms =
         verdicts.filter(|verdict| verdict.holds == Holds::No && is_guaranteed(&verdict.id));
@@ -115,20 +116,22 @@ fn check(design: &Design, seed: u32) -> Report {
     let findings = audit::audit(design, seed, &run.recording);
     let mut report = Report::default();
     for id in verdicts(design) {
-        let (holds, says) = verdict(&run.summary, id);
+        let (holds, message) = verdict(&run.summary, id);
         let agreement = compare(id, holds, &findings);
         report.agreements.push((id, agreement));
         if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
-            let data = findings.violations.get(id);
+            let violation = findings.violations.get(id);
             report.failures.push(format!(
-                "{agreement:?} of {id}: {says} Violation in the data: {data:?}"
+                "{agreement:?} of {id}: {message} Violation in the data: {violation:?}"
             ));
         }
     }
     if design.is_safe && !design.loses_orchestrator {
         report.failures.extend(early_alarms(design, seed));
         for (id, evidence) in &findings.violations {
-            if !findings.is_unsettled && (GUARANTEED.contains(id) || *id == "nobody-in-doubt") {
+            if !findings.is_unsettled
+                && (GUARANTEED_VERDICTS.contains(id) || *id == "nobody-in-doubt")
+            {
                 report
                     .failures
                     .push(format!("a safe design violates {id}: {evidence}"));
@@ -138,7 +141,7 @@ fn check(design: &Design, seed: u32) -> Report {
     report
 }
 
-/// Checks the design of a seed, and prints a reproduction if it fails.
+/// Checks the design generated from `seed`, and prints its scenario on failure.
 fn check_seed(seed: u32) -> Report {
     let design = design::generate(seed);
     let report = std::panic::catch_unwind(|| check(&design, seed)).unwrap_or_else(|_| Report {
@@ -152,9 +155,9 @@ fn check_seed(seed: u32) -> Report {
 }
 
 fn verdicts_agree_with_the_final_data(sample: Sample) {
-    let designs = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
+    let design_count = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
     let reports: Vec<_> = sample
-        .of(1..=designs)
+        .of(1..=design_count)
         .into_par_iter()
         .map(check_seed)
         .collect();
@@ -169,8 +172,12 @@ fn verdicts_agree_with_the_final_data(sample: Sample) {
     for (id, counts) in &counts {
         println!("{id}: {counts:?}");
     }
-    let failed = reports.iter().filter(|report| !report.failures.is_empty());
-    assert_eq!(failed.count(), 0, "failures among {designs} designs");
+    let failed_reports = reports.iter().filter(|report| !report.failures.is_empty());
+    assert_eq!(
+        failed_reports.count(),
+        0,
+        "failures among {design_count} designs"
+    );
     if !sample.is_whole {
         return;
     }

@@ -1,7 +1,7 @@
 //! An intervention changes the future and never the past.
 //!
-//! For every preset, and for cursors spread over its run: the recording before the cursor is the same with and without an
-//! intervention there, to the bit.
+//! For every preset, the tests intervene at several times (cursors) in the run. The recording before the cursor must be bit-identical with and without
+//! the intervention.
 
 use netsplit_core::luck::Seed;
 use netsplit_core::presets::{self, Preset};
@@ -18,14 +18,14 @@ use netsplit_tests::labs;
 
 use crate::sample::{Sample, property_test};
 
-const CURSORS: u32 = 10;
+const CURSOR_COUNT: u32 = 10;
 
-/// Number of interventions tried at each cursor; over all cursors every kind has its turn.
+/// The number of interventions tested at each cursor. The selection rotates, so that the cursors together cover every kind.
 const INTERVENTIONS_PER_CURSOR: usize = 4;
 
 const SEED: u32 = 1;
 
-const ARCHITECTURES: u64 = 200;
+const ARCHITECTURE_COUNT: u64 = 200;
 
 /// The run of a preset without interventions.
 struct Baseline {
@@ -47,18 +47,21 @@ impl Baseline {
         }
     }
 
-    /// Cursors, none of them at a round number of seconds.
+    /// Returns the index and time of each cursor. The times avoid whole seconds.
     fn cursors(&self) -> impl Iterator<Item = (usize, f64)> {
-        let place = |cursor| (f64::from(cursor) + 0.37) / f64::from(CURSORS);
-        let moment = |place: f64| (place * self.summary.duration * 1e6).round() / 1e6;
-        // Without `--full`, a lab gets every fourth cursor, and labs differ in the first.
+        let run_fraction = |cursor| (f64::from(cursor) + 0.37) / f64::from(CURSOR_COUNT);
+        let to_seconds = |fraction: f64| (fraction * self.summary.duration * 1e6).round() / 1e6;
+        // Without `--full`, test every fourth cursor, starting at an offset that varies by lab.
         let step = if netsplit_tests::is_full() { 1 } else { 4 };
-        let first = self.document.text().len() % step;
-        let cursors = (0..CURSORS).map(place).map(moment).enumerate();
-        cursors.skip(first).step_by(step)
+        let offset = self.document.text().len() % step;
+        let cursors = (0..CURSOR_COUNT)
+            .map(run_fraction)
+            .map(to_seconds)
+            .enumerate();
+        cursors.skip(offset).step_by(step)
     }
 
-    /// Nodes that serve, the busiest first.
+    /// Returns the names of all nodes except clients, by descending throughput.
     fn servers(&self) -> Vec<String> {
         let node_named = |name: &str| self.summary.nodes.iter().find(|node| node.node == name);
         let nodes = self.summary.topology.nodes.iter();
@@ -68,19 +71,22 @@ impl Baseline {
         servers.into_iter().map(|node| node.name.clone()).collect()
     }
 
-    /// Entries soon after a moment.
+    /// Returns the trace entries in a short window that starts at `at`.
     fn entries_soon_after(&self, at: f64) -> impl Iterator<Item = &Entry> {
-        const SOON: f64 = 0.25;
+        const WINDOW_SECS: f64 = 0.25;
         let entries = self.replay.recording().entries.iter();
-        entries.filter(move |entry| (at..at + SOON).contains(&entry.at.as_secs()))
+        entries.filter(move |entry| (at..at + WINDOW_SECS).contains(&entry.at.as_secs()))
     }
 
-    /// True if a request reaches a node soon after a moment, so that no breaker before it is open.
+    /// Whether a request reaches `node` soon after `at`, which shows that no upstream circuit breaker is open.
     fn receives_requests(&self, node: &str, at: f64) -> bool {
         let topology = &self.summary.topology;
-        let to = |link: u32| topology.processes[topology.links[link as usize].to as usize].node;
+        let destination_node =
+            |link: u32| topology.processes[topology.links[link as usize].to as usize].node;
         self.entries_soon_after(at).any(|entry| match entry.what {
-            What::Received { link, .. } => topology.nodes[to(link) as usize].name == node,
+            What::Received { link, .. } => {
+                topology.nodes[destination_node(link) as usize].name == node
+            }
             _ => false,
         })
     }
@@ -88,14 +94,14 @@ impl Baseline {
     /// True if a node sends a message soon after `at`, so that a partition has an effect.
     fn sends_messages(&self, node: &str, at: f64) -> bool {
         let topology = &self.summary.topology;
-        let is_own = |process: u32| {
+        let belongs_to_node = |process: u32| {
             let node_index = topology.processes[process as usize].node;
             topology.nodes[node_index as usize].name == node
         };
         self.entries_soon_after(at).any(|entry| match entry.what {
             What::Sent { link, .. } => {
                 let link = &topology.links[link as usize];
-                is_own(link.from) && !is_own(link.to)
+                belongs_to_node(link.from) && !belongs_to_node(link.to)
             }
             _ => false,
         })
@@ -106,8 +112,8 @@ impl Baseline {
         let frame = self.replay.frame(Instant::from_secs(at));
         let topology = &self.summary.topology;
         let mut processes = topology.processes.iter().zip(&frame.processes);
-        processes.all(|(process, now)| {
-            topology.nodes[process.node as usize].name != node || now.status == Status::Up.word()
+        processes.all(|(process, state)| {
+            topology.nodes[process.node as usize].name != node || state.status == Status::Up.word()
         })
     }
 
@@ -115,19 +121,19 @@ impl Baseline {
     fn check(&self, at: f64, intervention: &Intervention) {
         let mut document = self.document.clone();
         document.intervene(intervention.fault.clone());
-        let touched = labs::record(&document, SEED);
+        let forked_run = labs::record(&document, SEED);
         let cursor = Instant::from_secs(at);
         assert_eq!(
-            touched.digest_before(cursor),
+            forked_run.digest_before(cursor),
             self.replay.recording().digest_before(cursor),
             "{}: the past of {at} s is another after {}",
             self.preset.id,
             intervention.name
         );
         if intervention.shows {
-            let untouched = non_fault_entries(self.replay.recording());
+            let baseline_entries = non_fault_entries(self.replay.recording());
             assert!(
-                non_fault_entries(&touched).ne(untouched),
+                non_fault_entries(&forked_run).ne(baseline_entries),
                 "{}: {} shows nowhere",
                 self.preset.id,
                 intervention.name
@@ -136,7 +142,7 @@ impl Baseline {
     }
 }
 
-/// The trace without the faults and the states of processes that they cause.
+/// Returns the trace entries other than faults and process status changes.
 fn non_fault_entries(recording: &Recording) -> impl Iterator<Item = &Entry> {
     let entries = recording.entries.iter();
     entries.filter(|entry| !matches!(entry.what, What::Fault { .. } | What::Status { .. }))
@@ -145,27 +151,27 @@ fn non_fault_entries(recording: &Recording) -> impl Iterator<Item = &Entry> {
 /// A subset of the candidates that rotates with the cursor.
 fn subset_for_cursor<T>(candidates: Vec<T>, cursor: usize) -> impl Iterator<Item = T> {
     let count = candidates.len();
-    let chosen: Vec<_> = (0..INTERVENTIONS_PER_CURSOR)
+    let chosen_indices: Vec<_> = (0..INTERVENTIONS_PER_CURSOR)
         .map(|step| (cursor * INTERVENTIONS_PER_CURSOR + step) % count)
         .collect();
     let mut candidates: Vec<_> = candidates.into_iter().map(Some).collect();
-    chosen
+    chosen_indices
         .into_iter()
         .filter_map(move |index| candidates[index].take())
 }
 
 fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sample) {
     for preset in sample.of(presets::all()) {
-        let untouched = Baseline::new(preset);
-        let servers = untouched.servers();
-        for (cursor, at) in untouched.cursors() {
+        let baseline = Baseline::new(preset);
+        let servers = baseline.servers();
+        for (cursor, at) in baseline.cursors() {
             let node = &servers[cursor % servers.len()];
-            let is_serving = untouched.is_up(node, at) && untouched.receives_requests(node, at);
+            let is_serving = baseline.is_up(node, at) && baseline.receives_requests(node, at);
             for mut intervention in subset_for_cursor(faults(node, at), cursor) {
-                let silences = intervention.fault["one_way"] == true;
+                let is_one_way = intervention.fault["one_way"] == true;
                 intervention.shows &=
-                    is_serving && (!silences || untouched.sends_messages(node, at));
-                untouched.check(at, &intervention);
+                    is_serving && (!is_one_way || baseline.sends_messages(node, at));
+                baseline.check(at, &intervention);
             }
         }
     }
@@ -174,14 +180,14 @@ property_test!(faults_at_sampled_times_leave_the_past_alone_and_change_the_futur
 
 fn settings_at_sampled_times_leave_the_past_alone(sample: Sample) {
     for preset in sample.of(presets::all()) {
-        let untouched = Baseline::new(preset);
-        let live = live(&untouched.document);
-        for (cursor, at) in untouched.cursors() {
-            let parameters = subset_for_cursor(live.clone(), cursor);
+        let baseline = Baseline::new(preset);
+        let live_parameters = live(&baseline.document);
+        for (cursor, at) in baseline.cursors() {
+            let parameters = subset_for_cursor(live_parameters.clone(), cursor);
             for intervention in
-                parameters.filter_map(|parameter| set(&untouched.document, &parameter, at))
+                parameters.filter_map(|parameter| set(&baseline.document, &parameter, at))
             {
-                untouched.check(at, &intervention);
+                baseline.check(at, &intervention);
             }
         }
     }
@@ -190,29 +196,30 @@ property_test!(settings_at_sampled_times_leave_the_past_alone);
 
 /// Random architectures mix all features, including replicated stores.
 fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
-    let share = if netsplit_tests::is_full() { 1 } else { 4 };
-    for seed in sample.of(0..ARCHITECTURES / share) {
+    let divisor = if netsplit_tests::is_full() { 1 } else { 4 };
+    for seed in sample.of(0..ARCHITECTURE_COUNT / divisor) {
         let document = architecture(seed);
-        let mut dice = Dice::new(seed);
-        let untouched = record(&document);
+        let mut rng = Dice::new(seed);
+        let baseline = record(&document);
         let scenario = document.scenario().expect("it is fine");
         let servers: Vec<_> = scenario
             .nodes
             .keys()
             .filter(|name| !name.starts_with("client"))
             .collect();
-        let live = live(&document);
+        let live_parameters = live(&document);
         for _ in 0..4 {
-            let at = f64::from(dice.between(1, 1999)) / 1000.0;
-            let interventions = faults(dice.pick(&servers).as_str(), at);
-            let changed = set(&document, &dice.pick(&live), at).filter(|_| dice.chance(0.7));
-            let intervention = changed.unwrap_or_else(|| dice.pick(&interventions));
-            let mut touched = document.clone();
-            touched.intervene(intervention.fault);
+            let at = f64::from(rng.between(1, 1999)) / 1000.0;
+            let interventions = faults(rng.pick(&servers).as_str(), at);
+            let setting_change =
+                set(&document, &rng.pick(&live_parameters), at).filter(|_| rng.chance(0.7));
+            let intervention = setting_change.unwrap_or_else(|| rng.pick(&interventions));
+            let mut forked_document = document.clone();
+            forked_document.intervene(intervention.fault);
             let cursor = Instant::from_secs(at);
             assert_eq!(
-                record(&touched).digest_before(cursor),
-                untouched.digest_before(cursor),
+                record(&forked_document).digest_before(cursor),
+                baseline.digest_before(cursor),
                 "architecture {seed}: the past of {at} s is another after {}",
                 intervention.name
             );
@@ -221,49 +228,53 @@ fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
 }
 property_test!(interventions_leave_the_past_of_random_architectures_alone);
 
-/// A run with a limited number of events: some architectures multiply their load.
+/// Records a run with an event budget, because some architectures amplify their load.
 fn record(document: &Document) -> Recording {
     labs::simulation(document, SEED).with_budget(40_000).run()
 }
 
-/// The comparison can tell recordings apart: it sees any change at or after the cursor.
+/// Checks the digest that the other tests rely on: it ignores a fault at the cursor, but reflects an earlier fault.
 #[test]
 fn a_prefix_digest_covers_exactly_the_events_before_the_cursor() {
-    let untouched = Baseline::new(&presets::all()[0]);
+    let baseline = Baseline::new(&presets::all()[0]);
     let (at, later) = (Instant::from_secs(5.0), Instant::from_secs(9.0));
-    let fault = &faults(&untouched.servers()[0], 5.0)[0];
-    let mut document = untouched.document.clone();
+    let fault = &faults(&baseline.servers()[0], 5.0)[0];
+    let mut document = baseline.document.clone();
     document.intervene(fault.fault.clone());
-    let touched = labs::record(&document, SEED);
+    let forked_run = labs::record(&document, SEED);
     assert_eq!(
-        touched.digest_before(at),
-        untouched.replay.recording().digest_before(at)
+        forked_run.digest_before(at),
+        baseline.replay.recording().digest_before(at)
     );
     assert_ne!(
-        touched.digest_before(later),
-        untouched.replay.recording().digest_before(later)
+        forked_run.digest_before(later),
+        baseline.replay.recording().digest_before(later)
     );
 }
 
 /// Reseeding keeps the random values that were already drawn.
 fn reseeding_keeps_the_past_and_changes_the_future(sample: Sample) {
-    const OTHER: Seed = Seed(1 << 32);
+    const OTHER_SEED: Seed = Seed(1 << 32);
     for preset in sample.of(presets::all()) {
         let document = preset.document();
-        let untouched = labs::record(&document, SEED);
+        let baseline = labs::record(&document, SEED);
         // A lab always makes random draws after its start, but may make none near its end.
-        for (share, draws) in [(0.001, true), (0.41, false), (0.77, false)] {
-            let cursor = Instant::from_secs(untouched.end.as_secs() * share);
+        for (run_fraction, must_change) in [(0.001, true), (0.41, false), (0.77, false)] {
+            let cursor = Instant::from_secs(baseline.end.as_secs() * run_fraction);
             let simulation = labs::simulation(&document, SEED);
-            let touched = simulation.with_luck_from(cursor, OTHER).run();
+            let reseeded_run = simulation.with_luck_from(cursor, OTHER_SEED).run();
             assert_eq!(
-                touched.digest_before(cursor),
-                untouched.digest_before(cursor),
+                reseeded_run.digest_before(cursor),
+                baseline.digest_before(cursor),
                 "{}: the past of {cursor} is another",
                 preset.id
             );
-            let is_changed = touched.digest() != untouched.digest();
-            assert!(is_changed || !draws, "{}: luck changes nothing", preset.id);
+            let is_changed = reseeded_run.digest() != baseline.digest();
+            assert!(
+                is_changed || !must_change,
+                "{}: luck changes nothing",
+                preset.id
+            );
         }
     }
 }

@@ -8,8 +8,8 @@ use netsplit_core::summary::Summary;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-/// 100 evenly spaced reads a second cross two links of 1 ms each way, and take no other time.
-fn chain(changes: &[(&str, Value)]) -> Document {
+/// Builds the chain `users -> app -> db` with `changes` applied. It serves 100 evenly spaced reads/s, and the only delay is 1 ms per message.
+fn chain_scenario(changes: &[(&str, Value)]) -> Document {
     let mut document = labs::document(json!({
         "v": 1,
         "duration": "21s",
@@ -29,7 +29,7 @@ fn chain(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn with(mut document: Document, path: &str, text: &str) -> Document {
+fn with_setting(mut document: Document, path: &str, text: &str) -> Document {
     apply(&mut document, path, text).unwrap_or_else(|issue| panic!("{issue}"));
     document
 }
@@ -48,24 +48,24 @@ fn assert_metric(document: &Document, id: &str, expected: f64, tolerance: f64) {
     );
 }
 
-fn requests(document: &Document) -> usize {
+fn request_count(document: &Document) -> usize {
     labs::run(document, 1).recording.operations.len()
 }
 
 #[test]
 fn latency_is_added_once_to_each_message() {
-    let set = |path: &str, value: &str| json!([{ "fault": "set", "at": "0s", "path": path, "value": value }]);
-    let slower = json!([{ "fault": "latency", "at": "0s", "add": "10ms" }]);
-    // Four messages of 1 + 50 ms each, and what the change adds.
+    let set_fault = |path: &str, value: &str| json!([{ "fault": "set", "at": "0s", "path": path, "value": value }]);
+    let latency_fault = json!([{ "fault": "latency", "at": "0s", "add": "10ms" }]);
+    // The expected latency is four messages of 1 + 50 ms each, plus the effect of the change.
     for (path, value, expected) in [
         ("title", json!("plain"), 0.204),
         ("network.links.app->db.latency", json!("6ms"), 0.214),
         ("network.links.app->db.kinds.read", json!("7ms"), 0.211),
-        ("faults", slower, 0.244),
-        ("faults", set("network.latency", "3ms"), 0.212),
-        ("faults", set("global.latency", "5ms"), 0.024),
+        ("faults", latency_fault, 0.244),
+        ("faults", set_fault("network.latency", "3ms"), 0.212),
+        ("faults", set_fault("global.latency", "5ms"), 0.024),
     ] {
-        let document = with(chain(&[(path, value)]), "global.latency", "50ms");
+        let document = with_setting(chain_scenario(&[(path, value)]), "global.latency", "50ms");
         assert_metric(&document, "p50", expected, 1e-6);
     }
 }
@@ -73,14 +73,14 @@ fn latency_is_added_once_to_each_message() {
 #[test]
 fn latency_reaches_links_between_replicas() {
     let replication = json!({ "mode": "leader-follower", "acknowledge": "sync", "lag": "0s" });
-    let document = chain(&[
+    let document = chain_scenario(&[
         ("nodes.db.replication", replication),
         ("workload.users.mix.reads", json!("0%")),
         ("workload.users.rate", json!("2/s")),
     ]);
     // A synchronous write adds a round trip to the followers: six messages of 1 + 20 ms.
     assert_metric(
-        &with(document, "global.latency", "20ms"),
+        &with_setting(document, "global.latency", "20ms"),
         "p50",
         0.126,
         1e-6,
@@ -90,22 +90,22 @@ fn latency_reaches_links_between_replicas() {
 #[test]
 fn loss_is_independent_of_other_losses() {
     let datagrams = json!({ "users->app": { "transport": "datagram" }, "app->db": { "transport": "datagram" } });
-    let lossy = json!([{ "fault": "loss", "at": "0s", "share": "20%" }]);
+    let loss_fault = json!([{ "fault": "loss", "at": "0s", "share": "20%" }]);
     // All four messages must arrive: 0.9^4, and (0.9 * 0.8)^4.
     for (path, value, expected) in [
         ("title", json!("plain"), 0.6561),
         ("network.loss", json!("20%"), 0.2687),
-        ("faults", lossy, 0.2687),
+        ("faults", loss_fault, 0.2687),
     ] {
         let calls =
             json!({ "users->app": { "timeout": "100ms" }, "app->db": { "timeout": "50ms" } });
-        let document = chain(&[
+        let document = chain_scenario(&[
             ("network.links", datagrams.clone()),
             ("calls", calls),
             (path, value),
         ]);
         assert_metric(
-            &with(document, "global.loss", "10%"),
+            &with_setting(document, "global.loss", "10%"),
             "availability",
             expected,
             0.035,
@@ -115,10 +115,14 @@ fn loss_is_independent_of_other_losses() {
 
 #[test]
 fn errors_occur_at_each_service_and_store() {
-    let failing = json!([{ "fault": "errors", "at": "0s", "target": "db", "share": "50%" }]);
-    // 0.8^2, and half of that.
-    for (faults, expected) in [(json!([]), 0.64), (failing, 0.32)] {
-        let document = with(chain(&[("faults", faults)]), "global.errors", "20%");
+    let error_fault = json!([{ "fault": "errors", "at": "0s", "target": "db", "share": "50%" }]);
+    // Both nodes succeed with probability 0.8^2. The fault halves that probability.
+    for (faults, expected) in [(json!([]), 0.64), (error_fault, 0.32)] {
+        let document = with_setting(
+            chain_scenario(&[("faults", faults)]),
+            "global.errors",
+            "20%",
+        );
         assert_metric(&document, "availability", expected, 0.035);
     }
 }
@@ -127,39 +131,58 @@ fn errors_occur_at_each_service_and_store() {
 fn load_multiplies_every_form_of_workload() {
     let spike = json!({ "rate": "200/s", "at": "5s", "lasts": "2s" });
     let ramp = json!({ "to": "50/s", "at": "0s", "over": "20s" });
-    let closed = json!({ "loop": "closed", "to": "app", "users": 10, "requests": 7 });
-    // Twice the area under the rate: 2100, 2100 + 200, 1500 + 50; and twice 10 users with 7 requests.
+    let closed_loop = json!({ "loop": "closed", "to": "app", "users": 10, "requests": 7 });
+    // An open loop sends twice the integral of its rate (2100, 2100 + 200 and 1500 + 50). The closed loop has twice 10 users, with 7 requests each.
     for (path, value, expected) in [
         ("title", json!("plain"), 4200),
         ("workload.users.spike", spike, 4600),
         ("workload.users.ramp", ramp, 3100),
-        ("workload.users", closed, 140),
+        ("workload.users", closed_loop, 140),
     ] {
-        let actual = requests(&with(chain(&[(path, value)]), "global.load", "2"));
+        let actual = request_count(&with_setting(
+            chain_scenario(&[(path, value)]),
+            "global.load",
+            "2",
+        ));
         assert!(actual.abs_diff(expected) <= 1, "{path}: {actual}");
     }
 }
 
 #[test]
 fn load_that_cannot_apply_is_refused_or_reported() {
-    let closed = |users: u32| {
+    let closed_loop = |users: u32| {
         (
             "workload.users",
             json!({ "loop": "closed", "to": "app", "users": users }),
         )
     };
-    let later = (
+    let load_change = (
         "faults",
         json!([{ "fault": "set", "at": "1s", "path": "global.load", "value": 2 }]),
     );
-    let refusal = |document| {
+    let error_message = |document| {
         experiment::plan(&document)
             .expect_err("it is refused")
             .to_string()
     };
-    assert!(refusal(chain(&[closed(10), later])).contains("cannot change during a run"));
-    assert!(refusal(with(chain(&[closed(1000)]), "global.load", "101")).contains("found 101000"));
-    let plan = experiment::plan(&with(chain(&[closed(1)]), "global.load", "1.2")).expect("it runs");
+    assert!(
+        error_message(chain_scenario(&[closed_loop(10), load_change]))
+            .contains("cannot change during a run")
+    );
+    assert!(
+        error_message(with_setting(
+            chain_scenario(&[closed_loop(1000)]),
+            "global.load",
+            "101"
+        ))
+        .contains("found 101000")
+    );
+    let plan = experiment::plan(&with_setting(
+        chain_scenario(&[closed_loop(1)]),
+        "global.load",
+        "1.2",
+    ))
+    .expect("it runs");
     assert_eq!(plan.notices[0].path, "global.load");
 }
 
@@ -180,7 +203,7 @@ fn links_name_only_settings_that_are_not_neutral() {
 #[test]
 fn a_replaced_slider_appears_while_it_is_not_neutral() {
     let lab_controls = json!([{ "name": "rate", "label": "Rate", "path": "workload.users.rate", "replaces": "load" }]);
-    let original = chain(&[("controls", lab_controls)]);
+    let original = chain_scenario(&[("controls", lab_controls)]);
     let names = |document: &Document| {
         let controls = standard_controls(document, &original).into_iter();
         controls.map(|state| state.name).collect::<Vec<_>>()
@@ -190,14 +213,14 @@ fn a_replaced_slider_appears_while_it_is_not_neutral() {
         ["global.latency", "global.loss", "global.errors", "rate"]
     );
     assert_eq!(
-        names(&with(original.clone(), "global.load", "2"))[3..],
+        names(&with_setting(original.clone(), "global.load", "2"))[3..],
         ["rate", "global.load"]
     );
 }
 
 #[test]
 fn a_standard_slider_with_its_own_range_keeps_its_name() {
-    for (text, end) in [("5ms", 0.04), ("1s", 1.0)] {
+    for (text, expected_max) in [("5ms", 0.04), ("1s", 1.0)] {
         let address = format!("?lab=paxos&global.latency={text}");
         let link = Link::follow(&address).expect("it opens");
         assert!(link.address().starts_with(&format!("{address}&e=")));
@@ -205,7 +228,7 @@ fn a_standard_slider_with_its_own_range_keeps_its_name() {
         assert_eq!(sliders.len(), 4);
         assert_eq!(sliders[0].name, "global.latency");
         assert!(
-            matches!(sliders[0].editor, Editor::Slider { max, .. } if (max - end).abs() < 1e-9)
+            matches!(sliders[0].editor, Editor::Slider { max, .. } if (max - expected_max).abs() < 1e-9)
         );
     }
 }
@@ -219,7 +242,7 @@ fn every_lab_serves_requests_at_the_end_of_its_latency_slider() {
         let Editor::Slider { kind, max, .. } = slider.editor else {
             panic!("{}: {} is not a slider", preset.id, slider.name);
         };
-        let slowest = summary(&with(document, &slider.name, &kind.print(max)));
+        let slowest = summary(&with_setting(document, &slider.name, &kind.print(max)));
         let availability = slowest
             .metric("availability")
             .and_then(|metric| metric.value);
@@ -250,15 +273,15 @@ fn each_setting_changes_every_lab() {
         for (path, time) in [("duration", "3s"), ("warm_up", "0s"), ("cool_down", "0s")] {
             document.set(path, json!(time)).expect("the path is there");
         }
-        let figures = |document: &Document| labs::figures(&summary(document));
-        let before = figures(&document);
+        let results = |document: &Document| labs::figures(&summary(document));
+        let before = results(&document);
         for (path, text) in [
             ("global.latency", "20ms"),
             ("global.loss", "30%"),
             ("global.errors", "50%"),
             ("global.load", "2"),
         ] {
-            let after = figures(&with(document.clone(), path, text));
+            let after = results(&with_setting(document.clone(), path, text));
             assert!(after != before, "{}: {path} changes nothing", preset.id);
         }
     }
@@ -266,7 +289,7 @@ fn each_setting_changes_every_lab() {
 
 #[test]
 fn a_disabled_fault_has_no_effect() {
-    let plain = summary(&chain(&[]));
+    let baseline = summary(&chain_scenario(&[]));
     for mut fault in [
         json!({ "fault": "crash", "target": "db", "enabled": false }),
         json!({ "fault": "crash", "target": "db/5", "enabled": false }),
@@ -276,8 +299,8 @@ fn a_disabled_fault_has_no_effect() {
         json!({ "fault": "set", "path": "network.latency", "value": "9ms", "enabled": false }),
     ] {
         fault["at"] = json!("1s");
-        let run = summary(&chain(&[("faults", json!([fault]))]));
-        assert_eq!(labs::figures(&run), labs::figures(&plain), "{fault}");
+        let run = summary(&chain_scenario(&[("faults", json!([fault]))]));
+        assert_eq!(labs::figures(&run), labs::figures(&baseline), "{fault}");
         assert!(run.notices.is_empty(), "{fault}");
         assert!(
             run.faults.len() == 1 && !run.faults[0].is_ever_active(),
@@ -290,7 +313,7 @@ fn a_disabled_fault_has_no_effect() {
             .starts_with("?lab=start&faults.crash.enabled=false&e")
     );
     assert_eq!(
-        with(link.document, "faults.0.enabled", "true"),
+        with_setting(link.document, "faults.0.enabled", "true"),
         link.original
     );
 }

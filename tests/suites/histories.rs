@@ -15,45 +15,46 @@ fn check_example(example: &str) -> Judged {
 /// The detected model of an example, its verdict, and its first anomaly.
 fn example_result(example: &str) -> (&'static str, Holds, String) {
     let judged = check_example(example);
-    let fault = match &judged {
+    let anomaly = match &judged {
         Judged::Keys(judged) => judged.finding.says.clone(),
         Judged::Workload(judged) => judged.judgement.evidence[0].says.clone(),
     };
-    (judged.judge().name(), judged.holds(), fault)
+    (judged.judge().name(), judged.holds(), anomaly)
 }
 
 #[test]
 fn example_histories_have_their_advertised_verdicts() {
-    let (model, holds, says) =
+    let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/cas-register.edn"));
-    assert_eq!((model, holds), ("cas-register", Holds::Yes), "{says}");
-    let (model, holds, says) =
+    assert_eq!((model, holds), ("cas-register", Holds::Yes), "{message}");
+    let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/stale-read.edn"));
     assert_eq!((model, holds), ("register", Holds::No));
     assert!(
-        says.contains("read by client 2 at 0.026 s returned value 1, but"),
-        "{says}"
+        message.contains("read by client 2 at 0.026 s returned value 1, but"),
+        "{message}"
     );
-    let (model, holds, says) =
+    let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/write-skew.edn"));
     assert_eq!((model, holds), ("list-append", Holds::No));
-    assert!(says.starts_with("Write skew (G2-item): "), "{says}");
-    let (model, holds, says) = example_result(include_str!("../../static/check/examples/bank.edn"));
+    assert!(message.starts_with("Write skew (G2-item): "), "{message}");
+    let (model, holds, message) =
+        example_result(include_str!("../../static/check/examples/bank.edn"));
     assert_eq!((model, holds), ("bank", Holds::No));
     assert!(
-        says.contains("returns a total balance of 90; the expected total is 100"),
-        "{says}"
+        message.contains("returns a total balance of 90; the expected total is 100"),
+        "{message}"
     );
-    let (model, holds, says) =
+    let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/queue.edn"));
     assert_eq!((model, holds), ("queue", Holds::No));
     assert_eq!(
-        says,
+        message,
         "Element 3 was successfully enqueued but never dequeued."
     );
 }
 
-/// Histories, each with the models that can judge it.
+/// The example histories, each with the models that accept it.
 const HISTORIES: [(&str, &[&str]); 5] = [
     (
         include_str!("../../static/check/examples/cas-register.edn"),
@@ -81,17 +82,17 @@ const HISTORIES: [(&str, &[&str]); 5] = [
 fn a_history_of_another_model_is_refused_at_the_line_that_does_not_fit() {
     let models = ["register", "cas-register", "mutex"].into_iter();
     for model in models.chain(WORKLOADS.map(|(_, name)| name)) {
-        for (history, fitting) in HISTORIES {
+        for (history, compatible_models) in HISTORIES {
             let question = Question {
                 judge: model.parse().ok(),
                 ..Question::default()
             };
             let result = judge(history.as_bytes(), &question, |_| {});
             let Err(issue) = result else {
-                assert!(fitting.contains(&model), "{model}: {history}");
+                assert!(compatible_models.contains(&model), "{model}: {history}");
                 continue;
             };
-            assert!(!fitting.contains(&model), "{model}: {issue}");
+            assert!(!compatible_models.contains(&model), "{model}: {issue}");
             netsplit_tests::sentence::check(&issue);
             assert!(issue.path.starts_with("line "), "{model}: {issue}");
             assert!(

@@ -1,4 +1,4 @@
-//! Invalid input is refused with a sentence, and unusual input runs and ends. Nothing panics, nothing hangs.
+//! Tests that invalid input gets a clear error and that unusual input runs to completion, without panics or hangs.
 
 mod accepted;
 mod links;
@@ -13,7 +13,7 @@ use netsplit_tests::labs;
 use netsplit_tests::sentence::check as check_sentence;
 use serde_json::{Value, json};
 
-/// A small valid scenario, to which tests add what is invalid.
+/// A small valid scenario for tests to modify.
 fn valid_scenario() -> Value {
     json!({
         "v": 1,
@@ -29,7 +29,7 @@ fn valid_scenario() -> Value {
     })
 }
 
-/// The valid scenario with other values at some paths.
+/// Returns the valid scenario with each `(path, value)` change applied.
 fn with(changes: &[(&str, Value)]) -> Document {
     let mut document = labs::document(valid_scenario());
     for (path, value) in changes {

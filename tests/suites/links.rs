@@ -25,9 +25,9 @@ fn unnamed_faults(link: &Link) -> Value {
 /// still open with the same faults.
 #[test]
 fn links_that_address_faults_by_index_still_open() {
-    let frozen: Value =
+    let frozen_links: Value =
         serde_json::from_str(include_str!("links/before_names.json")).expect("it is JSON");
-    let rows = frozen.as_array().expect("a list");
+    let rows = frozen_links.as_array().expect("a list");
     assert_eq!(rows.len(), 32, "four links for each of eight labs");
     for row in rows {
         let address = row["link"].as_str().expect("a link");
@@ -53,7 +53,7 @@ fn a_fault_is_set_by_its_name_and_by_its_number() {
     assert!(by_number.address().starts_with("?lab=quorum&clock=50ms"));
 }
 
-/// Another kind of fault has other fields, whatever its name.
+/// Changing a fault's kind removes the fields of the old kind, even if the fault is named after that kind.
 #[test]
 fn a_fault_changes_kind_by_name_or_by_index() {
     for fault in ["faults.crash", "faults.0"] {

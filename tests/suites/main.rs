@@ -1,4 +1,4 @@
-//! Suites over the public API: `cargo xtask test`.
+//! Integration tests of the public API. Run them with `cargo xtask test`.
 //!
 //! WebAssembly may differ from native code in arithmetic, memory and stack depth, so the first three suites run in both.
 //! Identical recordings imply identical derived results, so the other suites run only natively.

@@ -9,20 +9,20 @@ use serde_json::{Value, json};
 
 /// Checks a property on each random design.
 fn for_each_design(property: impl Fn(&Value, &mut Dice) + Sync) {
-    let designs: u64 = if is_full() { 400 } else { 24 };
-    (0..designs).into_par_iter().for_each(|seed| {
-        let mut dice = Dice::new(seed);
-        property(&design(&mut dice), &mut dice);
+    let design_count: u64 = if is_full() { 400 } else { 24 };
+    (0..design_count).into_par_iter().for_each(|seed| {
+        let mut rng = Dice::new(seed);
+        property(&design(&mut rng), &mut rng);
     });
 }
 
 /// A lightly loaded service and its store during a rollout.
 ///
-/// Nothing here detects a defect. An analysis or an HTTP probe may rightly contain a bad release better than a mediocre one.
-fn design(dice: &mut Dice) -> Value {
+/// The design has no canary analysis or HTTP probe. Either could stop a bad release sooner than a mediocre one, so the bad release would score better.
+fn design(rng: &mut Dice) -> Value {
     let mut app = json!({
         "kind": "service",
-        "replicas": dice.between(2, 5),
+        "replicas": rng.between(2, 5),
         "handlers": { "any": [{ "work": "exp(10ms)" }, { "call": "db" }] },
     });
     let rollouts = [
@@ -36,29 +36,29 @@ fn design(dice: &mut Dice) -> Value {
         json!({ "takes": "700ms", "probe": false }),
     ];
     for (key, value) in [
-        ("rollout", dice.pick(&rollouts)),
-        ("startup", dice.pick(&startups)),
+        ("rollout", rng.pick(&rollouts)),
+        ("startup", rng.pick(&startups)),
         (
             "shutdown",
-            json!({ "delay": dice.pick(&["0s", "200ms", "2s"]) }),
+            json!({ "delay": rng.pick(&["0s", "200ms", "2s"]) }),
         ),
         ("readiness", json!({ "check": "tcp", "period": "400ms" })),
         ("remove_exited", json!(true)),
     ] {
-        if dice.chance(0.4) {
+        if rng.chance(0.4) {
             app[key] = value;
         }
     }
     json!({
         "v": 1, "duration": "12s", "warm_up": "0s", "cool_down": "1s",
         "nodes": { "users": { "kind": "client" }, "app": app, "db": { "kind": "store" } },
-        "calls": { "users->app": { "timeout": "300ms", "balance": dice.pick(&["random", "round-robin"]) } },
+        "calls": { "users->app": { "timeout": "300ms", "balance": rng.pick(&["random", "round-robin"]) } },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "30/s" } },
-        "faults": [{ "fault": "rollout", "at": "2s", "target": "app", "boot": format!("{}ms", dice.between(100, 1500)) }],
+        "faults": [{ "fault": "rollout", "at": "2s", "target": "app", "boot": format!("{}ms", rng.between(100, 1500)) }],
     })
 }
 
-/// Metrics of a design after some changes, which are an object of paths and values.
+/// Applies `changes`, a map from path to value, runs the design, and returns the metrics named in `ids`.
 fn measure<const N: usize>(design: &Value, changes: &Value, ids: [&str; N]) -> [f64; N] {
     let mut document = labs::document(design.clone());
     for (path, value) in changes.as_object().expect("an object") {
@@ -107,7 +107,7 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
         json!({ "nodes.app.warm_up": { "factor": 1 } }),
         json!({ "nodes.app.out_of_memory": { "requests": 10_000 } }),
     ];
-    let unavailable = replicas.as_u64().expect("a count") - 1;
+    let max_unavailable = replicas.as_u64().expect("a count") - 1;
     if app["startup"].is_null() {
         changes.push(json!({ "nodes.app.startup": { "takes": "0s" } }));
     }
@@ -116,7 +116,7 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
     }
     if app["shutdown"].is_null() && app["rollout"].is_null() {
         changes.push(
-            json!({ "nodes.app.rollout": { "max_surge": 0, "max_unavailable": unavailable, "wait_for_exit": true } }),
+            json!({ "nodes.app.rollout": { "max_surge": 0, "max_unavailable": max_unavailable, "wait_for_exit": true } }),
         );
     }
     changes
@@ -124,11 +124,11 @@ fn negligible_changes(design: &Value) -> Vec<Value> {
 
 #[test]
 fn a_neutral_or_tiny_change_does_not_switch_the_mechanism() {
-    const IDS: [&str; 4] = ["availability", "rollout_time", "updated_replicas", "cost"];
+    const METRIC_IDS: [&str; 4] = ["availability", "rollout_time", "updated_replicas", "cost"];
     for_each_design(|design, _| {
-        let before = measure(design, &json!({}), IDS);
+        let before = measure(design, &json!({}), METRIC_IDS);
         for changes in negligible_changes(design) {
-            let after = measure(design, &changes, IDS);
+            let after = measure(design, &changes, METRIC_IDS);
             let is_close = before
                 .iter()
                 .zip(after)
@@ -143,21 +143,21 @@ fn a_neutral_or_tiny_change_does_not_switch_the_mechanism() {
 
 #[test]
 fn cost_equals_replicas_times_price() {
-    for_each_design(|design, dice| {
+    for_each_design(|design, rng| {
         let [app_price, db_price, replicas] =
-            [(1, 99), (100, 999), (3, 5)].map(|(low, high)| dice.between(low, high));
-        let mode = dice.pick(&["leader-follower", "raft", "multi-leader"]);
-        let app = design["nodes"]["app"]["replicas"]
+            [(1, 99), (100, 999), (3, 5)].map(|(low, high)| rng.between(low, high));
+        let mode = rng.pick(&["leader-follower", "raft", "multi-leader"]);
+        let app_replicas = design["nodes"]["app"]["replicas"]
             .as_f64()
             .expect("a count");
-        let expected = app * f64::from(app_price) + f64::from(replicas * db_price);
+        let expected = app_replicas * f64::from(app_price) + f64::from(replicas * db_price);
         // A rollout without a strategy has no surge, so it adds no cost.
         let changes = json!({
             "nodes.app.price": format!("${app_price}"),
             "nodes.app.rollout": null,
             "nodes.db.price": format!("${db_price}"),
             "nodes.db.replication": { "mode": mode, "replicas": replicas },
-            "faults.0.target": dice.pick(&["app", "db"]),
+            "faults.0.target": rng.pick(&["app", "db"]),
         });
         let [cost] = measure(design, &changes, ["cost"]);
         assert!(
@@ -186,13 +186,16 @@ fn an_unlimited_instance_limit_keeps_a_shared_pool_shared() {
             .metric("availability")
             .and_then(|metric| metric.value)
     };
-    let neutral = availability(json!({ "permits": 1000, "instance_permits": [0] }));
-    assert_eq!(neutral, availability(json!({ "permits": 1000 })));
+    let with_instance_limit = availability(json!({ "permits": 1000, "instance_permits": [0] }));
+    assert_eq!(
+        with_instance_limit,
+        availability(json!({ "permits": 1000 }))
+    );
 }
 
 /// A service behind a random call policy, with faults on some of its replicas.
-fn design_under_faults(dice: &mut Dice) -> Value {
-    let mut call = dice.pick(&[
+fn design_under_faults(rng: &mut Dice) -> Value {
+    let mut call = rng.pick(&[
         json!({ "outlier_detection": { "max": "25%" } }),
         json!({ "outlier_detection": { "max": "100%", "panic": "50%" } }),
         json!({ "backups": 1 }),
@@ -204,12 +207,12 @@ fn design_under_faults(dice: &mut Dice) -> Value {
         json!({ "hedge": { "after": "20ms" }, "connections": {} }),
     ]);
     call["timeout"] = json!("200ms");
-    let fault = dice.pick(&[
+    let fault = rng.pick(&[
         json!({ "fault": "crash" }),
         json!({ "fault": "crash", "scope": "host" }),
         json!({ "fault": "errors", "ratio": "100%" }),
     ]);
-    let faults: Vec<_> = (dice.between(2, 4)..=4)
+    let faults: Vec<_> = (rng.between(2, 4)..=4)
         .map(|replica| {
             let mut replica_fault = fault.clone();
             (replica_fault["at"], replica_fault["target"]) =
@@ -228,8 +231,8 @@ fn design_under_faults(dice: &mut Dice) -> Value {
 
 #[test]
 fn an_idle_autoscaler_or_rollout_changes_nothing_under_faults() {
-    let designs: u64 = if is_full() { 400 } else { 60 };
-    (0..designs).into_par_iter().for_each(|seed| {
+    let design_count: u64 = if is_full() { 400 } else { 60 };
+    (0..design_count).into_par_iter().for_each(|seed| {
         let design = design_under_faults(&mut Dice::new(seed));
         let mut faults = design["faults"].as_array().expect("a list").clone();
         faults.push(json!({ "fault": "rollout", "at": "1h", "target": "app" }));
@@ -247,7 +250,7 @@ fn an_idle_autoscaler_or_rollout_changes_nothing_under_faults() {
     });
 }
 
-/// The replication settings of every store mode, and of the reads that a follower may redirect.
+/// Returns replication settings for every store mode, including read modes in which a follower may redirect.
 fn store_modes() -> [Value; 9] {
     [
         json!({ "mode": "single" }),
@@ -262,7 +265,7 @@ fn store_modes() -> [Value; 9] {
     ]
 }
 
-fn store(replication: &Value) -> Value {
+fn store_scenario(replication: &Value) -> Value {
     json!({
         "v": 1, "duration": "23s", "warm_up": "2s", "cool_down": "1s",
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
@@ -275,7 +278,7 @@ fn store(replication: &Value) -> Value {
 fn the_error_slider_fails_its_share_of_a_store_in_every_mode() {
     store_modes().par_iter().for_each(|mode| {
         let availability = measure(
-            &store(mode),
+            &store_scenario(mode),
             &json!({ "global.errors": "30%" }),
             ["availability"],
         )[0];
@@ -290,11 +293,14 @@ fn the_error_slider_fails_its_share_of_a_store_in_every_mode() {
 #[test]
 fn a_dead_follower_costs_a_failing_leader_nothing() {
     for scope in ["process", "host"] {
-        let design = store(&json!({ "mode": "leader-follower", "replicas": 2 }));
+        let design = store_scenario(&json!({ "mode": "leader-follower", "replicas": 2 }));
         let errors = json!({ "fault": "errors", "at": "1s", "target": "db/1", "ratio": "20%" });
         let crash = json!({ "fault": "crash", "at": "1s", "target": "db/2", "scope": scope });
-        let [alive, dead] = [json!([errors]), json!([errors, crash])]
+        let [with_follower, without_follower] = [json!([errors]), json!([errors, crash])]
             .map(|faults| measure(&design, &json!({ "faults": faults }), ["availability"])[0]);
-        assert!((alive - dead).abs() < 0.001, "{scope}: {alive}, {dead}");
+        assert!(
+            (with_follower - without_follower).abs() < 0.001,
+            "{scope}: {with_follower}, {without_follower}"
+        );
     }
 }

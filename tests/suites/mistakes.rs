@@ -44,7 +44,7 @@ fn diagnostics(document: &Document) -> Vec<String> {
     }
 }
 
-/// A path and the value to set there, then the expected path and words of the message.
+/// A test case: the path to set, its value, the path of the expected message, and a phrase of that message.
 type Case = (&'static str, Value, &'static str, &'static str);
 
 /// Mistakes for which a scenario is refused.
@@ -98,7 +98,7 @@ fn error_cases() -> [Case; 7] {
 /// Mistakes that only give a notice.
 fn notice_cases() -> [Case; 7] {
     let publish = |topic: &str| json!({ "publish": topic, "to": "events" });
-    let grouped = |parallel: u32, retention: Value| json!({ "to": ["payment"], "parallel": parallel, "retention": retention, "group": { "session": "10s" } });
+    let group_topic = |partitions: u32, retention: Value| json!({ "to": ["payment"], "parallel": partitions, "retention": retention, "group": { "session": "10s" } });
     [
         (
             "nodes.payment.handlers.order",
@@ -108,7 +108,7 @@ fn notice_cases() -> [Case; 7] {
         ),
         (
             "nodes.events.topics.order",
-            grouped(1, Value::Null),
+            group_topic(1, Value::Null),
             "nodes.events.topics.order.parallel",
             "payment has 2 consumers for 1 partition, which leaves 1 consumer idle",
         ),
@@ -138,7 +138,7 @@ fn notice_cases() -> [Case; 7] {
         ),
         (
             "nodes.events.topics.order",
-            grouped(4, json!("5s")),
+            group_topic(4, json!("5s")),
             "nodes.events.topics.order.retention",
             "the retention period is 5s, but a crashed consumer's partitions are reassigned only after 10s, so events expire first",
         ),
@@ -152,16 +152,16 @@ fn each_mistake_is_reported_at_its_path() {
         [""; 0],
         "nothing is wrong with it"
     );
-    for (path, value, place, expected) in error_cases().into_iter().chain(notice_cases()) {
+    for (path, value, expected_path, expected) in error_cases().into_iter().chain(notice_cases()) {
         let mut document = scenario();
         document.set(path, value).expect("there is such a place");
         let messages = diagnostics(&document);
         let mut at_path = messages
             .iter()
-            .filter_map(|message| message.strip_prefix(place));
+            .filter_map(|message| message.strip_prefix(expected_path));
         assert!(
             at_path.any(|message| message.contains(expected)),
-            "{path}: found {messages:#?}, expected at {place}: {expected}"
+            "{path}: found {messages:#?}, expected at {expected_path}: {expected}"
         );
     }
 }
@@ -170,11 +170,11 @@ fn each_mistake_is_reported_at_its_path() {
 #[ignore = "slow: cargo xtask test"]
 fn an_event_storm_truncates_the_run_and_names_its_cause() {
     let mut document = scenario();
-    let twice =
+    let publish_twice =
         json!([{ "publish": "order", "to": "events" }, { "publish": "order", "to": "events" }]);
     let topic = json!({ "to": ["payment"], "delivery": "queue", "parallel": 10_000 });
     for (path, value) in [
-        ("nodes.payment.handlers.order", twice),
+        ("nodes.payment.handlers.order", publish_twice),
         ("nodes.payment.concurrency", json!(100_000)),
         ("nodes.payment.registers", Value::Null),
         ("nodes.events.topics.order", topic),
@@ -188,9 +188,9 @@ fn an_event_storm_truncates_the_run_and_names_its_cause() {
         "{reason}"
     );
     let mut notices = summary.notices.iter();
-    let circle = "each event triggers 2.0 more events in an endless cycle: order -> order";
+    let cycle_notice = "each event triggers 2.0 more events in an endless cycle: order -> order";
     assert!(
-        notices.any(|notice| notice.contains(circle)),
+        notices.any(|notice| notice.contains(cycle_notice)),
         "{:?}",
         summary.notices
     );

@@ -24,10 +24,11 @@ use transactions::Model;
 
 use crate::sample::{Sample, property_test};
 
-/// Checks the same random histories at each level.
+/// Compares the checker with the oracle on the same random histories at each isolation level.
 fn compare(sample: Sample, model: Model, values: Values, levels: &[(&str, Level)]) -> Vec<Tally> {
-    let tally = |(name, _): &(&str, Level)| Tally::new(model.name(), Some(name), model.initial());
-    let mut tallies: Vec<Tally> = levels.iter().map(tally).collect();
+    let new_tally =
+        |(name, _): &(&str, Level)| Tally::new(model.name(), Some(name), model.initial());
+    let mut tallies: Vec<Tally> = levels.iter().map(new_tally).collect();
     for seed in sample.of(0..histories()) {
         let history = generator::any(&mut Dice::new(seed), model, values);
         let text = history.to_edn();
@@ -56,7 +57,7 @@ fn rw_register_with_an_initial_value_agrees_at_every_level(sample: Sample) {
 }
 property_test!(rw_register_with_an_initial_value_agrees_at_every_level);
 
-/// The workload requires unique writes, so the checker may refuse or give up. It may not be wrong.
+/// The workload requires unique writes, so the checker may reject the history or be inconclusive. It must never give a wrong verdict.
 fn rw_register_with_repeated_values_gets_no_wrong_verdict(sample: Sample) {
     let model = Model::RwRegister { initial: Some(1) };
     tally::assert_soundness(&compare(sample, model, Values::Repeated, &LEVELS));

@@ -17,13 +17,13 @@ fn summarise(scenario: &Value, seed: u32) -> Summary {
 }
 
 fn metric(summary: &Summary, id: &str) -> f64 {
-    let found = summary.metrics.iter().find(|metric| metric.id == id);
-    let value = found.and_then(|metric| metric.value);
+    let entry = summary.metrics.iter().find(|metric| metric.id == id);
+    let value = entry.and_then(|metric| metric.value);
     value.unwrap_or_else(|| panic!("the run has no value for {id}"))
 }
 
 fn utilisation(summary: &Summary, node: &str) -> f64 {
-    let found = summary.nodes.iter().find(|row| row.node == node);
-    let value = found.and_then(|row| row.utilisation);
+    let node_summary = summary.nodes.iter().find(|row| row.node == node);
+    let value = node_summary.and_then(|row| row.utilisation);
     value.unwrap_or_else(|| panic!("{node} has no utilisation"))
 }

@@ -1,4 +1,4 @@
-//! A pass needs evidence: no verdict passes on an empty or truncated run, and none fails for a backlog.
+//! Tests that no verdict passes on an empty or truncated run, and that none fails merely because of a backlog.
 
 use std::collections::BTreeSet;
 
@@ -15,14 +15,14 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-/// The scenario with every verdict of the registry as an objective.
+/// Makes every registered verdict an objective of the scenario.
 fn with_all_verdicts(mut document: Document) -> Document {
     let slos = observers::verdicts().map(|verdict| json!({ "want": verdict.id }));
     document.set("objectives", slos.collect()).expect("a path");
     document
 }
 
-fn with_events(document: &Document, events: u64) -> Document {
+fn with_event_limit(document: &Document, events: u64) -> Document {
     let mut limits = RunLimits::default();
     limits.events = events;
     document.clone().with_limits(limits)
@@ -35,41 +35,43 @@ fn summary(document: &Document) -> Summary {
 /// The summary of a run that reaches its end without a single event.
 fn empty_run(document: &Document) -> Summary {
     let plan = labs::plan(document).expect("a lab");
-    let mut recording = labs::record(&with_events(document, 0), 1);
+    let mut recording = labs::record(&with_event_limit(document, 0), 1);
     recording.truncated = None;
     judge(&plan, &recording)
 }
 
-/// The verdicts that a scenario passes, and the wrong results that these give on incomplete input.
+/// Returns the verdicts that pass on a complete run, and any wrong results they give on an empty, truncated or unfinished run.
 fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
     let document = with_all_verdicts(document.clone());
-    let whole = summary(&document);
-    let passed = whole
+    let complete_run = summary(&document);
+    let passed_verdicts = complete_run
         .verdicts
         .iter()
         .filter(|verdict| verdict.holds == Holds::Yes);
-    let passed: Vec<_> = passed.map(|verdict| verdict.id.clone()).collect();
-    let mut abrupt = document.clone();
-    abrupt.set("cool_down", json!("0s")).expect("a path");
-    let truncated = summary(&with_events(&document, whole.events / 2));
-    let mut wrong = Vec::new();
+    let passed_ids: Vec<_> = passed_verdicts.map(|verdict| verdict.id.clone()).collect();
+    let mut without_cool_down = document.clone();
+    without_cool_down
+        .set("cool_down", json!("0s"))
+        .expect("a path");
+    let truncated = summary(&with_event_limit(&document, complete_run.events / 2));
+    let mut wrong_results = Vec::new();
     for (input, result, allowed) in [
         ("empty", empty_run(&document), &[Holds::Undecided][..]),
         ("truncated", truncated, &[Holds::Undecided]),
         (
             "unfinished",
-            summary(&abrupt),
+            summary(&without_cool_down),
             &[Holds::Undecided, Holds::Yes],
         ),
     ] {
         let verdicts = result
             .verdicts
             .iter()
-            .filter(|verdict| passed.contains(&verdict.id));
+            .filter(|verdict| passed_ids.contains(&verdict.id));
         let verdicts = verdicts.filter(|verdict| !allowed.contains(&verdict.holds));
-        wrong.extend(verdicts.map(|verdict| format!("{name}, {input}: {verdict:?}")));
+        wrong_results.extend(verdicts.map(|verdict| format!("{name}, {input}: {verdict:?}")));
     }
-    (passed, wrong)
+    (passed_ids, wrong_results)
 }
 
 #[test]
@@ -77,43 +79,43 @@ fn audit(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
 fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     let audits = presets::all().par_iter();
     let audits: Vec<_> = audits.map(|lab| audit(lab.id, &lab.document())).collect();
-    let (mut covered, mut wrong) = (BTreeSet::new(), Vec::new());
+    let (mut covered_ids, mut wrong_results) = (BTreeSet::new(), Vec::new());
     for (passed, problems) in audits {
-        covered.extend(passed);
-        wrong.extend(problems);
+        covered_ids.extend(passed);
+        wrong_results.extend(problems);
     }
-    // A verdict that fails in every lab as it opens passes under the settings of a claim.
+    // Some verdicts fail in every lab's initial design, so also try the settings of the claims that make them pass.
     let registry: BTreeSet<_> = observers::verdicts()
         .map(|verdict| verdict.id.to_owned())
         .collect();
     for lab in presets::all() {
         for claim in &lab.document().scenario().expect("a lab").claims {
-            let is_new = |id: &String| registry.contains(id) && !covered.contains(id);
-            if claim.holds.as_ref().is_some_and(is_new) {
+            let is_uncovered = |id: &String| registry.contains(id) && !covered_ids.contains(id);
+            if claim.holds.as_ref().is_some_and(is_uncovered) {
                 let document = changed(&lab.document(), &claim.set).expect("a claim");
                 let (passed, problems) = audit(lab.id, &document);
-                covered.extend(passed);
-                wrong.extend(problems);
+                covered_ids.extend(passed);
+                wrong_results.extend(problems);
             }
         }
     }
-    // No claim passes `one-leader`.
+    // No claim makes `one-leader` pass, so it needs its own setting.
     let mut long_timeout = presets::named("failure-detection")
         .expect("a lab")
         .document();
     scenario::apply(&mut long_timeout, "grace", "5s").expect("a control");
     let (passed, problems) = audit("failure-detection", &long_timeout);
-    covered.extend(passed);
-    wrong.extend(problems);
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    covered_ids.extend(passed);
+    wrong_results.extend(problems);
+    assert!(wrong_results.is_empty(), "{}", wrong_results.join("\n"));
     assert_eq!(
-        covered, registry,
+        covered_ids, registry,
         "every verdict needs a lab that passes it"
     );
 }
 
-/// A lab at ten times the rate of its users.
-fn overloaded(lab: &str) -> Document {
+/// Loads a lab and multiplies its request rate by ten.
+fn overloaded_lab(lab: &str) -> Document {
     let mut document = presets::named(lab).expect("a lab").document();
     let rate = document.get("workload.users.rate").and_then(Value::as_str);
     let rate = rate.expect("an open loop").replace("/s", "0/s");
@@ -139,17 +141,18 @@ fn a_backlog_is_no_violation() {
         ("outbox", "rows-and-events"),
         ("exactly-once", "exactly-once"),
     ] {
-        let document = overloaded(lab);
+        let document = overloaded_lab(lab);
         let claims = &document.scenario().expect("a lab").claims;
         let claim = claims
             .iter()
             .find(|claim| claim.holds.as_deref() == Some(id));
-        let correct = changed(&document, &claim.expect("a correct design").set).expect("a claim");
-        let (holds, says) = verdict(&correct, id);
-        assert_ne!(holds, Holds::No, "{lab}: {says}");
+        let correct_design =
+            changed(&document, &claim.expect("a correct design").set).expect("a claim");
+        let (holds, message) = verdict(&correct_design, id);
+        assert_ne!(holds, Holds::No, "{lab}: {message}");
     }
-    let (holds, says) = verdict(&overloaded("event-sourcing"), "replay-equals-state");
-    assert_eq!(holds, Holds::Undecided, "{says}");
+    let (holds, message) = verdict(&overloaded_lab("event-sourcing"), "replay-equals-state");
+    assert_eq!(holds, Holds::Undecided, "{message}");
 }
 
 /// Users call a service of two replicas for 20 s.
@@ -168,10 +171,10 @@ fn service(faults: &Value) -> Value {
 
 #[test]
 fn recovery_passes_only_if_observed() {
-    let crash = |target: &str, lasts: Option<&str>| {
+    let crash = |target: &str, duration: Option<&str>| {
         let mut fault = json!({ "fault": "crash", "at": "5s", "target": target });
-        if let Some(lasts) = lasts {
-            fault["lasts"] = lasts.into();
+        if let Some(duration) = duration {
+            fault["lasts"] = duration.into();
         }
         json!([fault])
     };
@@ -183,24 +186,24 @@ fn recovery_passes_only_if_observed() {
         (crash("api", Some("14.5s")), Holds::Undecided),
         (json!([]), Holds::Undecided),
     ] {
-        let (holds, says) = verdict(&labs::document(service(&faults)), "recovers");
-        assert_eq!(holds, expected, "{faults}: {says}");
+        let (holds, message) = verdict(&labs::document(service(&faults)), "recovers");
+        assert_eq!(holds, expected, "{faults}: {message}");
     }
 }
 
 #[test]
 fn users_blocked_forever_have_not_recovered() {
-    let slow =
+    let slow_fault =
         json!([{ "fault": "slow", "at": "5s", "lasts": "1s", "target": "api", "factor": 1000 }]);
-    let mut value = service(&slow);
+    let mut value = service(&slow_fault);
     value["nodes"]["api"]["handlers"]["any"] = json!([{ "work": "100ms" }]);
     value["workload"]["users"] =
         json!({ "loop": "closed", "to": "api", "users": 5, "think": "10ms" });
-    let (holds, says) = verdict(&labs::document(value), "recovers");
-    assert_eq!(holds, Holds::No, "{says}");
+    let (holds, message) = verdict(&labs::document(value), "recovers");
+    assert_eq!(holds, Holds::No, "{message}");
 }
 
-/// A worker that takes `work` for each event, which the broker delivers again after 1 s.
+/// Builds a scenario whose worker takes `work` per event. The broker redelivers an event that is unacknowledged after 1 s.
 fn consumer(work: &str, acknowledge: &str) -> Document {
     labs::document(json!({
         "v": 1, "duration": "20s",
@@ -231,8 +234,8 @@ fn a_subscriber_that_publishes_nothing_must_handle_each_event_once() {
 
 #[test]
 fn an_event_that_is_being_handled_at_the_end_is_not_lost() {
-    let (holds, says) = verdict(&consumer("5s", "before"), "no-event-lost");
-    assert_eq!(holds, Holds::Yes, "{says}");
+    let (holds, message) = verdict(&consumer("5s", "before"), "no-event-lost");
+    assert_eq!(holds, Holds::Yes, "{message}");
 }
 
 #[test]
@@ -266,34 +269,41 @@ fn studies_take_no_number_from_a_truncated_run() {
     let mut value = service(&json!([{ "fault": "crash", "at": "15s", "target": "api" }]));
     value["objectives"] = json!([{ "want": "availability >= 99%" }]);
     let document = labs::document(value);
-    let answers = |document: &Document| [Design::new(document).expect("a design").run(1)];
-    let (whole, truncated) = (answers(&document), answers(&with_events(&document, 500)));
+    let run_once = |document: &Document| [Design::new(document).expect("a design").run(1)];
+    let (complete, truncated) = (
+        run_once(&document),
+        run_once(&with_event_limit(&document, 500)),
+    );
     let count = |answers: &[_], outcome| seeds::count(answers, "availability >= 99%", outcome);
     assert_eq!(
         (
-            count(&whole, Holds::No),
+            count(&complete, Holds::No),
             count(&truncated, Holds::Undecided)
         ),
         (1, 1)
     );
-    assert_eq!(seeds::compare(&whole, &truncated), []);
-    let means = [&whole, &truncated].map(|answers| Estimate::of_metric("availability", answers));
-    let says = Limit::on("availability", &whole[0])[0].says(&["a", "b"].map(String::from), &means);
+    assert_eq!(seeds::compare(&complete, &truncated), []);
+    let means = [&complete, &truncated].map(|answers| Estimate::of_metric("availability", answers));
+    let message =
+        Limit::on("availability", &complete[0])[0].says(&["a", "b"].map(String::from), &means);
     assert_eq!(
-        says,
+        message,
         "On average, availability >= 99% passes at none of the measured values. The SLO is inconclusive at b."
     );
 }
 
-/// The run's own verdict, and that of the checker on its exported history.
+/// Returns the linearizability verdict of a run, and the checker's verdict on the run's exported history.
 fn both_verdicts(document: &Document) -> Option<[Holds; 2]> {
     let run = labs::run(document, 1);
     let simulated = run.summary.verdict("linearizable")?.holds;
     let Ok(history) = Format::Edn.write(&run) else {
         return Some([simulated, Holds::Undecided]);
     };
-    let checked = checker::judge(history.as_bytes(), &Question::default(), |_| {});
-    Some([simulated, checked.expect("a readable history").holds()])
+    let checker_result = checker::judge(history.as_bytes(), &Question::default(), |_| {});
+    Some([
+        simulated,
+        checker_result.expect("a readable history").holds(),
+    ])
 }
 
 #[test]
@@ -306,12 +316,12 @@ fn an_exported_history_gets_the_verdict_of_its_run() {
             "workload": { "users": { "loop": "closed", "to": "db", "users": 5, "think": "5ms", "mix": { "keys": 2 } } }
         }))
     };
-    let instant = store(
+    let zero_latency = store(
         json!({ "kind": "store" }),
         json!({}),
         json!({ "latency": "0s" }),
     );
-    let mut scenarios = vec![("no latency".to_owned(), instant)];
+    let mut scenarios = vec![("no latency".to_owned(), zero_latency)];
     for lab in presets::all() {
         scenarios.push((lab.id.to_owned(), lab.document()));
     }
@@ -326,18 +336,18 @@ fn an_exported_history_gets_the_verdict_of_its_run() {
     scenarios.extend((0..100).map(|seed| {
         (
             format!("architecture {seed}"),
-            with_events(&architecture(seed), 40_000),
+            with_event_limit(&architecture(seed), 40_000),
         )
     }));
     let verdicts = scenarios
         .par_iter()
         .filter_map(|(name, document)| Some((name, both_verdicts(document)?)));
     let verdicts: Vec<_> = verdicts.collect();
-    let differing: Vec<_> = verdicts
+    let mismatches: Vec<_> = verdicts
         .iter()
         .filter(|(_, [simulated, checked])| simulated != checked)
         .collect();
-    assert!(differing.is_empty(), "{differing:?}");
+    assert!(mismatches.is_empty(), "{mismatches:?}");
     for outcome in [Holds::Yes, Holds::No] {
         assert!(
             verdicts.iter().any(|(_, pair)| *pair == [outcome; 2]),

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 const SEEDS: u32 = 4;
 
-/// Twelve contended keys on shards of this mode, resharded twice.
+/// Builds a scenario with twelve contended keys that is resharded twice. Each shard uses the replication settings `mode`.
 fn scenario(mode: &Value) -> Value {
     let store =
         json!({ "kind": "store", "replication": mode, "read": "exp(2ms)", "write": "exp(4ms)" });
@@ -16,7 +16,7 @@ fn scenario(mode: &Value) -> Value {
         json!({ "keys": 12 }),
         json!({ "keys": 12, "does": "write" }),
     );
-    let active = |at, value| json!({ "fault": "set", "at": at, "path": "nodes.router.active", "value": value });
+    let set_active_shards = |at, value| json!({ "fault": "set", "at": at, "path": "nodes.router.active", "value": value });
     let call = json!({ "timeout": "150ms" });
     json!({
         "v": 1, "duration": "6s", "warm_up": "0s",
@@ -32,17 +32,17 @@ fn scenario(mode: &Value) -> Value {
         "calls": { "users->router": { "timeout": "500ms" }, "router->a": call, "router->b": call, "router->c": call },
         "network": { "latency": "exp(1ms)" },
         "workload": { "users": { "loop": "open", "to": "router", "rate": "100/s", "mix": { "requests": ["look", "search", "audit", "post", "gift"] } } },
-        "faults": [active("1s", 3), active("2.5s", 2)]
+        "faults": [set_active_shards("1s", 3), set_active_shards("2.5s", 2)]
     })
 }
 
-/// A run in which a fault comes three times.
+/// Runs the scenario with `fault` injected three times.
 fn run(mut scenario: Value, fault: &Value, seed: u32) -> Run {
-    let mut dice = Dice::new(seed.into());
+    let mut rng = Dice::new(seed.into());
     for start in [1000, 1800, 2600] {
         let mut fault = fault.clone();
-        fault["at"] = json!(format!("{}ms", start + dice.between(0, 300)));
-        fault["lasts"] = json!(format!("{}ms", dice.between(1, 400)));
+        fault["at"] = json!(format!("{}ms", start + rng.between(0, 300)));
+        fault["lasts"] = json!(format!("{}ms", rng.between(1, 400)));
         scenario["faults"]
             .as_array_mut()
             .expect("a list")
@@ -55,7 +55,7 @@ fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
     run.summary.verdict(id).expect("a router is judged by it")
 }
 
-fn check(scenario: &Value, fault: &Value) {
+fn assert_consistent(scenario: &Value, fault: &Value) {
     for seed in 1..=netsplit_tests::seeds(SEEDS) {
         let run = run(scenario.clone(), fault, seed);
         for id in ["both-or-neither", "linearizable", "one-shard-a-key"] {
@@ -63,9 +63,10 @@ fn check(scenario: &Value, fault: &Value) {
             assert_eq!(result.holds, Holds::Yes, "{fault}, seed {seed}: {result:?}");
         }
         let requests = run.recording.operations.iter();
-        let mut late = requests.filter(|request| (5.0..5.4).contains(&request.arrived.as_secs()));
+        let mut late_requests =
+            requests.filter(|request| (5.0..5.4).contains(&request.arrived.as_secs()));
         assert_eq!(
-            late.find(|request| !request.is_full()),
+            late_requests.find(|request| !request.is_full()),
             None,
             "{fault}, seed {seed}: no lock is left"
         );
@@ -80,15 +81,15 @@ fn crash(target: &str) -> Value {
 fn transactions_stay_atomic_under_every_fault() {
     let scenario = scenario(&json!({ "mode": "single" }));
     for target in ["router", "a"] {
-        check(&scenario, &crash(target));
-        check(&scenario, &json!({ "fault": "pause", "target": target }));
-        check(&scenario, &json!({ "fault": "cut", "from": [target] }));
+        assert_consistent(&scenario, &crash(target));
+        assert_consistent(&scenario, &json!({ "fault": "pause", "target": target }));
+        assert_consistent(&scenario, &json!({ "fault": "cut", "from": [target] }));
     }
 }
 
 #[test]
 fn shards_may_be_replicated() {
-    check(&scenario(&json!({ "mode": "raft" })), &crash("leader:a"));
+    assert_consistent(&scenario(&json!({ "mode": "raft" })), &crash("leader:a"));
 }
 
 #[test]
@@ -97,7 +98,7 @@ fn both_keys_may_be_at_one_shard_and_callers_may_retry() {
     scenario["nodes"]["router"]["distance"] = json!(6);
     scenario["calls"]["users->router"]["retry"] = json!({ "attempts": 3 });
     scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "audit", "gift"]);
-    check(&scenario, &crash("router"));
+    assert_consistent(&scenario, &crash("router"));
 }
 
 #[test]
@@ -110,7 +111,7 @@ fn a_non_durable_shard_breaks_atomicity() {
 
 #[test]
 fn unsupported_cross_shard_transactions_are_refused() {
-    for (path, value, says) in [
+    for (path, value, expected_text) in [
         (
             "nodes.router.pairs",
             json!(["swap"]),
@@ -139,8 +140,10 @@ fn unsupported_cross_shard_transactions_are_refused() {
     ] {
         let mut document = labs::document(scenario(&json!({ "mode": "single" })));
         document.set(path, value).expect("the path is there");
-        let refused = experiment::plan(&document).expect_err(says).to_string();
-        assert!(refused.contains(says), "{refused}");
+        let error = experiment::plan(&document)
+            .expect_err(expected_text)
+            .to_string();
+        assert!(error.contains(expected_text), "{error}");
     }
 }
 
@@ -160,9 +163,9 @@ fn a_late_migration_copy_does_not_overwrite_newer_data() {
 
 #[test]
 fn a_shard_may_answer_a_repeated_write_from_its_idempotency_keys() {
-    for answers in [true, false] {
-        let mode = json!({ "mode": "single", "idempotency": { "answers": answers } });
-        check(&scenario(&mode), &crash("router"));
+    for stores_responses in [true, false] {
+        let mode = json!({ "mode": "single", "idempotency": { "answers": stores_responses } });
+        assert_consistent(&scenario(&mode), &crash("router"));
     }
 }
 
@@ -172,11 +175,11 @@ fn idempotency_keys_excuse_no_lost_write() {
         scenario(&json!({ "mode": "single", "durability": "memory", "idempotency": {} }));
     scenario["nodes"]["a"]["fsync"] = json!("300ms");
     let run = run(scenario, &crash("a"), 1);
-    let says = &verdict(&run, "linearizable").says;
-    assert!(says.starts_with("a: Not linearizable"), "{says}");
+    let message = &verdict(&run, "linearizable").says;
+    assert!(message.starts_with("a: Not linearizable"), "{message}");
 }
 
-/// Each retry of a user is a new call of the service, which the router answers from its log.
+/// Each client retry makes the service call the router again, and the router responds from its log.
 #[test]
 fn a_transaction_may_be_repeated_through_a_service() {
     let mut scenario = scenario(&json!({ "mode": "single" }));

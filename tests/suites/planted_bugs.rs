@@ -1,7 +1,7 @@
 //! Every safety verdict fails when its guarantee is broken.
 //!
-//! A lab's claim breaks most of them with a design mistake, and the suite `claims` checks that. No setting breaks the others, such as
-//! Raft's election safety, so their bugs are planted in the recording of a run that passes.
+//! Most verdicts are broken by a design mistake in some lab's claim, which the `claims` suite checks. No setting can break the rest, such as Raft's
+//! election safety, so this suite plants a bug in the recording of a passing run.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use netsplit_core::{evaluation, presets};
 use netsplit_tests::labs;
 use serde_json::json;
 
-/// A verdict, a lab with the value of its control `model` if that is not the default, and a bug.
+/// A verdict ID, a lab, an optional value for the lab's `model` control, and a function that corrupts the recording.
 type Bug = (
     &'static str,
     &'static str,
@@ -46,14 +46,14 @@ const BUGS: [Bug; 9] = [
     ("littles-law", "start", None, |run| run.nodes[0].area += 1),
 ];
 
-/// Verdicts that a lab's design breaks, although it has no such claim.
-const MISTAKES: [(&str, &str); 2] = [
+/// Pairs of a verdict and a lab whose design fails that verdict, although no claim says so.
+const UNCLAIMED_FAILURES: [(&str, &str); 2] = [
     ("no-event-twice", "out-of-order-events"),
     ("events-in-order", "out-of-order-events"),
 ];
 
-/// The suite `pairs` breaks the first. The others are liveness properties.
-const EXEMPT: [&str; 4] = [
+/// Verdicts that need no planted bug. The `pairs` suite breaks `both-or-neither`, and the others are liveness properties.
+const EXEMPT_VERDICTS: [&str; 4] = [
     "both-or-neither",
     "complete",
     "converges",
@@ -61,30 +61,30 @@ const EXEMPT: [&str; 4] = [
 ];
 
 fn reuse_terms(run: &mut Recording) {
-    for seen in &mut run.observations {
-        if let Observed::Became { term, .. } = &mut seen.what {
+    for observation in &mut run.observations {
+        if let Observed::Became { term, .. } = &mut observation.what {
             *term = 1;
         }
     }
 }
 
 fn corrupt_entries(run: &mut Recording) {
-    for seen in &mut run.observations {
-        if let Observed::Appended { key, .. } = &mut seen.what {
-            *key += seen.process;
+    for observation in &mut run.observations {
+        if let Observed::Appended { key, .. } = &mut observation.what {
+            *key += observation.process;
         }
     }
 }
 
 fn reuse_slots(run: &mut Recording) {
-    for seen in &mut run.observations {
-        if let Observed::Decree { decree, .. } = &mut seen.what {
+    for observation in &mut run.observations {
+        if let Observed::Decree { decree, .. } = &mut observation.what {
             *decree = (*decree).min(1);
         }
     }
 }
 
-/// Every shard accepts writes to one key.
+/// Rewrites all store calls to key 0, so that every shard appears to own the same key.
 fn ignore_owners(run: &mut Recording) {
     for call in &mut run.store_calls {
         call.key = 0;
@@ -108,8 +108,10 @@ fn forget_writes(run: &mut Recording) {
 
 fn skip_opening(run: &mut Recording) {
     let mut observations = run.observations.iter();
-    let first = observations.position(|seen| matches!(seen.what, Observed::Breaker { .. }));
-    run.observations.remove(first.expect("the breaker opens"));
+    let first_transition =
+        observations.position(|observation| matches!(observation.what, Observed::Breaker { .. }));
+    run.observations
+        .remove(first_transition.expect("the breaker opens"));
 }
 
 fn lab_with_slo(lab: &str, verdict: &str) -> Document {
@@ -127,7 +129,7 @@ fn check(document: &Document, recording: &Recording, verdict: &str) -> Holds {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_planted_bug_fails_its_verdict() {
-    let mut missed = Vec::new();
+    let mut undetected_bugs = Vec::new();
     for (verdict, lab, model, plant) in BUGS {
         let mut document = lab_with_slo(lab, verdict);
         if let Some(model) = model {
@@ -137,10 +139,11 @@ fn a_planted_bug_fails_its_verdict() {
         let before = check(&document, &recording, verdict);
         plant(&mut recording);
         let outcomes = [before, check(&document, &recording, verdict)];
-        missed.extend((outcomes != [Holds::Yes, Holds::No]).then_some((verdict, outcomes)));
+        undetected_bugs
+            .extend((outcomes != [Holds::Yes, Holds::No]).then_some((verdict, outcomes)));
     }
-    assert!(missed.is_empty(), "{missed:?}");
-    for (verdict, lab) in MISTAKES {
+    assert!(undetected_bugs.is_empty(), "{undetected_bugs:?}");
+    for (verdict, lab) in UNCLAIMED_FAILURES {
         let document = lab_with_slo(lab, verdict);
         let recording = labs::record(&document, 1);
         assert_eq!(
@@ -154,10 +157,10 @@ fn a_planted_bug_fails_its_verdict() {
 #[test]
 fn every_verdict_has_a_bug_that_fails_it() {
     let mut untested: BTreeSet<_> = evaluation::verdicts().map(|verdict| verdict.id).collect();
-    let planted = BUGS.iter().map(|bug| bug.0);
-    for verdict in planted
-        .chain(MISTAKES.map(|(verdict, _)| verdict))
-        .chain(EXEMPT)
+    let planted_verdicts = BUGS.iter().map(|bug| bug.0);
+    for verdict in planted_verdicts
+        .chain(UNCLAIMED_FAILURES.map(|(verdict, _)| verdict))
+        .chain(EXEMPT_VERDICTS)
     {
         assert!(untested.remove(verdict), "{verdict} is no verdict");
     }

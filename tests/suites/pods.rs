@@ -1,4 +1,4 @@
-//! Kubernetes manifests: the defaults, labels and metrics that the cluster adds to them.
+//! Tests that the Kubernetes importer accounts for the defaults, labels and metrics that a cluster adds to manifests.
 
 use netsplit_core::system_import::Importer;
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ fn container(name: &str, request: Option<&str>) -> Value {
     json!({ "name": name, "image": name, "resources": { "requests": { "cpu": request } } })
 }
 
-fn plain(name: &str) -> Value {
+fn simple_workload(name: &str) -> Value {
     workload(name, &json!({ "containers": [container(name, None)] }))
 }
 
@@ -28,7 +28,7 @@ fn autoscaler(metric: &Value) -> Value {
     resource("HorizontalPodAutoscaler", "app", &spec)
 }
 
-/// The nodes and the notes.
+/// Imports `resources` and returns the scenario's nodes and the import notes.
 fn import(resources: &[&Value]) -> (Value, String) {
     let mut importer = Importer::default();
     importer
@@ -41,10 +41,10 @@ fn import(resources: &[&Value]) -> (Value, String) {
     )
 }
 
-/// The target is 50 %, and the main container requests 100m.
+/// The autoscaler targets 50 % CPU utilisation, and the main container requests 100 millicores.
 #[test]
 fn utilisation_counts_the_requests_of_all_running_containers() {
-    for (sidecar, default, named, expected) in [
+    for (sidecar, default, metric_container, expected) in [
         (Some("300m"), None, None, Some("200%")),
         (None, None, None, None),
         (None, Some("500m"), None, Some("300%")),
@@ -54,13 +54,14 @@ fn utilisation_counts_the_requests_of_all_running_containers() {
         let mut sidecar = container("proxy", sidecar);
         sidecar["restartPolicy"] = json!("Always");
         let pod = json!({ "containers": [container("app", Some("100m"))], "initContainers": [container("setup", None), sidecar] });
-        let range = json!({ "limits": [{ "type": "Container", "default": { "cpu": default } }] });
-        let source = named.map_or("resource", |_| "containerResource");
-        let metric = json!({ source: { "name": "cpu", "container": named, "target": { "averageUtilization": 50 } } });
+        let limit_range =
+            json!({ "limits": [{ "type": "Container", "default": { "cpu": default } }] });
+        let source = metric_container.map_or("resource", |_| "containerResource");
+        let metric = json!({ source: { "name": "cpu", "container": metric_container, "target": { "averageUtilization": 50 } } });
         let (nodes, notes) = import(&[
             &workload("app", &pod),
             &autoscaler(&metric),
-            &resource("LimitRange", "cpu", &range),
+            &resource("LimitRange", "cpu", &limit_range),
         ]);
         assert_eq!(nodes["app"]["autoscale"]["target"].as_str(), expected);
         assert_eq!(nodes["app"]["cpu"]["limit"].is_number(), default.is_some());
@@ -76,7 +77,7 @@ fn utilisation_counts_the_requests_of_all_running_containers() {
 fn a_service_may_select_an_existing_pod_by_name() {
     for (pod, exists) in [("app-1", true), ("app-2", false), ("web-0", false)] {
         let spec = json!({ "selector": { "statefulset.kubernetes.io/pod-name": pod } });
-        let (_, notes) = import(&[&plain("app"), &resource("Service", "one", &spec)]);
+        let (_, notes) = import(&[&simple_workload("app"), &resource("Service", "one", &spec)]);
         assert_eq!(notes.contains("selects no workload"), !exists, "{pod}");
     }
 }
@@ -89,7 +90,7 @@ fn a_helm_test_is_not_a_node() {
         &json!({ "containers": [container("wget", None)] }),
     );
     test["metadata"]["annotations"] = json!({ "helm.sh/hook": "test-success" });
-    let (nodes, notes) = import(&[&plain("app"), &test]);
+    let (nodes, notes) = import(&[&simple_workload("app"), &test]);
     assert!(nodes["check"].is_null() && notes.contains("Helm tests"));
 }
 
@@ -117,10 +118,10 @@ fn a_lag_metric_subscribes_the_workload_to_the_broker() {
         "triggers": [{ "type": "kafka", "metadata": { "lagThreshold": "2000" } }]
     });
     for scaler in [autoscaler(&metric), resource("ScaledObject", "app", &keda)] {
-        let (nodes, notes) = import(&[&plain("app"), &plain("kafka"), &scaler]);
+        let (nodes, notes) = import(&[&simple_workload("app"), &simple_workload("kafka"), &scaler]);
         assert_eq!(nodes["app"]["autoscale"]["lag"], 2000, "{notes}");
         assert_eq!(nodes["kafka"]["topics"]["kafka"]["to"], json!(["app"]));
-        let (_, notes) = import(&[&plain("app"), &scaler]);
+        let (_, notes) = import(&[&simple_workload("app"), &scaler]);
         assert!(
             notes.contains("consume no simulated topic") && !notes.contains("Mistake"),
             "{notes}"
@@ -130,17 +131,17 @@ fn a_lag_metric_subscribes_the_workload_to_the_broker() {
 
 #[test]
 fn only_a_deployment_replaces_a_pod_that_is_still_terminating() {
-    for (kind, waits) in [
+    for (kind, waits_for_exit) in [
         ("StatefulSet", true),
         ("DaemonSet", true),
         ("Deployment", false),
     ] {
-        let mut app = plain("app");
+        let mut app = simple_workload("app");
         app["kind"] = json!(kind);
         let (nodes, _) = import(&[&app]);
         assert_eq!(
             nodes["app"]["rollout"]["wait_for_exit"] == true,
-            waits,
+            waits_for_exit,
             "{kind}"
         );
     }

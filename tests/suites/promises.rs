@@ -1,4 +1,4 @@
-//! The guarantees of each store mode under each kind of fault: a table, tested over random seeds.
+//! Tests a table of the guarantees that each store mode gives under each kind of fault, over random seeds.
 //!
 //! A guarantee must hold on every seed, and a `Broken` cell must fail on some seed. `NETSPLIT_SEEDS=100` tries more seeds, and
 //! `NETSPLIT_MODE=quorum` selects one mode. A new store mode needs an entry in `MODES` and a column in `TABLE`.
@@ -64,7 +64,7 @@ const CAUSAL_SESSION: Guarantee = Keeps(&[
 /// Counters and sets lose no update.
 const CRDT: Guarantee = Keeps(&["updates-kept"]);
 
-/// Modes of a store, in the order of the columns: name, replication, and attempts of a caller.
+/// The store modes, in column order. Each has a name, replication settings, and the caller's maximum number of attempts.
 const MODES: [(&str, &str, u32); 30] = [
     ("fsync", r#"{ "mode": "single", "durability": "fsync" }"#, 1),
     (
@@ -250,23 +250,20 @@ enum Faults {
 }
 
 impl Faults {
-    /// Faults of this kind at random moments, one after another.
-    fn draw(self, dice: &mut Dice, processes: &[String]) -> Vec<Value> {
-        let starts = [500, 1500, 2500].map(|start| start + dice.between(0, 400));
+    /// Generates consecutive faults of this kind at random times.
+    fn draw(self, rng: &mut Dice, processes: &[String]) -> Vec<Value> {
+        let starts = [500, 1500, 2500].map(|start| start + rng.between(0, 400));
         let fault_at = |start: u32| {
-            let (at, lasts) = (
-                format!("{start}ms"),
-                format!("{}ms", dice.between(100, 700)),
-            );
-            let target = dice.pick(processes);
+            let (at, duration) = (format!("{start}ms"), format!("{}ms", rng.between(100, 700)));
+            let target = rng.pick(processes);
             let fault = match self {
                 Self::None => return None,
                 Self::Loss => {
-                    json!({ "fault": "loss", "share": format!("{}%", dice.between(5, 60)) })
+                    json!({ "fault": "loss", "share": format!("{}%", rng.between(5, 60)) })
                 }
                 Self::Clock => {
-                    let (ahead, tenths) = (dice.between(0, 2000), dice.between(5, 20));
-                    json!({ "fault": "clock", "target": target, "offset": format!("{ahead}ms"), "rate": f64::from(tenths) / 10.0 })
+                    let (offset_ms, rate_tenths) = (rng.between(0, 2000), rng.between(5, 20));
+                    json!({ "fault": "clock", "target": target, "offset": format!("{offset_ms}ms"), "rate": f64::from(rate_tenths) / 10.0 })
                 }
                 Self::Process => json!({ "fault": "crash", "target": target, "scope": "process" }),
                 Self::Host => json!({ "fault": "crash", "target": target, "scope": "host" }),
@@ -282,14 +279,14 @@ impl Faults {
                 }
             };
             let mut fault = fault;
-            (fault["at"], fault["lasts"]) = (json!(at), json!(lasts));
+            (fault["at"], fault["lasts"]) = (json!(at), json!(duration));
             Some(fault)
         };
         starts.into_iter().filter_map(fault_at).collect()
     }
 }
 
-/// A store of this mode with a low load on few keys, and faults of this kind.
+/// Builds a scenario with one store, a low load on two keys, and random faults of the given kind.
 fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document {
     let replicas = mode["replicas"].as_u64().unwrap_or(1);
     let mut processes: Vec<_> = match replicas {
@@ -303,12 +300,12 @@ fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document 
     }
     let faults = faults.draw(&mut Dice::new(u64::from(seed)), &processes);
     let policies = json!({ "timeout": "300ms", "retry": { "attempts": attempts } });
-    // Quorums and several leaders do not support compare-and-set.
-    let edits = match mode["mode"].as_str() {
+    // Quorum and multi-leader stores do not support compare-and-set.
+    let edit_steps = match mode["mode"].as_str() {
         Some("quorum" | "multi-leader") => json!([{ "call": "db" }]),
         _ => json!([{ "read": "db" }, { "compare_and_set": "db" }]),
     };
-    // The protocols must also survive lost and reordered messages, which a stream would hide.
+    // Replicas use datagrams, because a stream transport would hide the lost and reordered messages that the protocols must survive.
     let links = match replicas {
         1 => json!({}),
         _ => json!({ "db->db": { "transport": "datagram" } }),
@@ -319,7 +316,7 @@ fn scenario(mode: &Value, attempts: u32, faults: Faults, seed: u32) -> Document 
         "nodes": {
             "users": { "kind": "client" },
             "editors": { "kind": "client" },
-            "app": { "kind": "service", "handlers": { "any": edits } },
+            "app": { "kind": "service", "handlers": { "any": edit_steps } },
             "db": { "kind": "store", "replication": mode, "fsync": "exp(20ms)" },
         },
         "calls": { "users->db": policies, "app->db": policies },
@@ -344,8 +341,8 @@ fn verdict_of(run: &Run, id: &str) -> Verdict {
     verdict.expect("a store is judged by its promise").clone()
 }
 
-/// An inconclusive history may have exhausted the step limit, so it is checked again with ten times as many steps.
-fn linearizable(mode: Mode, faults: Faults, seed: u32) -> Verdict {
+/// Returns the linearizability verdict of a run. An inconclusive check may have hit the step limit, so it is repeated with ten times the limit.
+fn check_linearizability(mode: Mode, faults: Faults, seed: u32) -> Verdict {
     let run = run(mode, faults, seed);
     let verdict = verdict_of(&run, "linearizable");
     if verdict.holds != Holds::Undecided {
@@ -359,10 +356,10 @@ fn linearizable(mode: Mode, faults: Faults, seed: u32) -> Verdict {
     linearizability::verdict(&history, &finding)
 }
 
-/// Problem of one cell of the table, if there is one.
+/// Tests one cell of the table and describes the mismatch, if any.
 fn cell_problem(mode: Mode, faults: Faults, guarantee: Guarantee) -> Option<String> {
     let name = mode.0;
-    let verdicts = |seeds| (1..=seeds).map(move |seed| linearizable(mode, faults, seed));
+    let verdicts = |seeds| (1..=seeds).map(move |seed| check_linearizability(mode, faults, seed));
     match guarantee {
         Keeps(ids) => (1..=netsplit_tests::seeds(SEEDS))
             .map(|seed| run(mode, faults, seed))
@@ -382,9 +379,9 @@ fn cell_problem(mode: Mode, faults: Faults, guarantee: Guarantee) -> Option<Stri
     }
 }
 
-/// True unless the environment names another mode.
+/// Whether `NETSPLIT_MODE` is unset or names this mode.
 fn is_selected(mode: Mode) -> bool {
-    std::env::var("NETSPLIT_MODE").map_or(true, |wanted| wanted == mode.0)
+    std::env::var("NETSPLIT_MODE").map_or(true, |selected_name| selected_name == mode.0)
 }
 
 fn every_store_mode_keeps_its_guarantees(sample: Sample) {
@@ -396,24 +393,24 @@ fn every_store_mode_keeps_its_guarantees(sample: Sample) {
             .map(move |(mode, guarantee)| (mode, faults, guarantee))
     });
     let check = |(mode, faults, guarantee)| cell_problem(mode, faults, guarantee);
-    let wrong: Vec<_> = sample.of(cells).into_iter().filter_map(check).collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    let mismatches: Vec<_> = sample.of(cells).into_iter().filter_map(check).collect();
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 property_test!(every_store_mode_keeps_its_guarantees);
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn session_modes_violate_stronger_guarantees() {
-    let across_keys = ["monotonic-writes", "writes-follow-reads", "sequential"];
+    let cross_key_verdicts = ["monotonic-writes", "writes-follow-reads", "sequential"];
     for (kind, ids) in [
-        ("sessions", &across_keys[..]),
+        ("sessions", &cross_key_verdicts[..]),
         ("dependencies", &["sequential"]),
     ] {
         for mode in MODES.into_iter().filter(|mode| mode.0.ends_with(kind)) {
             for id in ids {
-                let is_broken =
+                let is_violated =
                     |seed| verdict_of(&run(mode, Faults::Partition, seed), id).holds == Holds::No;
-                assert!((1..=VIOLATION_SEEDS).any(is_broken), "{}: {id}", mode.0);
+                assert!((1..=VIOLATION_SEEDS).any(is_violated), "{}: {id}", mode.0);
             }
         }
     }

@@ -6,7 +6,7 @@ use netsplit_core::scenario::{Document, change};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
-fn read(text: &str) -> Import {
+fn import_config(text: &str) -> Import {
     import_with(text, &ImportOptions::default()).expect("a valid configuration")
 }
 
@@ -25,12 +25,12 @@ fn nginx(settings: &str, server: &str) -> String {
 
 fn merge(document: &mut Document, text: &str) {
     let call = document.scenario().expect("a valid scenario").calls["lb->app"].clone();
-    let merge = read(text).merge(detect(text).expect("a product"), "lb->app", &call);
+    let merge = import_config(text).merge(detect(text).expect("a product"), "lb->app", &call);
     change(document, &merge.expect("one policy").settings).expect("valid settings");
 }
 
-/// 500 evenly spaced reads in 10 s go through the proxy to three servers, which take 10 ms.
-fn system(text: &str, changes: &[(&str, Value)]) -> Document {
+/// Builds a scenario around the proxy configuration `text`. It sends 500 evenly spaced reads in 10 s to three servers, which take 10 ms each.
+fn proxy_scenario(text: &str, changes: &[(&str, Value)]) -> Document {
     let mut document = labs::document(json!({
         "v": 1, "duration": "18s", "warm_up": "0s", "cool_down": "8s",
         "nodes": {
@@ -72,14 +72,14 @@ fn metric(document: &Document, id: &str) -> f64 {
 
 #[track_caller]
 fn assert_availability(text: &str, changes: &[(&str, Value)], expected: f64) {
-    let availability = metric(&system(text, changes), "availability");
+    let availability = metric(&proxy_scenario(text, changes), "availability");
     assert!(
         (availability - expected).abs() < 0.007,
         "{availability}: {text}"
     );
 }
 
-/// Four slots time out twice each: 8 of 500 requests.
+/// Each of the frozen server's four connections times out twice, which fails 8 of 500 requests.
 #[test]
 fn a_frozen_server_holds_only_its_own_slots() {
     let location = "proxy_read_timeout 5s; proxy_next_upstream off;";
@@ -93,14 +93,14 @@ fn a_frozen_server_holds_only_its_own_slots() {
     }
 }
 
-/// Each failure takes three backoffs of 1 s, so each slot of the dead server fails four requests.
+/// A failing request holds its connection slot for three backoffs of 1 s, so each slot of the dead server fails four requests.
 #[test]
 fn a_retry_on_the_same_server_keeps_its_slot() {
     assert_availability(&haproxy("balance leastconn", ""), &[fault("crash")], 0.992);
     assert_availability(&haproxy("", "maxconn 4"), &[fault("crash")], 0.968);
 }
 
-/// Three slots serve 37 of 50 requests per second, so the last request waits 3.5 s.
+/// Three connections serve 37 of the 50 requests per second, so the last request waits 3.5 s.
 #[test]
 fn the_queue_of_a_backend_ignores_maxqueue() {
     assert_availability(
@@ -110,7 +110,7 @@ fn the_queue_of_a_backend_ignores_maxqueue() {
     );
 }
 
-/// A server with one slot serves every fifth request.
+/// A server limited to one connection serves every fifth request.
 #[test]
 fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
     let changes = [work("90ms"), ("nodes.app.replicas", json!(2))];
@@ -129,7 +129,7 @@ fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
 #[test]
 fn consistent_hashing_redispatches_the_last_retry() {
     let settings = "balance uri\noption redispatch\nhash-type consistent";
-    let mut document = system(&haproxy(settings, ""), &[fault("crash")]);
+    let mut document = proxy_scenario(&haproxy(settings, ""), &[fault("crash")]);
     assert!(metric(&document, "availability") > 0.999);
     assert!(
         (metric(&document, "p99") - 2.0).abs() < 0.05,
@@ -148,7 +148,7 @@ fn consistent_hashing_redispatches_the_last_retry() {
 #[test]
 fn haproxy_retries_a_status_at_once_and_only_in_http_mode() {
     let text = haproxy("retry-on all-retryable-errors", "");
-    assert!(metric(&system(&text, &[fault("errors")]), "p99") < 0.05);
+    assert!(metric(&proxy_scenario(&text, &[fault("errors")]), "p99") < 0.05);
     let text = haproxy("option redispatch\nretry-on 500", "");
     assert_availability(&text, &[fault("errors")], 1.0);
     assert_availability(&text.replace("mode http", ""), &[fault("errors")], 0.667);
@@ -177,12 +177,12 @@ fn a_limit_by_address_applies_to_each_user() {
         + "limit_req_zone $binary_remote_addr zone=z:1m rate=5r/s;";
     assert_availability(&text, &[("workload.users.users", json!(2))], 0.22);
     assert_availability(&text, &[], 1.0);
-    let notices = labs::run(&system(&text, &[]), 1).summary.notices;
+    let notices = labs::run(&proxy_scenario(&text, &[]), 1).summary.notices;
     assert!(notices.concat().contains("rejects nothing"));
 }
 
-/// <https://github.com/haproxy/haproxy/issues/2893>: requests for one key fail at `maxconn` while other servers are idle.
-/// Two slots serve two of every five requests.
+/// Reproduces <https://github.com/haproxy/haproxy/issues/2893>: requests for one key fail at `maxconn` while other servers are idle. Two connections
+/// serve two of every five requests.
 #[test]
 fn report_hashing_does_not_skip_a_saturated_server() {
     let changes = [work("90ms"), ("workload.users.mix.keys", json!(1))];
@@ -219,7 +219,7 @@ fn report_the_read_timeout_leaves_no_time_for_a_retry() {
     );
 }
 
-const DUMP: &str = "nginx: configuration file /etc/nginx/nginx.conf test is successful
+const NGINX_DUMP: &str = "nginx: configuration file /etc/nginx/nginx.conf test is successful
 # configuration file /etc/nginx/nginx.conf:
 http { proxy_read_timeout 4s; include sites/*; include /etc/nginx/empty/*.conf; }
 # configuration file /etc/nginx/sites/shop:
@@ -234,7 +234,7 @@ proxy_read_timeout 9s; proxi 1;
 
 #[test]
 fn each_file_of_a_dump_takes_the_place_of_its_include() {
-    let import = read(DUMP);
+    let import = import_config(NGINX_DUMP);
     assert_eq!(
         ["cart", "mail", "news"].map(|name| &import.policies[name]["timeout"]),
         ["4s", "9s", "9s"]
@@ -245,7 +245,7 @@ fn each_file_of_a_dump_takes_the_place_of_its_include() {
         "{notes}"
     );
     let cycle = import_with(
-        &format!("{DUMP}include sites/shop;"),
+        &format!("{NGINX_DUMP}include sites/shop;"),
         &ImportOptions::default(),
     );
     assert!(cycle.unwrap_err().problem.contains("includes itself"));
@@ -253,25 +253,31 @@ fn each_file_of_a_dump_takes_the_place_of_its_include() {
 
 #[test]
 fn indirect_settings_are_imported() {
-    let pass = "proxy_read_timeout 2s; proxy_pass";
-    let named = "limit_req_zone $host zone=z:1m rate=7r/s; server { location @a { proxy_pass http://a; } location / { limit_req zone=z; try_files $uri @a; } }";
+    let proxy_directives = "proxy_read_timeout 2s; proxy_pass";
+    let named_location = "limit_req_zone $host zone=z:1m rate=7r/s; server { location @a { proxy_pass http://a; } location / { limit_req zone=z; try_files $uri @a; } }";
     for (text, pointer, expected) in [
         (
-            &*format!("server {{ set $b a; location / {{ {pass} http://${{b}}/x; }} }}"),
+            &*format!(
+                "server {{ set $b a; location / {{ {proxy_directives} http://${{b}}/x; }} }}"
+            ),
             "/a/timeout",
             "2s",
         ),
         (
-            &format!("location / {{ set $b a; if ($c) {{ set $b d; }} {pass} http://$b; }}"),
+            &format!(
+                "location / {{ set $b a; if ($c) {{ set $b d; }} {proxy_directives} http://$b; }}"
+            ),
             "/variable/timeout",
             "2s",
         ),
         (
-            &format!("location /a {{ {pass} http://h:1; }} location /b {{ {pass} http://h:2; }}"),
+            &format!(
+                "location /a {{ {proxy_directives} http://h:1; }} location /b {{ {proxy_directives} http://h:2; }}"
+            ),
             "/h:2/timeout",
             "2s",
         ),
-        (named, "/a/limit/rate", "7/s"),
+        (named_location, "/a/limit/rate", "7/s"),
         ("server { listen 1; proxy_pass a:1; }", "/a/timeout", "600s"),
         (
             "upstream a { server a resolve; }",
@@ -285,7 +291,7 @@ fn indirect_settings_are_imported() {
         ),
     ] {
         assert_eq!(
-            json!(read(text).policies).pointer(pointer),
+            json!(import_config(text).policies).pointer(pointer),
             Some(&json!(expected)),
             "{text}"
         );
@@ -298,7 +304,7 @@ fn indirect_settings_are_imported() {
     );
 }
 
-/// A third of 50 requests/s is on the server for 3 s each when it crashes: 50 of 500.
+/// The crashed server handled a third of 50 requests/s, each for 3 s, so the crash resets 50 of the 500 requests.
 #[test]
 fn haproxy_retries_a_reset_connection_only_on_empty_response() {
     let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
@@ -318,14 +324,14 @@ fn nginx_retries_a_write_only_if_it_reached_no_server() {
     assert_availability(&text, &[writes, work("3s"), ("faults", crash)], 0.9);
 }
 
-/// The frozen server keeps its slots: 5 in each of 10 workers, or 5 in all with a shared zone.
+/// The frozen server holds 5 connections in each of 10 workers, or 5 in total with a shared zone.
 #[test]
 fn max_conns_applies_to_each_worker_without_a_zone() {
     let upstream = nginx("proxy_next_upstream off;", "max_conns=5 max_fails=0");
     let text = format!("worker_processes 10; http {{ {upstream} }}");
     assert_availability(&text, &[fault("pause")], 0.9);
-    let shared = text.replace("upstream app {", "upstream app { zone app 64k;");
-    assert_availability(&shared, &[fault("pause")], 0.99);
+    let with_shared_zone = text.replace("upstream app {", "upstream app { zone app 64k;");
+    assert_availability(&with_shared_zone, &[fault("pause")], 0.99);
 }
 
 #[test]
@@ -341,7 +347,7 @@ fn a_limit_follows_a_chain_of_named_locations() {
         let text =
             format!("limit_req_zone $server_name zone=all:1m rate=10r/s; server {{ {server} }}");
         // At most 10 of 50 requests/s pass.
-        let availability = metric(&system(&text, &[]), "availability");
+        let availability = metric(&proxy_scenario(&text, &[]), "availability");
         assert!(
             (0.15..=0.21).contains(&availability),
             "{text}: {availability}"
@@ -356,14 +362,14 @@ fn istio(retry_on: &str) -> String {
     )
 }
 
-/// A third of 50 requests/s is on the server for 3 s each when it crashes: 50 of 500.
+/// The crashed server handled a third of 50 requests/s, each for 3 s, so the crash resets 50 of the 500 requests.
 #[test]
 fn envoy_retries_a_reset_connection_only_on_reset() {
     let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
     let changes = [work("3s"), ("faults", crash)];
     let text = istio("connect-failure,refused-stream");
     assert_availability(&text, &changes, 0.9);
-    let exported = export(&system(&text, &changes), Format::Envoy)
+    let exported = export(&proxy_scenario(&text, &changes), Format::Envoy)
         .unwrap()
         .text;
     assert!(!exported.contains("not exported"), "{exported}");
@@ -379,8 +385,8 @@ fn a_grpc_condition_does_not_retry_an_http_status() {
 /// Users wait 7 s. A connection to the lost host fails after the connect timeout, and only then is the request retried.
 #[test]
 fn the_connect_timeout_ends_the_wait_for_a_lost_host() {
-    let lost = json!([{ "fault": "crash", "scope": "host", "at": "0s", "target": "app/1" }]);
-    let changes = [("faults", lost)];
+    let host_loss = json!([{ "fault": "crash", "scope": "host", "at": "0s", "target": "app/1" }]);
+    let changes = [("faults", host_loss)];
     let rule = "kind: DestinationRule\nspec: { host: app, trafficPolicy: { connectionPool: { tcp: { connectTimeout: 1s } } } }";
     let route =
         "kind: VirtualService\nspec: { http: [{ route: [{ destination: { host: app } }] }] }";
@@ -390,7 +396,7 @@ fn the_connect_timeout_ends_the_wait_for_a_lost_host() {
         format!("{rule}\n---\n{route}"),
     ] {
         assert_availability(&text, &changes, 1.0);
-        let document = system(&text, &changes);
+        let document = proxy_scenario(&text, &changes);
         assert!((metric(&document, "p99") - 1.0).abs() < 0.1, "{text}");
         for (format, line) in [
             (Format::Envoy, "connect_timeout: 1s"),
@@ -403,16 +409,19 @@ fn the_connect_timeout_ends_the_wait_for_a_lost_host() {
 
 #[test]
 fn a_default_connect_timeout_lets_a_retry_reach_another_host() {
-    let lost = json!([{ "fault": "crash", "scope": "host", "at": "0s", "target": "app/1" }]);
+    let host_loss = json!([{ "fault": "crash", "scope": "host", "at": "0s", "target": "app/1" }]);
     let text = "routes: [{ route: { cluster: app, retry_policy: { retry_on: connect-failure, num_retries: 2 } } }]\n---\n\
         clusters: [{ name: app, circuit_breakers: { thresholds: [{ max_retries: 1000 }] } }]";
     // A third of the first attempts wait for 5 s, and about a third of their retries meet the lost host again.
-    let availability = metric(&system(text, &[("faults", lost)]), "availability");
+    let availability = metric(
+        &proxy_scenario(text, &[("faults", host_loss)]),
+        "availability",
+    );
     assert!((0.8..=1.0).contains(&availability), "{availability}");
     let route =
         "kind: VirtualService\nspec: { http: [{ route: [{ destination: { host: app } }] }] }";
     assert_eq!(
-        read(route).policies["app"]["connections"]["connect_timeout"],
+        import_config(route).policies["app"]["connections"]["connect_timeout"],
         "10s"
     );
 }

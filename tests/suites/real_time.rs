@@ -6,16 +6,16 @@ use netsplit_core::verdicts::linearizability::Options;
 use netsplit_core::verdicts::workloads::Workload::{self, ListAppend, RwRegister};
 use netsplit_core::verdicts::workloads::check;
 
-/// Confirmed transactions, one a line, each with its start and its end.
+/// Builds successful transactions from `(start, end, operations)` tuples, and gives them line numbers from 1.
 fn steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
-    let step = |(line, &(began, ended, parts))| {
-        let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{parts}]}}");
+    let step = |(line, &(start_time, end_time, operations))| {
+        let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{operations}]}}");
         let step = workload::read(text.as_bytes())
             .expect("written for a test")
             .remove(0);
         Step {
             line,
-            turns: (began, ended),
+            turns: (start_time, end_time),
             end: End::Done,
             ..step
         }
@@ -23,31 +23,32 @@ fn steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
     (1..).zip(transactions).map(step).collect()
 }
 
-/// The anomaly that only real time shows; empty if there is none.
+/// Asserts that the history is serializable, and returns its strict serializability anomaly, or an empty string.
 fn anomaly(workload: Workload, steps: &[Step]) -> String {
-    let [plain, strict] = [Level::Serializable, Level::StrictSerializable].map(|level| {
-        let finding =
-            check(workload, steps, level, &Options::default()).expect("they are transactions");
-        finding
-            .evidence
-            .into_iter()
-            .map(|fault| fault.says)
-            .collect::<String>()
-    });
-    assert_eq!(plain, "");
-    strict
+    let [serial_evidence, strict_evidence] =
+        [Level::Serializable, Level::StrictSerializable].map(|level| {
+            let finding =
+                check(workload, steps, level, &Options::default()).expect("they are transactions");
+            finding
+                .evidence
+                .into_iter()
+                .map(|fault| fault.says)
+                .collect::<String>()
+        });
+    assert_eq!(serial_evidence, "");
+    strict_evidence
 }
 
 #[test]
 fn a_read_may_miss_only_a_write_that_was_not_confirmed() {
     for (workload, write) in [(ListAppend, "[:append 7 1]"), (RwRegister, "[:w 7 1]")] {
-        let anomaly_of = |ended, end| {
-            let mut steps = steps(&[(0, ended, write), (2, 4, "[:r 7 nil]")]);
+        let anomaly_of = |end_time, end| {
+            let mut steps = steps(&[(0, end_time, write), (2, 4, "[:r 7 nil]")]);
             steps[0].end = end;
             anomaly(workload, &steps)
         };
-        let stale = "A stale read (G-single-realtime): The transaction on line 2 read key 7 before the transaction on line 1 wrote it. The transaction on line 1 completed before the transaction on line 2 started.";
-        assert_eq!(anomaly_of(1, End::Done), stale);
+        let stale_read_message = "A stale read (G-single-realtime): The transaction on line 2 read key 7 before the transaction on line 1 wrote it. The transaction on line 1 completed before the transaction on line 2 started.";
+        assert_eq!(anomaly_of(1, End::Done), stale_read_message);
         assert_eq!(anomaly_of(3, End::Done), "");
         assert_eq!(anomaly_of(1, End::Failed), "");
         assert_eq!(anomaly_of(1, End::Unknown), "");
@@ -67,18 +68,18 @@ fn anomalies_have_the_names_that_elle_gives_them() {
         "(G1c-realtime)",
         &[(0, 1, "[:r x [1]]"), (2, 3, append_1)]
     ));
-    let slow = (0, 9, "[:r x []] [:append y 1]");
+    let long_transaction = (0, 9, "[:r x []] [:append y 1]");
     assert!(has_anomaly(
         "(G2-item-realtime)",
-        &[slow, (1, 2, append_1), (3, 4, "[:r y []]")]
+        &[long_transaction, (1, 2, append_1), (3, 4, "[:r y []]")]
     ));
 }
 
 #[test]
 fn real_time_orders_the_versions_of_a_register() {
-    let anomaly_of = |ended, read| {
+    let anomaly_of = |end_time, read| {
         let transactions = [
-            (0, ended, "[:w x 1]"),
+            (0, end_time, "[:w x 1]"),
             (2, 20, "[:w x 3]"),
             (3, 5, "[:w x 2]"),
             (6, 7, read),
@@ -100,8 +101,8 @@ fn real_time_orders_the_versions_of_a_register() {
 #[ignore = "slow: cargo xtask test"]
 fn a_cycle_omits_unrelated_transactions() {
     let mut transactions = vec![(0, 30_000, "[:append 7 1]"), (1, 2, "[:r 7 [1]]")];
-    let crowds = (10..5010).chain(10_010..15_010);
-    transactions.extend(crowds.map(|began| (began, began + 5000, "[:r 8 []]")));
+    let start_times = (10..5010).chain(10_010..15_010);
+    transactions.extend(start_times.map(|start| (start, start + 5000, "[:r 8 []]")));
     transactions.push((25_000, 25_001, "[:r 7 []]"));
     assert_eq!(
         anomaly(ListAppend, &steps(&transactions)),

@@ -25,17 +25,21 @@ fn assert_valid(validator: &Validator, value: &Value, name: &str) {
 fn the_schema_conforms_to_its_meta_schema() {
     let schema = scenario::schema();
     // Validators ignore unknown keywords; this extension of the meta-schema rejects them, to catch misspellings.
-    let strict = json!({
+    let meta_schema = json!({
         "$id": "urn:netsplit:strict-meta-schema",
         "$schema": schema["$schema"],
         "$ref": schema["$schema"],
         "$dynamicAnchor": "meta",
         "unevaluatedProperties": false,
     });
-    let strict = jsonschema::validator_for(&strict).expect("the meta-schema compiles");
-    assert_valid(&strict, &schema, "the schema");
-    for wrong in [json!({ "type": "text" }), json!({ "minimun": 0 })] {
-        assert!(!strict.is_valid(&json!({ "items": wrong })), "{wrong}");
+    let strict_validator =
+        jsonschema::validator_for(&meta_schema).expect("the meta-schema compiles");
+    assert_valid(&strict_validator, &schema, "the schema");
+    for invalid_schema in [json!({ "type": "text" }), json!({ "minimun": 0 })] {
+        assert!(
+            !strict_validator.is_valid(&json!({ "items": invalid_schema })),
+            "{invalid_schema}"
+        );
     }
 }
 
@@ -45,8 +49,12 @@ fn the_schema_accepts_every_preset() {
     for preset in presets::all() {
         let document = preset.document();
         assert_valid(&validator, document.value(), preset.id);
-        let full = document.scenario().expect("a preset").write();
-        assert_valid(&validator, &full, &format!("{} with defaults", preset.id));
+        let with_defaults = document.scenario().expect("a preset").write();
+        assert_valid(
+            &validator,
+            &with_defaults,
+            &format!("{} with defaults", preset.id),
+        );
     }
 }
 
@@ -135,8 +143,8 @@ fn the_schema_and_the_engine_agree_on_shorthands() {
     ] {
         let node = json!({ "kind": kind, key: value });
         let file = json!({ "v": 1, "nodes": { "a": node }, "workload": {} });
-        let is_read = scenario::Scenario::read_value(&file).is_ok();
-        assert_eq!(is_read, is_valid, "engine: {node}");
+        let engine_accepts = scenario::Scenario::read_value(&file).is_ok();
+        assert_eq!(engine_accepts, is_valid, "engine: {node}");
         assert_eq!(validator.is_valid(&file), is_valid, "schema: {node}");
     }
 }

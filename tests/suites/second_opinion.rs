@@ -11,9 +11,9 @@ use stateright::semantics::{
 
 use crate::sample::{Sample, property_test};
 
-const HISTORIES: u64 = 2_000;
+const HISTORY_COUNT: u64 = 2_000;
 
-/// A key, and the value to write; `None` reads it.
+/// A key and the value to write to it, or `None` for a read.
 type Access = (usize, Option<u32>);
 
 /// Two registers, in which 0 is nil. An operation is a list of accesses, and returns the value after each.
@@ -36,27 +36,33 @@ impl SequentialSpec for Registers {
 /// The maximum number of accesses per operation, and a function that prints an operation as EDN.
 type Notation = (u32, fn(&[(&str, usize, String)]) -> String);
 
-const KEYS: Notation = (1, |accesses| {
+const SINGLE_KEY_NOTATION: Notation = (1, |accesses| {
     let (function, key, value) = &accesses[0];
     format!(":f :{function}, :key {key}, :value {value}")
 });
 
-const TRANSACTIONS: Notation = (3, |accesses| {
+const TRANSACTION_NOTATION: Notation = (3, |accesses| {
     let parts = accesses
         .iter()
         .map(|(function, key, value)| format!("[:{function} {key} {value}]"));
     format!(":f :txn, :value [{}]", parts.collect::<Vec<_>>().join(" "))
 });
 
-fn printed((_, print): Notation, accesses: &[Access], results: &[u32]) -> String {
-    let part = |(place, (key, written)): (usize, &Access)| {
+fn format_operation((_, print): Notation, accesses: &[Access], results: &[u32]) -> String {
+    let format_access = |(index, (key, written)): (usize, &Access)| {
         let value = written
-            .or(results.get(place).copied())
+            .or(results.get(index).copied())
             .filter(|value| *value > 0);
         let value = value.map_or("nil".to_owned(), |value| value.to_string());
         (written.map_or("read", |_| "write"), *key, value)
     };
-    print(&accesses.iter().enumerate().map(part).collect::<Vec<_>>())
+    print(
+        &accesses
+            .iter()
+            .enumerate()
+            .map(format_access)
+            .collect::<Vec<_>>(),
+    )
 }
 
 /// Generates a history as text, and feeds it to a Stateright tester. Some operations return stale values, and some never complete.
@@ -65,40 +71,39 @@ fn history(
     notation: Notation,
     tester: &mut impl ConsistencyTester<usize, Registers>,
 ) -> String {
-    let dice = &mut Dice::new(seed);
+    let rng = &mut Dice::new(seed);
     let (mut text, mut states) = (String::new(), vec![Registers::default()]);
-    let mut open: [Option<Vec<Access>>; 3] = Default::default();
+    let mut in_flight: [Option<Vec<Access>>; 3] = Default::default();
     for _ in 0..18 {
-        let client = dice.between(0, 2) as usize;
-        let (kind, event) = if let Some(accesses) = open[client].take() {
-            let stale = dice.pick(&states).invoke(&accesses);
-            let mut newest = states[states.len() - 1].clone();
-            let fresh = newest.invoke(&accesses);
-            states.push(newest);
-            let results = if dice.chance(0.5) { stale } else { fresh };
-            let event = printed(notation, &accesses, &results);
+        let client = rng.between(0, 2) as usize;
+        let (kind, event) = if let Some(accesses) = in_flight[client].take() {
+            let stale_results = rng.pick(&states).invoke(&accesses);
+            let mut latest_state = states[states.len() - 1].clone();
+            let fresh_results = latest_state.invoke(&accesses);
+            states.push(latest_state);
+            let results = if rng.chance(0.5) {
+                stale_results
+            } else {
+                fresh_results
+            };
+            let event = format_operation(notation, &accesses, &results);
             tester.on_return(client, results).expect("it was invoked");
             ("ok", event)
         } else {
-            let count = dice.between(1, notation.0);
-            let access = |_| {
-                (
-                    dice.pick(&[0, 1]),
-                    dice.pick(&[None, None, Some(1), Some(2)]),
-                )
-            };
-            let accesses = open[client].insert((0..count).map(access).collect());
+            let count = rng.between(1, notation.0);
+            let access = |_| (rng.pick(&[0, 1]), rng.pick(&[None, None, Some(1), Some(2)]));
+            let accesses = in_flight[client].insert((0..count).map(access).collect());
             tester
                 .on_invoke(client, accesses.clone())
                 .expect("the client is free");
-            ("invoke", printed(notation, accesses, &[]))
+            ("invoke", format_operation(notation, accesses, &[]))
         };
         let _ = writeln!(text, "{{:process {client}, :type :{kind}, {event}}}");
     }
     text
 }
 
-fn agree<T: ConsistencyTester<usize, Registers>>(
+fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
     sample: Sample,
     consistency: &str,
     notation: Notation,
@@ -108,42 +113,55 @@ fn agree<T: ConsistencyTester<usize, Registers>>(
         consistency: consistency.parse().ok(),
         ..Question::default()
     };
-    let mut answers = [0, 0];
-    for seed in sample.of(0..HISTORIES) {
+    let mut verdict_counts = [0, 0];
+    for seed in sample.of(0..HISTORY_COUNT) {
         let mut tester = tester(Registers::default());
         let text = history(seed, notation, &mut tester);
-        let theirs = tester.is_consistent();
-        let ours = judge(text.as_bytes(), &question, |_| {}).expect("a sound history");
+        let stateright_accepts = tester.is_consistent();
+        let our_result = judge(text.as_bytes(), &question, |_| {}).expect("a sound history");
         let has_read = (text.lines()).any(|line| line.contains(":ok") && line.contains(":read"));
-        let expected = match (theirs, has_read) {
+        let expected = match (stateright_accepts, has_read) {
             (true, true) => Holds::Yes,
             (true, false) => Holds::Undecided,
             (false, _) => Holds::No,
         };
-        assert_eq!(ours.holds(), expected, "seed {seed}:\n{text}");
-        answers[usize::from(theirs)] += 1;
+        assert_eq!(our_result.holds(), expected, "seed {seed}:\n{text}");
+        verdict_counts[usize::from(stateright_accepts)] += 1;
     }
     if !sample.is_whole {
         return;
     }
-    assert!(answers.iter().all(|count| *count > 100), "{answers:?}");
+    assert!(
+        verdict_counts.iter().all(|count| *count > 100),
+        "{verdict_counts:?}"
+    );
 }
 
 fn linearizability_agrees_with_stateright(sample: Sample) {
-    agree(sample, "linearizable", KEYS, LinearizabilityTester::new);
+    assert_agreement(
+        sample,
+        "linearizable",
+        SINGLE_KEY_NOTATION,
+        LinearizabilityTester::new,
+    );
 }
 property_test!(linearizability_agrees_with_stateright);
 
 fn sequential_consistency_agrees_with_stateright(sample: Sample) {
-    agree(sample, "sequential", KEYS, SequentialConsistencyTester::new);
+    assert_agreement(
+        sample,
+        "sequential",
+        SINGLE_KEY_NOTATION,
+        SequentialConsistencyTester::new,
+    );
 }
 property_test!(sequential_consistency_agrees_with_stateright);
 
 fn transaction_linearizability_agrees_with_stateright(sample: Sample) {
-    agree(
+    assert_agreement(
         sample,
         "linearizable",
-        TRANSACTIONS,
+        TRANSACTION_NOTATION,
         LinearizabilityTester::new,
     );
 }

@@ -1,4 +1,4 @@
-//! A run and a check of its exported history agree, and retries are counted and checked alike in every store mode.
+//! Tests that a run and its exported history get the same verdicts, and that every store mode counts and checks retries in the same way.
 
 use std::collections::BTreeSet;
 
@@ -40,21 +40,21 @@ fn design(number: usize) -> Value {
         { "loop": "open", "users": 2, "rate": "80/s" },
         { "loop": "open", "users": 8, "rate": "80/s" }
     ]);
-    let entry = ["db", "app", "cache"][number % 3];
+    let entry_node = ["db", "app", "cache"][number % 3];
     let mut design = json!({
         "v": 1, "duration": "3s", "warm_up": "0s", "cool_down": "0s",
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": modes[number % 8] } },
-        "calls": { format!("users->{entry}"): { "timeout": "150ms", "retry": { "attempts": 2 } } },
+        "calls": { format!("users->{entry_node}"): { "timeout": "150ms", "retry": { "attempts": 2 } } },
         "network": { "latency": "exp(8ms)" },
         "workload": { "users": workloads[number % 5] },
         "faults": [{ "fault": "pause", "at": "2s", "lasts": "400ms", "target": "db/1" }],
         "objectives": GUARANTEES.map(|(_, name)| json!({ "want": verdict_id(name) }))
     });
-    design["workload"]["users"]["to"] = json!(entry);
+    design["workload"]["users"]["to"] = json!(entry_node);
     design["workload"]["users"]["mix"] = json!({ "keys": 3, "reads": "60%" });
-    match entry {
-        "app" => design["nodes"][entry] = flaky_service(),
-        "cache" => design["nodes"][entry] = json!({ "kind": "cache", "store": "db" }),
+    match entry_node {
+        "app" => design["nodes"][entry_node] = flaky_service(),
+        "cache" => design["nodes"][entry_node] = json!({ "kind": "cache", "store": "db" }),
         _ => {}
     }
     design
@@ -73,20 +73,20 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
         let format = [Format::Edn, Format::Jsonl][number / 120];
         let history = format.write(&run).expect("a history");
         GUARANTEES.map(|(_, name)| {
-            let simulated = run.summary.verdict(verdict_id(name)).expect("it is wanted");
+            let run_verdict = run.summary.verdict(verdict_id(name)).expect("it is wanted");
             let report = check(
                 history.as_bytes(),
                 &Question::default(),
                 name.parse().ok(),
                 |_| {},
             );
-            let checked = report.expect("a valid history").judged.holds();
+            let history_verdict = report.expect("a valid history").judged.holds();
             assert_eq!(
-                simulated.holds, checked,
+                run_verdict.holds, history_verdict,
                 "design {number}, {name}: {}",
-                simulated.says
+                run_verdict.says
             );
-            (name, checked == Holds::Yes)
+            (name, history_verdict == Holds::Yes)
         })
     };
     let results: BTreeSet<_> = sample
@@ -101,7 +101,7 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
 }
 property_test!(an_exported_history_gets_every_consistency_verdict_of_its_run);
 
-fn retried(db: &Value) -> Value {
+fn retry_scenario(db: &Value) -> Value {
     json!({
         "v": 1, "duration": "12s",
         "nodes": { "users": { "kind": "client" }, "app": flaky_service(), "db": db },
@@ -122,7 +122,7 @@ fn every_successful_call_after_the_first_is_a_duplicate_in_every_mode() {
         "multi-paxos",
     ] {
         let db = json!({ "kind": "store", "replication": { "mode": mode } });
-        let run = labs::run(&labs::document(retried(&db)), 1);
+        let run = labs::run(&labs::document(retry_scenario(&db)), 1);
         let calls = run.recording.store_calls.iter();
         let writes =
             calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
@@ -145,20 +145,20 @@ fn a_replay_is_not_a_write_in_any_mode_or_behind_a_router() {
     );
     let store = json!({ "kind": "store", "replication": { "mode": "single", "idempotency": {} } });
     for db in databases.iter().chain([&store]) {
-        let mut sharded = retried(&json!({ "kind": "router", "shards": ["a", "b"] }));
+        let mut sharded = retry_scenario(&json!({ "kind": "router", "shards": ["a", "b"] }));
         for shard in ["a", "b"] {
             sharded["nodes"][shard] = db.clone();
         }
-        for mut design in [retried(db), sharded] {
-            let wanted = [
+        for mut design in [retry_scenario(db), sharded] {
+            let slos = [
                 "linearizable",
                 "stale_reads <= 0%",
                 "duplicates <= 0",
                 "amplification >= 1.03",
             ];
-            design["objectives"] = json!(wanted.map(|want| json!({ "want": want })));
-            let broken = labs::broken(&labs::run(&labs::document(design.clone()), 1));
-            assert!(broken.is_empty(), "{design}: {broken:?}");
+            design["objectives"] = json!(slos.map(|want| json!({ "want": want })));
+            let violations = labs::broken(&labs::run(&labs::document(design.clone()), 1));
+            assert!(violations.is_empty(), "{design}: {violations:?}");
         }
     }
 }

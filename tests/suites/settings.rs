@@ -1,4 +1,4 @@
-//! A setting is honoured or reported, and its ordinary spellings are accepted.
+//! Tests that every setting either takes effect or produces a notice, and that common spellings are accepted.
 
 mod search;
 
@@ -11,7 +11,7 @@ use netsplit_core::summary::{Holds, Summary};
 use netsplit_core::{evaluation, presets};
 use serde_json::{Value, json};
 
-const SYSTEM: &str = "v: 1
+const BASE_SCENARIO: &str = "v: 1
 duration: 20s
 warm_up: 5s
 nodes:
@@ -27,10 +27,10 @@ workload:
 slos: [p99 < 200ms]
 ";
 
-/// The system with values set by path.
-fn with(set: &Value) -> Document {
-    let mut document = input::scenario(SYSTEM).expect("it is valid");
-    for (path, value) in set.as_object().expect("values by path") {
+/// Returns the base scenario with `changes`, a map from path to value, applied.
+fn with_changes(changes: &Value) -> Document {
+    let mut document = input::scenario(BASE_SCENARIO).expect("it is valid");
+    for (path, value) in changes.as_object().expect("values by path") {
         document
             .set(path, value.clone())
             .expect("the path is there");
@@ -38,8 +38,9 @@ fn with(set: &Value) -> Document {
     document
 }
 
-fn run(set: &Value) -> Summary {
-    experiment::summarise(&with(set), 1).unwrap_or_else(|issues| panic!("{set}: {issues}"))
+fn run(changes: &Value) -> Summary {
+    experiment::summarise(&with_changes(changes), 1)
+        .unwrap_or_else(|issues| panic!("{changes}: {issues}"))
 }
 
 fn metric(summary: &Summary, id: &str) -> f64 {
@@ -50,11 +51,11 @@ fn metric(summary: &Summary, id: &str) -> f64 {
 }
 
 fn assert_notices(cases: &[(Value, &str)]) {
-    for (set, start) in cases {
-        let notices = run(set).notices;
+    for (changes, prefix) in cases {
+        let notices = run(changes).notices;
         assert!(
-            notices.iter().any(|notice| notice.starts_with(start)),
-            "{start}: {notices:?}"
+            notices.iter().any(|notice| notice.starts_with(prefix)),
+            "{prefix}: {notices:?}"
         );
     }
 }
@@ -105,21 +106,21 @@ fn a_setting_without_effect_has_a_notice() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn traffic_without_effect_has_a_notice() {
-    let types = json!({ "view": {}, "post": { "operation": "write" } });
-    let both = json!({ "requests": ["view", "post"] });
+    let request_types = json!({ "view": {}, "post": { "operation": "write" } });
+    let both_types = json!({ "requests": ["view", "post"] });
     let bus = json!({ "kind": "broker", "topics": { "posted": { "to": ["fanout"] } } });
     let fanout = json!({ "kind": "service", "handlers": { "post": [{ "work": "1s" }] } });
     let events = json!({
-        "requests": types, "workload.users.mix": both, "nodes.bus": bus, "nodes.fanout": fanout,
+        "requests": request_types, "workload.users.mix": both_types, "nodes.bus": bus, "nodes.fanout": fanout,
         "nodes.app.handlers.post": [{ "publish": "posted", "to": "bus" }],
     });
     assert_notices(&[
         (
-            json!({ "requests": types }),
+            json!({ "requests": request_types }),
             "requests.view: no client sends",
         ),
         (
-            json!({ "requests": types, "workload.users.mix": both, "workload.users.mix.reads": "9%" }),
+            json!({ "requests": request_types, "workload.users.mix": both_types, "workload.users.mix.reads": "9%" }),
             "workload.users.mix.reads: has no",
         ),
         (
@@ -153,16 +154,16 @@ fn traffic_without_effect_has_a_notice() {
 fn a_satisfiable_prerequisite_has_no_notice() {
     let fault =
         json!([{ "fault": "set", "at": "1s", "path": "calls.lb->app.retry.attempts", "value": 3 }]);
-    let mut by_path = with(&json!({}));
+    let mut by_path = with_changes(&json!({}));
     apply(&mut by_path, "calls.lb->app.retry.attempts", "3").expect("it is allowed");
     for document in [
         by_path,
-        with(
+        with_changes(
             &json!({ "calls.lb->app.retry": { "attempts": 3, "backoff": "exponential", "base": "1s" } }),
         ),
-        with(&json!({ "calls.lb->app.retry": { "jitter": "none" } })),
-        with(&json!({ "calls.lb->app.retry.budget": {}, "faults": fault })),
-        with(&json!({ "nodes.db.connections.max": 5, "calls.app->db.connections": {} })),
+        with_changes(&json!({ "calls.lb->app.retry": { "jitter": "none" } })),
+        with_changes(&json!({ "calls.lb->app.retry.budget": {}, "faults": fault })),
+        with_changes(&json!({ "nodes.db.connections.max": 5, "calls.app->db.connections": {} })),
     ] {
         assert_eq!(
             experiment::plan(&document).expect("it is valid").notices,
@@ -181,7 +182,7 @@ fn a_prerequisite_appears_in_the_reference_and_the_inspector() {
             .contains("no effect without `backoff: exponential`"),
         "{help}"
     );
-    let inactive = inactive_parameters(&with(&json!({})), "calls.app->db");
+    let inactive = inactive_parameters(&with_changes(&json!({})), "calls.app->db");
     let reason = |path: &str| {
         inactive
             .iter()
@@ -197,7 +198,7 @@ fn a_prerequisite_appears_in_the_reference_and_the_inspector() {
 
 #[test]
 fn request_types_take_the_keys_of_the_mix() {
-    // An LRU cache that is full of equally popular keys hits capacity / keys of the lookups.
+    // With uniformly popular keys, a full LRU cache has a hit ratio of `capacity / keys`.
     for (request_type, expected) in [(json!({}), 0.1), (json!({ "keys": 2000 }), 0.5)] {
         let mix = json!({ "requests": ["view"], "keys": 10_000 });
         let summary = run(
@@ -230,24 +231,24 @@ fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
         );
     }
     let flush = json!([{ "fault": "flush", "at": "4s", "target": "redis" }]);
-    let cold = run(
+    let after_flush = run(
         &json!({ "nodes.redis.hit_ratio": "95%", "workload.users.mix.keys": 1_000_000, "faults": flush }),
     );
-    assert!(metric(&cold, "hit_ratio") < 0.02);
+    assert!(metric(&after_flush, "hit_ratio") < 0.02);
 }
 
 #[test]
 fn bare_quantities_get_their_units() {
-    let short = with(&json!({
+    let bare_numbers = with_changes(&json!({
         "workload.users.rate": 1_234.567_891, "network.loss": 0, "nodes.app.queue": 0,
         "nodes.app.endpoint_delay": 0, "nodes.app.handlers.any": [{ "work": 0 }],
     }));
-    let long = with(&json!({
+    let explicit_units = with_changes(&json!({
         "workload.users.rate": "1234.567891/s", "network.loss": "0%", "nodes.app.queue": 0,
         "nodes.app.endpoint_delay": "0s", "nodes.app.handlers.any": [{ "work": "0s" }],
     }));
-    assert_ne!(short.value(), long.value());
-    assert_eq!(&with_units(&short), long.value());
+    assert_ne!(bare_numbers.value(), explicit_units.value());
+    assert_eq!(&with_units(&bare_numbers), explicit_units.value());
     for preset in presets::all() {
         let document = preset.document();
         assert_eq!(&with_units(&document), document.value(), "{}", preset.id);
@@ -259,7 +260,7 @@ fn shorthands_mean_their_long_forms() {
     let crash =
         |target: &str| json!({ "faults": [{ "fault": "crash", "at": "9s", "target": target }] });
     let validator = jsonschema::validator_for(&scenario::schema()).expect("the schema compiles");
-    for (short, long) in [
+    for (shorthand, long_form) in [
         (
             json!({ "workload.users.rate": 2.5 }),
             json!({ "workload.users.rate": "2.5/s" }),
@@ -287,12 +288,12 @@ fn shorthands_mean_their_long_forms() {
         (crash("db/primary"), crash("leader:db")),
     ] {
         assert_eq!(
-            with(&short).scenario().expect("it is valid"),
-            with(&long).scenario().expect("it is valid"),
-            "{short}"
+            with_changes(&shorthand).scenario().expect("it is valid"),
+            with_changes(&long_form).scenario().expect("it is valid"),
+            "{shorthand}"
         );
-        let mut file = with(&json!({})).value().clone();
-        for (key, value) in short
+        let mut file = with_changes(&json!({})).value().clone();
+        for (key, value) in shorthand
             .as_object()
             .expect("a map")
             .iter()
@@ -300,10 +301,10 @@ fn shorthands_mean_their_long_forms() {
         {
             file[scenario::canonical_key(&Value::Null, &[], key)] = value.clone();
         }
-        assert!(validator.is_valid(&file), "{short}");
+        assert!(validator.is_valid(&file), "{shorthand}");
     }
     assert!(
-        with(&json!({ "calls.lb->app.timeout": 5 }))
+        with_changes(&json!({ "calls.lb->app.timeout": 5 }))
             .scenario()
             .is_err(),
         "5 has no unit"
@@ -359,7 +360,7 @@ fn every_title_names_its_metric_or_verdict() {
 #[test]
 fn a_hint_is_right_or_absent() {
     let crash = |target: &str| json!([{ "fault": "crash", "at": "1s", "target": target }]);
-    for (set, words) in [
+    for (changes, expected_hint) in [
         (
             json!({ "nodes.app.timeout": "1s" }),
             "it is a key of an entry of `calls`",
@@ -397,10 +398,10 @@ fn a_hint_is_right_or_absent() {
             "did you mean `max_staleness`?",
         ),
     ] {
-        let error = experiment::plan(&with(&set))
+        let error = experiment::plan(&with_changes(&changes))
             .expect_err("it is invalid")
             .to_string();
-        assert!(error.contains(words), "{set}: {error}");
+        assert!(error.contains(expected_hint), "{changes}: {error}");
     }
 }
 
@@ -408,17 +409,18 @@ fn a_hint_is_right_or_absent() {
 #[ignore = "slow: cargo xtask test"]
 fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
     let fault = json!([{ "fault": "crash", "at": "1s", "lasts": "2s", "target": "app" }]);
-    let changed = with(&json!({ "faults": fault, "slos": ["p99 < 1s", "converges"] }));
-    let edited = update_source(SYSTEM, &changed).expect("it is edited");
+    let changed = with_changes(&json!({ "faults": fault, "slos": ["p99 < 1s", "converges"] }));
+    let edited_source = update_source(BASE_SCENARIO, &changed).expect("it is edited");
     assert!(
-        edited.contains("duration: 2s") && edited.contains("slos: [p99 < 1s, converges]"),
-        "{edited}"
+        edited_source.contains("duration: 2s")
+            && edited_source.contains("slos: [p99 < 1s, converges]"),
+        "{edited_source}"
     );
-    let older = SYSTEM
+    let legacy_source = BASE_SCENARIO
         .replace("slos: [p99 < 200ms]", "objectives: []")
         .replace("lb->app:", "lb->app: {}");
     assert!(
-        update_source(&older, &changed)
+        update_source(&legacy_source, &changed)
             .expect("it is edited")
             .contains("lasts: 2s")
     );

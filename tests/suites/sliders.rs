@@ -1,4 +1,4 @@
-//! Each slider that a lab opens with moves a shown number beyond chance, unless the lab lists it under `immune_to`.
+//! Tests that each of a lab's initial sliders clearly changes a displayed metric, unless the lab lists the slider under `immune_to`.
 
 use netsplit_core::internal::{
     coarse_scale, default_controls, default_metrics, is_clear_change, is_immune, opening_controls,
@@ -17,16 +17,16 @@ const SEEDS: u32 = 5;
 const SAMPLE_STEP: usize = 8;
 
 /// True if the metric clearly changes on every seed, and always in the same direction.
-fn moves(metric: &Metric, from: &[Summary], to: &[Summary]) -> bool {
-    let rises = |(from, to): (&Summary, &Summary)| {
+fn changes_consistently(metric: &Metric, from: &[Summary], to: &[Summary]) -> bool {
+    let change_direction = |(from, to): (&Summary, &Summary)| {
         let [from, to] = [from, to].map(|summary| summary.metric(&metric.id)?.value);
         is_clear_change(metric, from?, to?).then_some(to > from)
     };
-    let directions: Vec<_> = from.iter().zip(to).map(rises).collect();
+    let directions: Vec<_> = from.iter().zip(to).map(change_direction).collect();
     directions[0].is_some() && directions.iter().all(|rises| *rises == directions[0])
 }
 
-/// The sliders whose effect contradicts the lab's declaration. Each is compared at its ends, and then in its middle.
+/// Describes each slider whose effect contradicts the lab's `immune_to` list. Compares the slider's two ends, and then each end with the midpoint.
 fn problems(document: &Document) -> Vec<String> {
     let file = Source::File {
         name: "lab.json".to_owned(),
@@ -35,24 +35,28 @@ fn problems(document: &Document) -> Vec<String> {
     let design = file.open().expect("a lab opens").first.0;
     let summary = labs::run(document, 1).summary;
     let metrics = default_metrics(&summary, &design.outline.tiles);
-    let differ =
-        |from: &[Summary], to: &[Summary]| metrics.iter().any(|metric| moves(metric, from, to));
+    let any_metric_changes = |from: &[Summary], to: &[Summary]| {
+        metrics
+            .iter()
+            .any(|metric| changes_consistently(metric, from, to))
+    };
     let mut problems = Vec::new();
     for control in default_controls(&design, opening_controls(&design, 1)) {
         let Some((kind, scale)) = coarse_scale(&design, control) else {
             continue;
         };
-        let runs = |position| -> Vec<Summary> {
+        let runs_at = |position| -> Vec<Summary> {
             let (mut changed, text) = (document.clone(), kind.print(scale.value(position)));
             apply(&mut changed, &control.name, &text).expect("the slider offers this value");
             (1..=SEEDS)
                 .map(|seed| labs::run(&changed, seed).summary)
                 .collect()
         };
-        let (first, last) = (runs(0), runs(scale.last()));
-        let has_effect = differ(&first, &last) || {
-            let middle = runs(scale.last() / 2);
-            differ(&first, &middle) || differ(&middle, &last)
+        let (min_runs, max_runs) = (runs_at(0), runs_at(scale.last()));
+        let has_effect = any_metric_changes(&min_runs, &max_runs) || {
+            let middle_runs = runs_at(scale.last() / 2);
+            any_metric_changes(&min_runs, &middle_runs)
+                || any_metric_changes(&middle_runs, &max_runs)
         };
         match (has_effect, is_immune(&design, control)) {
             (false, false) => problems.push(format!("{} has no effect", control.name)),

@@ -3,8 +3,8 @@
 //! - [`recovery`]: at low load, with timeouts and cancellation, results return to normal after any short fault.
 //! - [`settling`]: long after a `set`, the system behaves as one that started with the new value.
 //!
-//! `exceptions.json` lists the cases in which a real system remembers too. Every 25 `NETSPLIT_SEEDS` add a round of cases, and `NETSPLIT_CASE` selects those
-//! whose name contains its value.
+//! `exceptions.json` lists the cases in which a real system also depends on its past. The tests run one round of cases per 25 `NETSPLIT_SEEDS`.
+//! `NETSPLIT_CASE` selects cases by a substring of their name.
 
 mod designs;
 mod recovery;
@@ -55,7 +55,7 @@ impl Results {
             results
                 .extend(value.map(|value| (id.to_owned(), (value, absolute + relative * value))));
         }
-        // Background work that has stopped, or that never ends, shows only in the traffic.
+        // Also compare the attempts on each route: stalled or endless background work shows up in no metric.
         for (route, series) in plan.shape.topology.routes.iter().zip(&recording.routes) {
             let attempts = series.window.attempts as f64;
             results.insert(route.name.clone(), (attempts, 15.0 + 0.25 * attempts));
@@ -83,7 +83,7 @@ struct Case {
     name: String,
     disturbed: Document,
     reference: Document,
-    /// The scenario without its `set`. The disturbed run may equal it only if the reference does.
+    /// The scenario without the `set` fault. If the disturbed run matches it but not the reference, the `set` was ignored.
     unchanged: Option<Document>,
     /// A difference counts if it occurs on each of these seeds.
     seeds: std::ops::Range<u32>,
@@ -108,14 +108,14 @@ impl Case {
         let mut differences = compare(self.seeds.start);
         for seed in self.seeds.clone().skip(1) {
             if !differences.is_empty() {
-                let recurring = compare(seed);
-                differences.retain(|key, _| recurring.contains_key(key));
+                let seed_differences = compare(seed);
+                differences.retain(|key, _| seed_differences.contains_key(key));
             }
         }
         differences.into_values().collect()
     }
 
-    /// An exception covers the cases whose name has all parts of `case`, and in them the listed `results`, or all.
+    /// Whether `exception` excuses a difference. The case name must contain every entry of `case`, and `results`, if present, must list the result.
     fn is_excepted(&self, difference: &str, exception: &Value) -> bool {
         let texts = |key: &str| {
             exception[key]
@@ -148,8 +148,8 @@ fn read(file: &str) -> Value {
 fn check(cases: impl ParallelIterator<Item = Case>) {
     let exceptions = read("steady_state/exceptions.json");
     let exceptions = exceptions.as_array().expect("a list");
-    let only = std::env::var("NETSPLIT_CASE").ok();
-    let fails = |case: Case| {
+    let name_filter = std::env::var("NETSPLIT_CASE").ok();
+    let case_fails = |case: Case| {
         let run = std::panic::AssertUnwindSafe(|| case.differences());
         let mut differences =
             std::panic::catch_unwind(run).unwrap_or_else(|_| vec!["panicked".to_owned()]);
@@ -169,8 +169,12 @@ fn check(cases: impl ParallelIterator<Item = Case>) {
         }
         !differences.is_empty()
     };
-    let selected = cases.filter(|case| only.as_ref().is_none_or(|part| case.name.contains(part)));
-    let results: Vec<_> = selected.map(fails).collect();
+    let selected_cases = cases.filter(|case| {
+        name_filter
+            .as_ref()
+            .is_none_or(|part| case.name.contains(part))
+    });
+    let results: Vec<_> = selected_cases.map(case_fails).collect();
     println!("{} cases", results.len());
     assert!(!results.is_empty());
     assert_eq!(results.iter().filter(|fails| **fails).count(), 0);

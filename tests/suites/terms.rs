@@ -1,4 +1,4 @@
-//! Standard terms and labels: users type the words that they know, and are shown what a value means.
+//! Tests that input accepts standard industry terms, and that values are displayed with meaningful labels.
 
 use netsplit_core::experiment::validate_tries;
 use netsplit_core::link::Link;
@@ -9,31 +9,31 @@ use netsplit_core::scenario::{
 };
 use serde_json::{Value, json};
 
-/// Every key below a schema, with its path and its schema. `*` stands for a name or an index.
-fn keys<'a>(schema: &'a Value, path: &str, into: &mut Vec<(String, &'a Value)>) {
+/// Appends the path and schema of every key under `schema` to `output`. In a path, `*` stands for a name or an index.
+fn collect_keys<'a>(schema: &'a Value, path: &str, output: &mut Vec<(String, &'a Value)>) {
     for (key, property) in schema["properties"].as_object().into_iter().flatten() {
-        into.push((format!("{path}{key}"), property));
-        keys(property, &format!("{path}{key}."), into);
+        output.push((format!("{path}{key}"), property));
+        collect_keys(property, &format!("{path}{key}."), output);
     }
     for subschema in ["anyOf", "oneOf"]
         .iter()
-        .filter_map(|any| schema[any].as_array())
+        .filter_map(|keyword| schema[keyword].as_array())
         .flatten()
     {
-        keys(subschema, path, into);
+        collect_keys(subschema, path, output);
     }
     for subschema in ["items", "additionalProperties"]
         .iter()
         .filter_map(|keyword| schema.get(keyword))
     {
-        keys(subschema, &format!("{path}*."), into);
+        collect_keys(subschema, &format!("{path}*."), output);
     }
 }
 
 fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
     let mut collected = Vec::new();
-    keys(schema, "", &mut collected);
-    keys(
+    collect_keys(schema, "", &mut collected);
+    collect_keys(
         &schema["$defs"]["step"],
         "nodes.*.handlers.*.*.",
         &mut collected,
@@ -44,10 +44,10 @@ fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
 #[test]
 fn every_optional_parameter_says_what_none_means() {
     let schema = scenario::annotated_schema();
-    let mut optional = all_keys(&schema);
-    optional.retain(|(_, property)| property["anyOf"][1]["type"] == "null");
-    assert!(optional.len() > 100, "{}", optional.len());
-    let paths = optional.iter().map(|(path, _)| path);
+    let mut optional_keys = all_keys(&schema);
+    optional_keys.retain(|(_, property)| property["anyOf"][1]["type"] == "null");
+    assert!(optional_keys.len() > 100, "{}", optional_keys.len());
+    let paths = optional_keys.iter().map(|(path, _)| path);
     let unlabelled: Vec<_> = paths.filter(|path| none_label(path).is_none()).collect();
     assert!(unlabelled.is_empty(), "{unlabelled:?}");
 }
@@ -56,18 +56,18 @@ fn every_optional_parameter_says_what_none_means() {
 fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
     let schema = scenario::annotated_schema();
     let schema_keys = all_keys(&schema);
-    let named = |key: &'static str| {
+    let keys_named = |key: &'static str| {
         schema_keys
             .iter()
             .filter(move |(path, _)| path.rsplit('.').next() == Some(key))
     };
     for (key, term) in STANDARD_TERMS {
-        assert!(named(key).next().is_some(), "{term}: {key}");
+        assert!(keys_named(key).next().is_some(), "{term}: {key}");
     }
     for (key, value, term) in OPTION_TERMS {
         let value = format!("\"const\":\"{value}\"");
         assert!(
-            named(key).any(|(_, property)| property.to_string().contains(&value)),
+            keys_named(key).any(|(_, property)| property.to_string().contains(&value)),
             "{term}"
         );
     }
@@ -86,15 +86,15 @@ fn an_unknown_key_gets_the_nearest_key_or_alias() {
         ("calls.users->lb.retries", "retry"),
         ("calls.users->lb.outlierDetection", "outlier_detection"),
     ] {
-        let fix = format!("did you mean `{key}`?");
+        let suggestion = format!("did you mean `{key}`?");
         let mut document = lab("start");
         if path.contains('.') {
-            let refused = apply(&mut document, path, "1").expect_err("it is no key");
-            assert!(refused.problem.ends_with(&fix), "{refused}");
+            let error = apply(&mut document, path, "1").expect_err("it is no key");
+            assert!(error.problem.ends_with(&suggestion), "{error}");
         }
         document.set(path, json!(1)).expect("the path is there");
-        let refused = document.scenario().expect_err("it is no key").to_string();
-        assert!(refused.ends_with(&fix), "{refused}");
+        let error = document.scenario().expect_err("it is no key").to_string();
+        assert!(error.ends_with(&suggestion), "{error}");
     }
 }
 
@@ -114,8 +114,8 @@ fn a_label_is_accepted_as_its_value() {
     let mut document = lab("start");
     apply(&mut document, "nodes.app.queue", "5").expect("it is allowed");
     apply(&mut document, "nodes.app.queue", "Unbounded").expect("it is the label");
-    let listed = parameters(&document, &document, "nodes.app");
-    let queue = listed.iter().find(|state| state.name == "nodes.app.queue");
+    let states = parameters(&document, &document, "nodes.app");
+    let queue = states.iter().find(|state| state.name == "nodes.app.queue");
     assert_eq!(
         queue.map(|state| state.label_of(&state.text)),
         Some("unbounded")
@@ -135,14 +135,14 @@ fn a_label_is_accepted_as_its_value() {
 
 #[test]
 fn a_typed_value_widens_its_slider() {
-    for (name, text, end) in [("rate", "2000/s", 2000.0), ("latency", "3s", 3.0)] {
+    for (name, text, expected_max) in [("rate", "2000/s", 2000.0), ("latency", "3s", 3.0)] {
         let link = Link::follow(&format!("?lab=start&{name}={text}")).expect("it opens");
         let mut states = controls(&link.document, &link.original).into_iter();
         let editor = states
             .find(|state| state.name == name)
             .map(|state| state.editor);
         assert!(
-            matches!(editor, Some(Editor::Slider { max, .. }) if max == end),
+            matches!(editor, Some(Editor::Slider { max, .. }) if max == expected_max),
             "{editor:?}"
         );
     }
@@ -164,8 +164,8 @@ fn an_slo_is_set_by_its_path_and_checked() {
         ),
         ("speed >= 3", "found the unknown metric \"speed\""),
     ] {
-        let refused = apply(&mut document, "objectives.0.want", want).expect_err("it is no SLO");
-        assert!(refused.problem.contains(words), "{refused}");
+        let error = apply(&mut document, "objectives.0.want", want).expect_err("it is no SLO");
+        assert!(error.problem.contains(words), "{error}");
     }
     assert_eq!(
         document.get("objectives.0.want"),
@@ -175,8 +175,8 @@ fn an_slo_is_set_by_its_path_and_checked() {
 
 #[test]
 fn a_story_names_only_what_exists() {
-    let replacing = |name: &str| json!({ "name": name, "label": name, "path": "network.loss", "replaces": "loss" });
-    for (path, value, place) in [
+    let loss_control = |name: &str| json!({ "name": name, "label": name, "path": "network.loss", "replaces": "loss" });
+    for (path, value, expected_path) in [
         ("story.figure", json!("consensus"), "story.figure"),
         (
             "story.tries",
@@ -203,7 +203,7 @@ fn a_story_names_only_what_exists() {
         ),
         (
             "controls",
-            json!([replacing("a"), replacing("b")]),
+            json!([loss_control("a"), loss_control("b")]),
             "controls.1.replaces",
         ),
     ] {
@@ -211,14 +211,14 @@ fn a_story_names_only_what_exists() {
         document.set("story", json!({})).expect("the path is there");
         document.set(path, value).expect("the path is there");
         let issues = validate_tries(&document).expect_err("it names nothing");
-        let places: Vec<_> = issues.0.iter().map(|issue| issue.path.as_str()).collect();
-        assert_eq!(places, [place]);
+        let error_paths: Vec<_> = issues.0.iter().map(|issue| issue.path.as_str()).collect();
+        assert_eq!(error_paths, [expected_path]);
     }
     assert!(Link::follow("?lab=start&figure=diagram").is_ok());
     assert!(Link::follow("?lab=start&figure=consensus").is_err());
 }
 
-/// Search terms, each with the labs of which one must be among the first three.
+/// Entries of the form `term=lab lab`. A search for the term must rank one of the listed labs in its top three.
 const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit; saga=saga-orchestration; \
     choreography=saga-choreography; consistent hashing=sharding partitioning; virtual nodes=sharding partitioning; \
     split brain=raft-partition leader-follower; network partition=raft-partition cap; leader election=raft-election; \
@@ -240,32 +240,32 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn search_finds_labs_by_the_terms_of_engineers() {
-    let listed = |preset: &presets::Preset| {
+    let to_listing = |preset: &presets::Preset| {
         let scenario = preset.document().scenario().expect("a lab");
-        let listed = Listed {
+        let listing = Listed {
             id: preset.id.to_owned(),
             family: scenario.family.clone(),
             title: scenario.title.clone(),
             claim: scenario.story.claim.clone(),
             ..Listed::default()
         };
-        (listed, scenario.story.keywords.clone())
+        (listing, scenario.story.keywords.clone())
     };
-    let (listings, keywords): (Vec<_>, Vec<_>) = presets::all().iter().map(listed).unzip();
+    let (listings, keywords): (Vec<_>, Vec<_>) = presets::all().iter().map(to_listing).unzip();
     let searches: Vec<_> = SEARCHES
         .split("; ")
         .filter_map(|search| search.split_once('='))
         .collect();
     assert!(searches.len() >= 50);
-    let mut missed = Vec::new();
+    let mut failed_searches = Vec::new();
     for (term, labs) in searches {
         let hits = presets::search_with_keywords(&listings, &keywords, term).0;
-        let first: Vec<_> = hits.iter().take(3).map(|lab| lab.id.as_str()).collect();
-        if !labs.split(' ').any(|lab| first.contains(&lab)) {
-            missed.push(format!("{term}: {first:?}"));
+        let top_hits: Vec<_> = hits.iter().take(3).map(|lab| lab.id.as_str()).collect();
+        if !labs.split(' ').any(|lab| top_hits.contains(&lab)) {
+            failed_searches.push(format!("{term}: {top_hits:?}"));
         }
     }
-    assert!(missed.is_empty(), "{}", missed.join("\n"));
+    assert!(failed_searches.is_empty(), "{}", failed_searches.join("\n"));
 }
 
 #[test]

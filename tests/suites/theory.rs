@@ -1,8 +1,7 @@
-//! Closed forms: those behind the table of references, and a few that need more than a row.
+//! Tests against closed-form results: the formulas behind the validation table, and a few checks that do not fit in that table.
 //!
-//! A figure of this suite is measured on several seeds. It holds if the mean is within `ERRORS` standard errors of the
-//! theoretical value, and if the error is small enough to be meaningful. A figure that does not hold is a finding.
-//! `docs/validation.md` names the calibrated rows.
+//! Each quantity is measured on several seeds. It passes if its mean is within `MAX_STANDARD_ERRORS` standard errors of the theoretical value, and the
+//! standard error is small enough to be meaningful. A mismatch is a finding to investigate. `docs/validation.md` lists the calibrated rows.
 
 mod elections;
 mod formulas;
@@ -14,12 +13,12 @@ use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
 
 const SEEDS: u32 = 10;
-const ERRORS: f64 = 4.0;
+const MAX_STANDARD_ERRORS: f64 = 4.0;
 
-/// Largest meaningful standard error, as a share of the figure: a larger one would accept anything.
+/// The largest acceptable standard error, relative to the expected value. With a larger error, almost any result would pass.
 const MAX_RELATIVE_ERROR: f64 = 0.05;
 
-/// Measurement of a figure in one run.
+/// A function that measures one quantity in a run.
 type Reading<'a> = &'a dyn Fn(&Run) -> f64;
 
 /// Runs a scenario on every seed.
@@ -35,10 +34,10 @@ fn runs(document: &Document) -> Vec<Run> {
     (1..=SEEDS).map(run).collect()
 }
 
-/// Checks figures, each with its name, its theoretical value and its measurement in a run.
+/// Asserts that each quantity matches theory. An entry of `figures` has a name, the theoretical value, and a function that measures it.
 fn check(system: &str, runs: &[Run], figures: &[(&str, f64, Reading<'_>)]) {
-    for (name, expected, read) in figures {
-        let readings: Vec<_> = runs.iter().map(read).collect();
+    for (name, expected, measure) in figures {
+        let readings: Vec<_> = runs.iter().map(measure).collect();
         let (mean, error) = mean_and_error(&readings);
         println!("{system}, {name}: expected {expected:.6}, measured {mean:.6} +- {error:.6}");
         assert!(
@@ -46,7 +45,7 @@ fn check(system: &str, runs: &[Run], figures: &[(&str, f64, Reading<'_>)]) {
             "{system}, {name}: {mean} +- {error} says too little"
         );
         assert!(
-            (mean - expected).abs() <= ERRORS * error + 1e-9,
+            (mean - expected).abs() <= MAX_STANDARD_ERRORS * error + 1e-9,
             "{system}, {name}: expected {expected}, measured {mean} +- {error}"
         );
     }
@@ -56,11 +55,11 @@ fn check(system: &str, runs: &[Run], figures: &[(&str, f64, Reading<'_>)]) {
 fn mean_and_error(readings: &[f64]) -> (f64, f64) {
     let count = readings.len() as f64;
     let mean = readings.iter().sum::<f64>() / count;
-    let squares: f64 = readings
+    let sum_of_squares: f64 = readings
         .iter()
         .map(|reading| (reading - mean) * (reading - mean))
         .sum();
-    (mean, (squares / (count - 1.0) / count).sqrt())
+    (mean, (sum_of_squares / (count - 1.0) / count).sqrt())
 }
 
 /// A metric of a run.

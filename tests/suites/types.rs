@@ -1,13 +1,13 @@
 //! The TypeScript declarations match the inputs and results of the JavaScript API.
 //!
-//! The part of `netsplit.d.ts` below the line that says so is made from the core; after an intended change of the core,
-//! `UPDATE_TYPES=1 cargo test --package netsplit-tests types` writes it anew. `tests/e2e/types/` compares it with each release.
+//! The part of `netsplit.d.ts` below `GENERATED_MARKER` is generated from the Rust types. After an intended change, regenerate it with `UPDATE_TYPES=1
+//! cargo test --package netsplit-tests types`. `tests/e2e/types/` compares it with each release.
 
 use netsplit_core::scenario;
 use netsplit_tests::typescript::{alias, interfaces};
 use serde_json::{Map, Value, json};
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/netsplit.d.ts");
+const DECLARATIONS_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../static/netsplit.d.ts");
 const GENERATED_MARKER: &str = "// Made from the core from here on.\n";
 
 /// Sources that define the contents of a summary.
@@ -19,7 +19,7 @@ const SOURCES: [&str; 5] = [
     include_str!("../../core/base/src/params/issue.rs"),
 ];
 
-const CANONICAL: &str = "The keys of a scenario with the values that `parse` returns: options have their canonical spelling.";
+const CANONICAL_DOC: &str = "The keys of a scenario with the values that `parse` returns: options have their canonical spelling.";
 
 /// Calls `visit` with every object in a schema.
 fn each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>)) {
@@ -33,8 +33,9 @@ fn each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Value>
     }
 }
 
-/// Gives steps the type `step`. A count that may be a percentage gets `any`: one release reads a number, and the next writes text.
-fn with_overrides(mut schema: Value, step: &str) -> Value {
+/// Overrides TypeScript types. Steps get `step_type`. A count that may be a percentage gets `any`, because releases differ on whether it is a number
+/// or a string.
+fn with_overrides(mut schema: Value, step_type: &str) -> Value {
     each_object(&mut schema, &mut |part| {
         let types = part.get("anyOf").and_then(Value::as_array);
         if types.is_some_and(|forms| {
@@ -42,24 +43,25 @@ fn with_overrides(mut schema: Value, step: &str) -> Value {
         }) {
             part.insert("tsType".to_owned(), "any".into());
         } else if part.get("$ref").is_some_and(|to| to == "#/$defs/step") {
-            part.insert("tsType".to_owned(), step.into());
+            part.insert("tsType".to_owned(), step_type.into());
         }
     });
     schema
 }
 
-/// Marks the options in which the parser ignores case and separators. The help text tells equal words of different keys apart.
+/// Marks the options for which the parser ignores case and separators. Identical option names under different keys are distinguished by their help
+/// text.
 fn with_loose_spellings(mut schema: Value) -> Value {
-    let mut loose = Vec::new();
+    let mut loose_options = Vec::new();
     each_object(&mut scenario::annotated_schema(), &mut |part| {
         if let (Some(_), Some(Value::Array(words))) = (part.get("const"), part.get("spellings")) {
             let help = part.get("description");
-            loose.extend(words.iter().map(|word| (word.clone(), help.cloned())));
+            loose_options.extend(words.iter().map(|word| (word.clone(), help.cloned())));
         }
     });
     each_object(&mut schema, &mut |part| {
         if let Some(word) = part.get("const")
-            && loose.contains(&(word.clone(), part.get("description").cloned()))
+            && loose_options.contains(&(word.clone(), part.get("description").cloned()))
         {
             let kind = format!("Spellings<Short, {word}>");
             part.insert("tsType".to_owned(), kind.into());
@@ -90,34 +92,37 @@ fn typescript_declarations_match_the_rust_types() {
             "The fields of {@link Scenario} and {@link ScenarioInput}.",
             &input,
         )
-        + &alias("CanonicalScenario", CANONICAL, &canonical)
+        + &alias("CanonicalScenario", CANONICAL_DOC, &canonical)
         + &alias(
             "StepFields<Short>",
             "The fields of {@link Step} and {@link StepInput}.",
             &input["$defs"]["step"],
         );
-    let text = std::fs::read_to_string(FILE).expect("the types are there");
-    let (handwritten, frozen) = text
+    let text = std::fs::read_to_string(DECLARATIONS_PATH).expect("the types are there");
+    let (handwritten, committed) = text
         .split_once(GENERATED_MARKER)
         .expect("the line that ends what is written by hand");
     if std::env::var_os("UPDATE_TYPES").is_some() {
-        return std::fs::write(FILE, format!("{handwritten}{GENERATED_MARKER}{generated}"))
-            .expect("the types can be written");
+        return std::fs::write(
+            DECLARATIONS_PATH,
+            format!("{handwritten}{GENERATED_MARKER}{generated}"),
+        )
+        .expect("the types can be written");
     }
-    for (generated, frozen) in generated.lines().zip(frozen.lines()) {
+    for (generated, committed) in generated.lines().zip(committed.lines()) {
         assert_eq!(
-            generated, frozen,
+            generated, committed,
             "a line of the core, then of netsplit.d.ts"
         );
     }
     assert_eq!(
         generated.len(),
-        frozen.len(),
+        committed.len(),
         "netsplit.d.ts is as long as what the core says"
     );
 }
 
-/// A test that only checks the named fields would accept types that leave one out.
+/// The generator must pick up new fields, or the test above would accept incomplete declarations.
 #[test]
 fn a_field_that_is_added_changes_the_types() {
     let source = |fields: &str| format!("/// One.\npub struct One {{ {fields} }}");

@@ -1,20 +1,19 @@
-//! Table of references: every row passes and is measured precisely enough, or is marked as a known miss.
+//! Tests that every row of the validation table either passes with enough precision or is marked as a known miss.
 //!
-//! `figures.txt` holds the results of the topic "calls", to the last bit: here, compiled for the browser, and in the page
-//! itself. After an intended change of the engine, `UPDATE_FIGURES=1 cargo test -p netsplit-tests calls_give -- --ignored` writes it
-//! anew.
+//! `figures.txt` holds the results of the topic "calls", which must be bit-identical natively, in WebAssembly and on the page. After an intended
+//! engine change, regenerate it with `UPDATE_FIGURES=1 cargo test -p netsplit-tests calls_give -- --ignored`.
 
 use netsplit_core::validation::{Figure, Reference, Row, TOPICS, Tolerance, Topic};
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::wasm_bindgen_test as test;
 
-/// Largest meaningful value of four standard errors, as a share of the figure: a larger one would accept anything.
+/// The upper limit on four standard errors, relative to the expected value. With a larger tolerance, almost any result would pass.
 const MAX_RELATIVE_ERROR: f64 = 0.15;
 
 /// The smallest allowed absolute or relative tolerance, in standard errors.
 const MIN_STANDARD_ERRORS: f64 = 2.0;
 
-/// Most events, over all runs of a reference, that the default tests simulate.
+/// The default tests skip a reference whose runs total more events than this.
 const MAX_QUICK_EVENTS: u64 = 4_000_000;
 
 fn topic(id: &str) -> Topic {
@@ -23,11 +22,11 @@ fn topic(id: &str) -> Topic {
     topic.unwrap_or_else(|issues| panic!("{id}: {issues}"))
 }
 
-/// Checks either the long references of a topic or the others.
-fn check(id: &str, long: bool) {
+/// Checks a topic's long-running references if `long_running` is true, and its short ones otherwise.
+fn check(id: &str, long_running: bool) {
     let topic = topic(id);
     let references = topic.references.iter();
-    for reference in references.filter(|reference| is_long(&topic, reference) == long) {
+    for reference in references.filter(|reference| is_long(&topic, reference) == long_running) {
         let rows = rows(&topic, reference);
         for (figure, row) in reference.figures.iter().zip(&rows) {
             assert_eq!(row.holds, !row.is_known_miss(), "{row:?}");
@@ -39,13 +38,13 @@ fn check(id: &str, long: bool) {
     }
 }
 
-/// Makes the first run of a reference, and returns true if all its runs together are a long campaign.
+/// Runs a reference once and estimates whether all its runs together exceed [`MAX_QUICK_EVENTS`].
 fn is_long(topic: &Topic, reference: &Reference) -> bool {
     let document = topic.document(reference, 1).expect("a valid reference");
     let run = netsplit_tests::labs::run(&document, 1);
     for figure in &reference.figures {
-        let measured = figure.measure.read(&run);
-        assert!(measured.is_ok(), "{}: {measured:?}", reference.name);
+        let measurement = figure.measure.read(&run);
+        assert!(measurement.is_ok(), "{}: {measurement:?}", reference.name);
     }
     run.summary.events * u64::from(reference.runs) > MAX_QUICK_EVENTS
 }
@@ -70,8 +69,8 @@ fn is_precise_enough(figure: &Figure, row: &Row) -> bool {
     }
 }
 
-/// A test for each topic, so that they run in parallel. In a browser, on one thread, the whole table would take minutes;
-/// there one topic is compared to the last bit.
+/// Defines tests for each topic, so that topics run in parallel. The browser tests only one topic, bit for bit, because the whole table would take
+/// minutes on one thread.
 #[cfg(not(target_arch = "wasm32"))]
 macro_rules! topics {
     ($($name:ident,)+) => {

@@ -1,4 +1,4 @@
-//! Metrics and verdicts cover all of a run's data, and only that: no noise, no probes, no skipped nodes or events.
+//! Tests that metrics and verdicts cover every node and event of a run, and are not distorted by background errors or probes.
 
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::labs;
@@ -32,8 +32,10 @@ fn background_errors_do_not_change_the_recovery_time() {
         json!({ "kind": "store", "replication": { "mode": "leader-follower", "timeout": "5s" } });
     failover["calls"] = json!({ "users->api": { "timeout": "500ms" } });
     // After the failover each error also sends a request to the dead replica, which doubles the error rate.
-    for (mut design, expected, max) in [(restart, 0.0..2.1, "10%"), (failover, 4.0..8.1, "5%")] {
-        for errors in ["0%", "2%", max] {
+    for (mut design, expected, max_errors) in
+        [(restart, 0.0..2.1, "10%"), (failover, 4.0..8.1, "5%")]
+    {
+        for errors in ["0%", "2%", max_errors] {
             design["global"] = json!({ "errors": errors });
             for seed in 1..=10 {
                 let recovery = summary(&design, seed)
@@ -67,7 +69,7 @@ fn probes_and_health_checks_are_not_requests() {
     );
 }
 
-/// A pause of 5 s blocks 100 threads in each caller. Without it, the callers need 20/s x the work.
+/// A 5 s pause blocks 100 threads in each caller. Without the pause, a caller needs 20 threads per second of backend work.
 #[test]
 fn containment_covers_indirect_and_already_saturated_callers() {
     for (threads, work, expected) in [

@@ -1,4 +1,4 @@
-//! A failed check is named with its causes, and its cure makes it pass.
+//! Tests that lint reports the causes of a failed check and proposes a fix (a cure) that makes it pass.
 
 use netsplit_core::experiment::summarise;
 use netsplit_core::guidance::{Failure, diagnose};
@@ -14,7 +14,7 @@ fn first_failure(document: &Document) -> Failure {
     failures.into_iter().next().expect("a check does not pass")
 }
 
-/// Runs the cured scenario, independently of lint's own measurement.
+/// Asserts that the cure mentions `remedy` and makes every SLO pass. Reruns the scenario instead of trusting lint's measurement.
 fn assert_cured(document: &Document, failure: &Failure, remedy: &str) {
     let Some(cure) = &failure.cure else {
         panic!("no cure for {:?}: {:?}", failure.causes, failure.no_cure);
@@ -25,9 +25,11 @@ fn assert_cured(document: &Document, failure: &Failure, remedy: &str) {
         cure.advice.remedy
     );
     assert!(cure.advice.lab.is_empty() || presets::find(cure.advice.lab).is_some());
-    let cured = cure.advice.mend(document).expect("the cure applies");
+    let fixed_document = cure.advice.mend(document).expect("the cure applies");
     for seed in 1..=SEEDS {
-        let objectives = summarise(&cured, seed).expect("it runs").objectives;
+        let objectives = summarise(&fixed_document, seed)
+            .expect("it runs")
+            .objectives;
         assert!(
             objectives.iter().all(|slo| slo.holds == Holds::Yes),
             "{objectives:?}"
@@ -107,9 +109,9 @@ fn an_objective_with_nothing_to_measure_is_inconclusive() {
 #[test]
 fn a_latency_slo_is_not_cured_by_failing_fast() {
     // One write in twenty takes 800 ms, so a short timeout would pass the SLO.
-    let slow = json!([{ "branch": [{ "weight": 19, "do": [{ "work": "5ms" }] }, { "weight": 1, "do": [{ "work": "800ms" }] }] }]);
+    let slow_handler = json!([{ "branch": [{ "weight": 19, "do": [{ "work": "5ms" }] }, { "weight": 1, "do": [{ "work": "800ms" }] }] }]);
     let failure = first_failure(&design(&json!({
-        "nodes.search.handlers.any": slow, "workload.users.mix.reads": "0%", "objectives": [{ "want": "p99 <= 300ms" }],
+        "nodes.search.handlers.any": slow_handler, "workload.users.mix.reads": "0%", "objectives": [{ "want": "p99 <= 300ms" }],
     })));
     assert!(failure.cure.is_none(), "{:?}", failure.cure);
 }
@@ -131,8 +133,8 @@ fn an_exhausted_thread_pool_is_not_cured_by_waiting_out_the_outage() {
     }));
     let failure = first_failure(&document);
     assert_cured(&document, &failure, "");
-    let cured = failure.cure.expect("a cure").advice.mend(&document);
-    let summary = summarise(&cured.expect("it applies"), 1).expect("it runs");
+    let fixed_document = failure.cure.expect("a cure").advice.mend(&document);
+    let summary = summarise(&fixed_document.expect("it applies"), 1).expect("it runs");
     let p99 = summary.metric("p99").and_then(|metric| metric.value);
     assert!(p99.expect("p99 is measured") <= 4.0, "{p99:?}");
 }

@@ -1,4 +1,4 @@
-//! `fix` applies only what measures no worse, and advice is ordered by benefit.
+//! Tests that `fix` applies only changes with no measured regression, and that advice is ordered by benefit.
 
 use netsplit_core::experiment::summarise;
 use netsplit_core::guidance::{Fixed, Job, Rating, Simulator, diagnose, fix, ranked};
@@ -8,19 +8,19 @@ use serde_json::json;
 
 use super::{SEEDS, design, run, simulator};
 
-fn availability(document: &Document) -> Vec<f64> {
-    let of_seed = |seed| {
+fn availability_per_seed(document: &Document) -> Vec<f64> {
+    let measure_seed = |seed| {
         summarise(document, seed)
             .ok()?
             .metric("availability")?
             .value
     };
     (1..=SEEDS)
-        .map(|seed| of_seed(seed).expect("it is measured"))
+        .map(|seed| measure_seed(seed).expect("it is measured"))
         .collect()
 }
 
-fn ratings(fixed: &Fixed) -> Vec<Rating> {
+fn skipped_ratings(fixed: &Fixed) -> Vec<Rating> {
     fixed
         .skipped
         .iter()
@@ -38,7 +38,10 @@ fn without_timeouts(work: &str) -> Document {
 #[test]
 fn a_timeout_is_made_long_enough_for_slow_work() {
     let fixed = fix(&without_timeouts("2500ms"), &simulator()).expect("it runs");
-    assert_eq!(availability(&fixed.document), [1.0; SEEDS as usize]);
+    assert_eq!(
+        availability_per_seed(&fixed.document),
+        [1.0; SEEDS as usize]
+    );
     assert_eq!(
         fixed.document.get("calls.api->search.timeout"),
         Some(&json!("5s"))
@@ -50,7 +53,7 @@ fn a_harmful_fix_is_left_out_with_its_reason() {
     let document = without_timeouts("400s");
     let fixed = fix(&document, &simulator()).expect("it runs");
     assert_eq!(fixed.document, document);
-    assert_eq!(ratings(&fixed), [Rating::Harmful; 2]);
+    assert_eq!(skipped_ratings(&fixed), [Rating::Harmful; 2]);
     let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
     assert!(
         warning.contains("availability 0.0 % instead of 100 %"),
@@ -66,19 +69,19 @@ fn harm_is_found_without_an_objective() {
         .expect("the path exists");
     let fixed = fix(&document, &simulator()).expect("it runs");
     assert_eq!(
-        (ratings(&fixed), fixed.document),
+        (skipped_ratings(&fixed), fixed.document),
         (vec![Rating::Harmful; 2], document)
     );
 }
 
-/// A simulator whose summaries are edited after the run.
-fn fix_with(document: &Document, edit: impl Fn(&mut Summary)) -> Fixed {
-    let edited = |jobs: &[Job]| {
+/// Runs `fix` with a simulator that applies `edit` to the summary of each run.
+fn fix_with_edited_summaries(document: &Document, edit: impl Fn(&mut Summary)) -> Fixed {
+    let run_and_edit = |jobs: &[Job]| {
         let mut summaries = run(jobs);
         summaries.iter_mut().for_each(&edit);
         summaries
     };
-    fix(document, &Simulator::new(SEEDS, 4e7, &edited)).expect("it runs")
+    fix(document, &Simulator::new(SEEDS, 4e7, &run_and_edit)).expect("it runs")
 }
 
 #[test]
@@ -90,14 +93,14 @@ fn nothing_is_applied_without_evidence() {
     );
     let unmeasured = fix(&document, &Simulator::new(0, 4e7, &run)).expect("it is valid");
     assert_eq!(
-        (ratings(&unmeasured), &unmeasured.document),
+        (skipped_ratings(&unmeasured), &unmeasured.document),
         (vec![Rating::Unmeasured; 2], &document)
     );
-    let truncated = fix_with(&document, |summary| {
+    let truncated = fix_with_edited_summaries(&document, |summary| {
         summary.truncated = Some("Truncated.".to_owned());
     });
     assert_eq!(
-        (ratings(&truncated), &truncated.document),
+        (skipped_ratings(&truncated), &truncated.document),
         (vec![Rating::Inconclusive; 2], &document)
     );
     assert_eq!(truncated.failures[0].rule, "inconclusive");
@@ -107,8 +110,8 @@ fn nothing_is_applied_without_evidence() {
 fn regressions_within_the_tolerance_do_not_add_up() {
     // Each of the two timeouts costs 4 % of p99 latency, and the tolerance is 5 %.
     let document = design(&json!({ "calls": {} }));
-    let edited = |jobs: &[Job]| {
-        let slowed = |job: &Job| {
+    let run_jobs = |jobs: &[Job]| {
+        let run_with_penalty = |job: &Job| {
             let routes = job.plan().settings[0].routes.iter();
             let timeouts = routes.filter(|route| route.timeout.is_some()).count();
             let mut summary = job.run();
@@ -116,9 +119,9 @@ fn regressions_within_the_tolerance_do_not_add_up() {
             p99.expect("it is measured").value = Some(1.0 + 0.04 * timeouts as f64);
             summary
         };
-        jobs.iter().map(slowed).collect()
+        jobs.iter().map(run_with_penalty).collect()
     };
-    let fixed = fix(&document, &Simulator::new(SEEDS, 4e7, &edited)).expect("it runs");
+    let fixed = fix(&document, &Simulator::new(SEEDS, 4e7, &run_jobs)).expect("it runs");
     assert_eq!((fixed.applied.len(), fixed.skipped.len()), (1, 1));
     let warning = fixed.skipped[0].warning.as_deref().unwrap_or_default();
     assert!(
@@ -134,7 +137,7 @@ fn a_cure_is_applied() {
     let fixed = fix(&document, &simulator()).expect("it runs");
     assert_eq!(fixed.applied[0].advice.rule, "slo-failed");
     assert!(
-        availability(&fixed.document)
+        availability_per_seed(&fixed.document)
             .iter()
             .all(|value| *value >= 0.99)
     );

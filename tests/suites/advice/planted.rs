@@ -1,6 +1,6 @@
-//! An oracle for the stress test: random sound designs, each with one planted weakness that must rank first.
+//! Checks the stress test against random healthy designs. Each has one planted weakness, which must rank first.
 //!
-//! By default it samples one design of each kind. `--full` takes 100 designs.
+//! By default, the test samples one design per kind of weakness. With `--full`, it checks 100 designs.
 
 use netsplit_core::guidance::Weakness;
 use serde_json::{Value, json};
@@ -9,7 +9,7 @@ use super::stress::with_report;
 use crate::sample::{Sample, property_test};
 
 /// Requests per second.
-const RATE: u64 = 60;
+const REQUEST_RATE: u64 = 60;
 
 /// A design whose weakness is planted at the service `victim`.
 struct Design {
@@ -19,10 +19,10 @@ struct Design {
     random: u64,
 }
 
-/// The expected kind and target, and the start of the title that must not be listed as harmless.
-type Planted = (Weakness, String, &'static str);
+/// The expected weakness, its target, and the title prefix of the test that must not be reported as harmless.
+type ExpectedFinding = (Weakness, String, &'static str);
 
-const KINDS: [fn(&mut Design) -> Planted; 8] = [
+const WEAKNESS_INJECTORS: [fn(&mut Design) -> ExpectedFinding; 8] = [
     single_instance,
     rare_endpoint,
     silent_zone,
@@ -35,12 +35,12 @@ const KINDS: [fn(&mut Design) -> Planted; 8] = [
 
 impl Design {
     /// A tree of replicated services whose callers retry on another replica.
-    fn sound(seed: u64) -> Self {
+    fn healthy(seed: u64) -> Self {
         let scenario = json!({
             "v": 1, "duration": "19s", "cool_down": "3s",
             "nodes": { "users": { "kind": "client" } },
             "requests": { "browse": { "does": "read", "share": 98 }, "pay": { "does": "read", "share": 2 } },
-            "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{RATE}/s"), "mix": { "requests": ["browse", "pay"] } } },
+            "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{REQUEST_RATE}/s"), "mix": { "requests": ["browse", "pay"] } } },
             "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 800ms" }],
         });
         let mut design = Self {
@@ -48,16 +48,16 @@ impl Design {
             caller: "users".to_owned(),
             random: seed,
         };
-        for index in 0..design.draw(1, 4) {
-            design.add(&format!("s{index}"));
-            design.caller = format!("s{}", design.draw(0, index));
+        for index in 0..design.random_between(1, 4) {
+            design.add_service(&format!("s{index}"));
+            design.caller = format!("s{}", design.random_between(0, index));
         }
-        design.add("victim");
+        design.add_service("victim");
         design
     }
 
-    /// A number from `min` to `max`, from Knuth's linear congruential generator.
-    fn draw(&mut self, min: u64, max: u64) -> u64 {
+    /// Returns a random number in `min..=max`, using Knuth's linear congruential generator.
+    fn random_between(&mut self, min: u64, max: u64) -> u64 {
         self.random = self
             .random
             .wrapping_mul(6_364_136_223_846_793_005)
@@ -65,24 +65,27 @@ impl Design {
         min + (self.random >> 33) % (max - min + 1)
     }
 
-    fn add(&mut self, name: &str) {
-        let (replicas, work) = (self.draw(3, 4), format!("exp({}ms)", self.draw(1, 4)));
+    fn add_service(&mut self, name: &str) {
+        let (replicas, work) = (
+            self.random_between(3, 4),
+            format!("exp({}ms)", self.random_between(1, 4)),
+        );
         self.scenario["nodes"][name] = json!({
             "kind": "service", "replicas": replicas, "concurrency": 100, "handlers": { "any": [{ "work": work }] },
         });
         self.scenario["calls"][format!("{}->{name}", self.caller)] =
             json!({ "retry": { "attempts": 3 } });
         if self.caller != "users" {
-            self.steps().push(json!({ "call": name }));
+            self.caller_steps().push(json!({ "call": name }));
         }
     }
 
-    fn steps(&mut self) -> &mut Vec<Value> {
+    fn caller_steps(&mut self) -> &mut Vec<Value> {
         let steps = &mut self.scenario["nodes"][&self.caller]["handlers"]["any"];
         steps.as_array_mut().expect("a handler is a list")
     }
 
-    fn set(&mut self, field: &str, value: Value) {
+    fn set_victim_field(&mut self, field: &str, value: Value) {
         self.scenario["nodes"]["victim"][field] = value;
     }
 
@@ -95,13 +98,16 @@ impl Design {
         let servers = self.scenario["nodes"][owner]["replicas"]
             .as_u64()
             .expect("a count");
-        let work = format!("{}us", servers * 10_000_000 / RATE / self.draw(22, 34));
-        self.set("handlers", json!({ "any": [{ "work": work }] }));
+        let work = format!(
+            "{}us",
+            servers * 10_000_000 / REQUEST_RATE / self.random_between(22, 34)
+        );
+        self.set_victim_field("handlers", json!({ "any": [{ "work": work }] }));
     }
 }
 
-fn single_instance(design: &mut Design) -> Planted {
-    design.set("replicas", json!(1));
+fn single_instance(design: &mut Design) -> ExpectedFinding {
+    design.set_victim_field("replicas", json!(1));
     (
         Weakness::SinglePointOfFailure,
         "victim".to_owned(),
@@ -109,14 +115,14 @@ fn single_instance(design: &mut Design) -> Planted {
     )
 }
 
-fn rare_endpoint(design: &mut Design) -> Planted {
-    let steps = json!(design.steps());
-    design.steps().pop();
+fn rare_endpoint(design: &mut Design) -> ExpectedFinding {
+    let steps = json!(design.caller_steps());
+    design.caller_steps().pop();
     design.scenario["nodes"][&design.caller]["handlers"]["pay"] = steps;
     single_instance(design)
 }
 
-fn silent_zone(design: &mut Design) -> Planted {
+fn silent_zone(design: &mut Design) -> ExpectedFinding {
     // Retries would survive refused connections, but there is no timeout.
     let nodes = design.scenario["nodes"].as_object_mut().expect("an object");
     for (name, node) in nodes.iter_mut().filter(|(name, _)| *name != "users") {
@@ -137,35 +143,35 @@ fn silent_zone(design: &mut Design) -> Planted {
     (Weakness::Zone, "home/d".to_owned(), "Zone home/d")
 }
 
-fn slow_dependency(design: &mut Design) -> Planted {
-    let work = format!("{}ms", design.draw(90, 200));
-    design.set("handlers", json!({ "any": [{ "work": work }] }));
+fn slow_dependency(design: &mut Design) -> ExpectedFinding {
+    let work = format!("{}ms", design.random_between(90, 200));
+    design.set_victim_field("handlers", json!({ "any": [{ "work": work }] }));
     (Weakness::SlowDependency, "victim".to_owned(), "victim is")
 }
 
-fn few_threads(design: &mut Design) -> Planted {
-    design.set("concurrency", json!(1));
+fn few_threads(design: &mut Design) -> ExpectedFinding {
+    design.set_victim_field("concurrency", json!(1));
     design.saturate("victim");
     (Weakness::Bottleneck, "victim".to_owned(), "The load")
 }
 
-fn few_cores(design: &mut Design) -> Planted {
-    design.set("cpu", json!({ "cores": 1 }));
+fn few_cores(design: &mut Design) -> ExpectedFinding {
+    design.set_victim_field("cpu", json!({ "cores": 1 }));
     design.saturate("victim");
     (Weakness::Bottleneck, "victim".to_owned(), "The load")
 }
 
-fn small_pool(design: &mut Design) -> Planted {
+fn small_pool(design: &mut Design) -> ExpectedFinding {
     let route = design.route();
     design.scenario["calls"][&route]["connections"] = json!({ "size": 1, "pause": "10ms" });
     design.saturate(&design.caller.clone());
     (Weakness::Bottleneck, route, "The load")
 }
 
-fn few_workers(design: &mut Design) -> Planted {
-    design.steps().pop();
+fn few_workers(design: &mut Design) -> ExpectedFinding {
+    design.caller_steps().pop();
     design
-        .steps()
+        .caller_steps()
         .push(json!({ "publish": "jobs", "to": "bus" }));
     design.scenario["nodes"]["bus"] = json!({
         "kind": "broker", "replicated": { "heartbeat": "50ms", "lag": "200ms", "timeout": "200ms" },
@@ -180,14 +186,15 @@ fn few_workers(design: &mut Design) -> Planted {
 }
 
 fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
-    let designs = if netsplit_tests::is_full() {
+    let design_count = if netsplit_tests::is_full() {
         100
     } else {
-        KINDS.len()
+        WEAKNESS_INJECTORS.len()
     };
-    let mut missed = Vec::new();
-    for (seed, plant) in sample.of((0..).zip(KINDS.iter().cycle().take(designs))) {
-        let mut design = Design::sound(seed);
+    let mut misranked_designs = Vec::new();
+    for (seed, plant) in sample.of((0..).zip(WEAKNESS_INJECTORS.iter().cycle().take(design_count)))
+    {
+        let mut design = Design::healthy(seed);
         let (weakness, target, title) = plant(&mut design);
         with_report(design.scenario, |report, simulator| {
             assert!(
@@ -197,14 +204,14 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
                     .any(|survived| survived.starts_with(title)),
                 "design {seed}"
             );
-            let first = &report.findings[0];
-            if (first.weakness, &first.target) != (weakness, &target) {
-                missed.push(format!(
+            let top_finding = &report.findings[0];
+            if (top_finding.weakness, &top_finding.target) != (weakness, &target) {
+                misranked_designs.push(format!(
                     "design {seed}: {}: {:?}",
-                    first.title, first.evidence
+                    top_finding.title, top_finding.evidence
                 ));
             } else if weakness == Weakness::Bottleneck {
-                let (fix, _) = first.fix(simulator).expect("more capacity helps");
+                let (fix, _) = top_finding.fix(simulator).expect("more capacity helps");
                 let (path, _) = &fix.advice.fix[0];
                 assert!(
                     path.contains(&format!(".{target}.")),
@@ -213,7 +220,13 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
             }
         });
     }
-    println!("ranked first: {} of {designs}", designs - missed.len());
-    assert!(20 * missed.len() <= designs, "{missed:#?}");
+    println!(
+        "ranked first: {} of {design_count}",
+        design_count - misranked_designs.len()
+    );
+    assert!(
+        20 * misranked_designs.len() <= design_count,
+        "{misranked_designs:#?}"
+    );
 }
 property_test!(a_planted_weakness_ranks_first_and_is_never_harmless);

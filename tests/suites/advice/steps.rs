@@ -1,4 +1,4 @@
-//! The rules see the calls of every kind of step, at any depth.
+//! Tests that lint rules find the calls made by every kind of step, at any nesting depth.
 
 use netsplit_core::guidance::advisor::advise;
 use netsplit_core::params::Field;
@@ -7,13 +7,13 @@ use serde_json::{Value, json};
 
 use super::design;
 
-/// For each kind of step: a handler that ends with it, its callee, and whether a retry may repeat its effect.
+/// Returns an example of each kind of step: a handler that ends with the step, the callee, and whether a retry may repeat a side effect.
 fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
-    let write = json!([{ "call": "search" }]);
+    let write_steps = json!([{ "call": "search" }]);
     vec![
         (json!([{ "work": "1ms" }]), None, false),
         (json!([{ "fail": { "500": "1%" } }]), None, false),
-        (write.clone(), Some("search"), true),
+        (write_steps.clone(), Some("search"), true),
         (json!([{ "parallel": ["search"] }]), Some("search"), true),
         (json!([{ "async": ["search"] }]), Some("search"), true),
         (json!([{ "fan_out": "search" }]), Some("search"), true),
@@ -38,7 +38,7 @@ fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
             Some("bus"),
             true,
         ),
-        (json!([{ "try": write }]), Some("search"), true),
+        (json!([{ "try": write_steps }]), Some("search"), true),
         (json!([{ "wait": "1ms" }]), None, false),
         (json!([{ "poison": "1%" }]), None, false),
         (
@@ -61,38 +61,42 @@ fn examples() -> Vec<(Value, Option<&'static str>, bool)> {
 
 /// Like [`examples`], for steps that contain steps.
 fn nested_examples() -> Vec<(Value, Option<&'static str>, bool)> {
-    let write = json!([{ "call": "search" }]);
+    let write_steps = json!([{ "call": "search" }]);
     vec![
         (
-            json!([{ "branch": [{ "do": [] }, { "do": write }] }]),
-            Some("search"),
-            true,
-        ),
-        (json!([{ "repeat": 2, "do": write }]), Some("search"), true),
-        (json!([{ "parallel": [write] }]), Some("search"), true),
-        (json!([{ "async": [write] }]), Some("search"), true),
-        (
-            json!([{ "try": [{ "work": "1ms" }], "else": write }]),
+            json!([{ "branch": [{ "do": [] }, { "do": write_steps }] }]),
             Some("search"),
             true,
         ),
         (
-            json!([{ "cached": "cache", "load": write }]),
+            json!([{ "repeat": 2, "do": write_steps }]),
+            Some("search"),
+            true,
+        ),
+        (json!([{ "parallel": [write_steps] }]), Some("search"), true),
+        (json!([{ "async": [write_steps] }]), Some("search"), true),
+        (
+            json!([{ "try": [{ "work": "1ms" }], "else": write_steps }]),
             Some("search"),
             true,
         ),
         (
-            json!([{ "cached": "cache", "load": write }]),
+            json!([{ "cached": "cache", "load": write_steps }]),
+            Some("search"),
+            true,
+        ),
+        (
+            json!([{ "cached": "cache", "load": write_steps }]),
             Some("cache"),
             false,
         ),
         (
-            json!([{ "locked": "locks", "do": write }]),
+            json!([{ "locked": "locks", "do": write_steps }]),
             Some("search"),
             true,
         ),
         (
-            json!([{ "locked": "locks", "do": write }]),
+            json!([{ "locked": "locks", "do": write_steps }]),
             Some("locks"),
             false,
         ),
@@ -124,7 +128,7 @@ fn rules_at(document: &Document, path: &str) -> Vec<&'static str> {
     advice.map(|advice| advice.rule).collect()
 }
 
-fn retry(document: &mut Document, call: &str) {
+fn enable_retries(document: &mut Document, call: &str) {
     let path = format!("calls.{call}.retry.attempts");
     document.set(&path, json!(3)).expect("the path exists");
 }
@@ -135,7 +139,7 @@ fn every_kind_of_step_has_an_example() {
     let kinds = schema["oneOf"].as_array().expect("a list of kinds");
     assert!(kinds.len() >= 13, "{schema}");
     for kind in kinds {
-        let required = kind["required"].as_array().expect("required fields");
+        let required_fields = kind["required"].as_array().expect("required fields");
         let is_covered = [examples(), nested_examples()]
             .concat()
             .iter()
@@ -144,12 +148,12 @@ fn every_kind_of_step_has_an_example() {
                     .as_array()
                     .and_then(|steps| steps.last())
                     .expect("a step");
-                required
+                required_fields
                     .iter()
                     .filter_map(Value::as_str)
                     .all(|field| step.get(field).is_some())
             });
-        assert!(is_covered, "no example has {required:?}");
+        assert!(is_covered, "no example has {required_fields:?}");
     }
 }
 
@@ -163,7 +167,7 @@ fn the_call_of_every_kind_of_step_is_checked() {
             json!({ "order": [{ "try": steps }] }),
         ] {
             let mut document = with_handlers(&handlers);
-            retry(&mut document, &call);
+            enable_retries(&mut document, &call);
             let rules = rules_at(&document, &format!("calls.{call}"));
             let triggered =
                 ["no-timeout", "retry-unlimited", "retry-twice"].map(|rule| rules.contains(&rule));
@@ -179,17 +183,17 @@ fn the_call_of_every_kind_of_step_is_checked() {
 #[test]
 fn events_are_followed_to_their_subscribers() {
     let mut document = with_handlers(&json!({ "any": [{ "publish": "jobs", "to": "bus" }] }));
-    let row = json!({ "jobs": [{ "try": vec![json!({ "call": "kv" }); 5] }] });
+    let sequential_calls = json!({ "jobs": [{ "try": vec![json!({ "call": "kv" }); 5] }] });
     document
-        .set("nodes.worker.handlers", row)
+        .set("nodes.worker.handlers", sequential_calls)
         .expect("the path exists");
     assert_eq!(
         rules_at(&document, "nodes.worker.handlers.jobs.0.try"),
         ["calls-in-a-row"]
     );
-    // A broker decouples its publisher from the retries of a subscriber, and an idempotent one takes a repeated event once.
-    retry(&mut document, "api->bus");
-    retry(&mut document, "worker->kv");
+    // A broker isolates the publisher from a subscriber's retries. An idempotent broker also deduplicates repeated events.
+    enable_retries(&mut document, "api->bus");
+    enable_retries(&mut document, "worker->kv");
     document
         .set("nodes.bus.idempotent", json!(true))
         .expect("the path exists");

@@ -5,7 +5,7 @@ use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
 use serde_json::{Value, json};
 
-/// 50 requests/s through three replicas of `web`, to one `db` that serves 200/s and to an optional `ads`.
+/// A shop that sends 50 requests/s through three `web` replicas to a single `db` (capacity 200/s) and an optional `ads` service.
 fn shop() -> Value {
     json!({
         "v": 1, "duration": "13s",
@@ -26,8 +26,8 @@ pub(super) fn with_report<T>(
     scenario: Value,
     check: impl FnOnce(StressReport, &Simulator<'_>) -> T,
 ) -> T {
-    let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-    let simulator = Simulator::new(1, 3e5, &run);
+    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+    let simulator = Simulator::new(1, 3e5, &run_jobs);
     let document = Document::from_value(scenario).expect("it is a scenario");
     check(
         stress_test(&document, &simulator).expect("it runs"),
@@ -35,7 +35,7 @@ pub(super) fn with_report<T>(
     )
 }
 
-fn targets(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
+fn findings_of_kind(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
     report
         .findings
         .iter()
@@ -46,26 +46,26 @@ fn targets(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
 #[test]
 fn only_a_required_single_instance_is_a_single_point_of_failure() {
     with_report(shop(), |report, simulator| {
-        let [db] = targets(&report, Weakness::SinglePointOfFailure)[..] else {
+        let [db_finding] = findings_of_kind(&report, Weakness::SinglePointOfFailure)[..] else {
             panic!("{report:?}");
         };
-        assert_eq!(db.target, "db");
-        // `db` is down for 4 of the 12 measured seconds. In 4 of all 13 seconds, calls make three attempts.
-        assert!((db.harm - 1.0 / 3.0).abs() < 0.03, "{db:?}");
+        assert_eq!(db_finding.target, "db");
+        // `db` is down for 4 of the 12 measured seconds. Amplification covers all 13 seconds, and calls make three attempts during 4 of them.
+        assert!((db_finding.harm - 1.0 / 3.0).abs() < 0.03, "{db_finding:?}");
         assert!(
-            (db.amplification.unwrap() - 21.0 / 13.0).abs() < 0.05,
-            "{db:?}"
+            (db_finding.amplification.unwrap() - 21.0 / 13.0).abs() < 0.05,
+            "{db_finding:?}"
         );
         assert!(report.survived.contains(&"ads crashes".to_owned()));
-        assert!(db.fix(simulator).is_some_and(|(_, passes)| passes));
+        assert!(db_finding.fix(simulator).is_some_and(|(_, passes)| passes));
     });
 }
 
 #[test]
 fn the_bottleneck_is_found_just_above_its_capacity() {
     with_report(shop(), |report, _| {
-        // Four times the load is the capacity, and three bisections of 4 to 8 end at 4.5.
-        let bottleneck = targets(&report, Weakness::Bottleneck)[0];
+        // The capacity is 4 times the load. Bisecting the range 4 to 8 three times gives 4.5.
+        let bottleneck = findings_of_kind(&report, Weakness::Bottleneck)[0];
         assert_eq!(
             (&*bottleneck.target, &*bottleneck.title),
             ("db", "The load is 4.5 times higher")
@@ -79,18 +79,18 @@ fn assumed_capacity_and_unreached_nodes_are_not_tested() {
     scenario["provenance"] = json!({ "nodes.db.concurrency": "assumed" });
     scenario["nodes"]["idle"] = json!({ "kind": "service" });
     with_report(scenario, |report, _| {
-        assert!(targets(&report, Weakness::Bottleneck).is_empty());
+        assert!(findings_of_kind(&report, Weakness::Bottleneck).is_empty());
         let untested = report.not_tested_by_reason().concat();
-        for part in [
+        for expected_text in [
             "`nodes.db.concurrency` was assumed",
             "idle crashes; idle is 10 times slower. No simulated request",
         ] {
-            assert!(untested.contains(part), "{untested}");
+            assert!(untested.contains(expected_text), "{untested}");
         }
-        let harmless = report.survived.concat();
+        let harmless_titles = report.survived.concat();
         assert!(
-            !harmless.contains("idle") && !harmless.contains("load"),
-            "{harmless}"
+            !harmless_titles.contains("idle") && !harmless_titles.contains("load"),
+            "{harmless_titles}"
         );
     });
 }
@@ -132,7 +132,7 @@ fn scenario_faults_are_removed_and_missing_slos_are_assumed() {
         assert!(
             report.notes[0].contains("1 fault") && report.notes[1].contains("availability >= 99%")
         );
-        let zone = targets(&report, Weakness::Zone)[0];
+        let zone = findings_of_kind(&report, Weakness::Zone)[0];
         assert_eq!(zone.target, "home/a");
         assert!(zone.evidence.concat().contains("only this zone"));
     });
@@ -146,8 +146,8 @@ fn replicas_that_an_autoscaler_may_add_do_not_count() {
     db["autoscale"] = json!({ "min": 1, "max": 4 });
     (db["replicas"], db["zones"]) = (json!(1), json!(["home/a", "home/b"]));
     with_report(scenario, |report, _| {
-        let single = targets(&report, Weakness::SinglePointOfFailure);
-        assert_eq!(single[0].title, "db crashes");
+        let findings = findings_of_kind(&report, Weakness::SinglePointOfFailure);
+        assert_eq!(findings[0].title, "db crashes");
         let report_json = json!(report).to_string();
         assert!(
             !report_json.contains("of db crash") && !report_json.contains("home/b"),
@@ -162,7 +162,7 @@ fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
     scenario["nodes"]["db"]["concurrency"] = json!(10_000);
     scenario["nodes"]["db"]["cpu"] = json!({ "limit": 0.9 });
     with_report(scenario, |report, _| {
-        let bottleneck = targets(&report, Weakness::Bottleneck)[0];
+        let bottleneck = findings_of_kind(&report, Weakness::Bottleneck)[0];
         assert_eq!(bottleneck.target, "db");
         assert!(
             bottleneck.evidence.concat().contains("the CPU of db"),
@@ -191,16 +191,19 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
                 continue;
             };
             let fixed = fix.advice.mend(&finding.document).unwrap();
-            let run = netsplit_core::experiment::run(&fixed, 1).unwrap().summary;
-            let open = run.objectives.iter().filter(|slo| slo.holds != Holds::Yes);
-            let open: Vec<_> = open
+            let summary = netsplit_core::experiment::run(&fixed, 1).unwrap().summary;
+            let failing_slos = summary
+                .objectives
+                .iter()
+                .filter(|slo| slo.holds != Holds::Yes);
+            let failing_slos: Vec<_> = failing_slos
                 .filter(|slo| finding.broken.contains(&slo.want))
                 .collect();
             let warning = fix.warning.unwrap_or_default();
-            let is_harmless = open.is_empty() && !warning.contains("some harm remains");
+            let is_harmless = failing_slos.is_empty() && !warning.contains("some harm remains");
             assert_eq!(passes, is_harmless, "{finding:?}");
             assert!(
-                open.iter().all(|slo| warning.contains(&slo.want)),
+                failing_slos.iter().all(|slo| warning.contains(&slo.want)),
                 "{warning}"
             );
             outcomes.insert(passes);
@@ -224,7 +227,7 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
             json!({ "any": [{ "call": "db", "endpoint": operation }] });
         scenario["nodes"]["db"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
         with_report(scenario, |report, simulator| {
-            let outages = targets(&report, Weakness::HardDependency);
+            let outages = findings_of_kind(&report, Weakness::HardDependency);
             let outage = outages
                 .iter()
                 .find(|finding| finding.target == "db")
@@ -251,21 +254,21 @@ fn an_overload_behind_a_bounded_queue_ranks_first() {
 
 #[test]
 fn dropped_asynchronous_writes_are_harm() {
-    for first in ["audit", "ads"] {
+    for async_callee in ["audit", "ads"] {
         let mut scenario = shop();
         scenario["nodes"]["audit"] = json!({ "kind": "store" });
         scenario["nodes"]["ads"]["handlers"] = json!({ "any": [{ "call": "audit" }] });
-        scenario["nodes"]["web"]["handlers"]["any"][1] = json!({ "async": [first] });
+        scenario["nodes"]["web"]["handlers"]["any"][1] = json!({ "async": [async_callee] });
         with_report(scenario, |report, _| {
-            let findings = targets(&report, Weakness::SinglePointOfFailure);
-            let lost = findings
+            let findings = findings_of_kind(&report, Weakness::SinglePointOfFailure);
+            let audit_finding = findings
                 .iter()
                 .find(|finding| finding.target == "audit")
-                .expect(first);
-            // 4 of 13 s at 50 requests/s are lost.
-            let words: Vec<_> = lost.evidence[0].split(' ').collect();
-            let completed: f64 = words[1].parse().expect(&lost.evidence[0]);
-            assert!((completed - 450.0).abs() <= 3.0, "{lost:?}");
+                .expect(async_callee);
+            // The outage loses 4 of the 13 seconds of writes, at 50 requests/s.
+            let words: Vec<_> = audit_finding.evidence[0].split(' ').collect();
+            let completed_writes: f64 = words[1].parse().expect(&audit_finding.evidence[0]);
+            assert!((completed_writes - 450.0).abs() <= 3.0, "{audit_finding:?}");
         });
     }
 }
@@ -292,9 +295,9 @@ fn asynchronous_work_that_overflows_its_queue_is_an_overload() {
         "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": "50ms" }] },
     });
     with_report(scenario, |report, _| {
-        let first = &report.findings[0];
+        let top_finding = &report.findings[0];
         assert_eq!(
-            (&*first.target, first.load),
+            (&*top_finding.target, top_finding.load),
             ("ads", Some(1.0)),
             "{report:?}"
         );

@@ -1,11 +1,11 @@
-//! The sentence that explains a change names a planted cause.
+//! Tests that the explanation of a setting change names the known cause.
 
 use netsplit_core::experiment::seeds::Design;
 use netsplit_core::internal::{ChangeStudy, Scope};
 use netsplit_core::{presets, scenario};
 
-/// Explains the difference that one setting makes to a lab, in both directions.
-fn explained(lab: &str, (name, value): (&str, &str), focus: &str) -> [String; 2] {
+/// Returns two explanations: one for applying a setting to a lab, and one for reverting it.
+fn explain_both_ways(lab: &str, (name, value): (&str, &str), focus: &str) -> [String; 2] {
     let before = presets::find(lab).expect("it is a lab").document();
     let mut after = before.clone();
     scenario::apply(&mut after, name, value).expect("the setting is valid");
@@ -18,19 +18,19 @@ fn explained(lab: &str, (name, value): (&str, &str), focus: &str) -> [String; 2]
     })
 }
 
-fn assert_says(sentences: &[String; 2], expected: [&str; 2]) {
-    let matches = sentences
+fn assert_each_contains(sentences: &[String; 2], expected: [&str; 2]) {
+    let all_match = sentences
         .iter()
         .zip(expected)
-        .all(|(says, part)| says.contains(part));
-    assert!(matches, "expected {expected:?}, found {sentences:?}");
+        .all(|(sentence, phrase)| sentence.contains(phrase));
+    assert!(all_match, "expected {expected:?}, found {sentences:?}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn packet_loss_is_named_and_the_crash_of_both_runs_is_not() {
-    let sentences = explained("start", ("global.loss", "15%"), "availability");
-    assert_says(
+    let sentences = explain_both_ways("start", ("global.loss", "15%"), "availability");
+    assert_each_contains(
         &sentences,
         [
             "threads of App spend longer waiting for lost packets",
@@ -40,7 +40,7 @@ fn packet_loss_is_named_and_the_crash_of_both_runs_is_not() {
     assert!(
         sentences
             .iter()
-            .all(|says| says.contains("queue") && !says.contains("App 2")),
+            .all(|sentence| sentence.contains("queue") && !sentence.contains("App 2")),
         "{sentences:?}"
     );
 }
@@ -48,8 +48,8 @@ fn packet_loss_is_named_and_the_crash_of_both_runs_is_not() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_retry_that_hides_a_crash_is_named() {
-    let sentences = explained("start", ("attempts", "2"), "availability");
-    assert_says(
+    let sentences = explain_both_ways("start", ("attempts", "2"), "availability");
+    assert_each_contains(
         &sentences,
         [
             "More requests succeed on another replica",
@@ -61,8 +61,8 @@ fn a_retry_that_hides_a_crash_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_metric_without_parts_is_stated_without_a_cause() {
-    let sentences = explained("caching", ("ttl", "1s"), "hit_ratio");
-    assert_says(
+    let sentences = explain_both_ways("caching", ("ttl", "1s"), "hit_ratio");
+    assert_each_contains(
         &sentences,
         [
             "Hit ratio\u{201d} falls from 78.0 % to 57.5 %.",
@@ -74,8 +74,8 @@ fn a_metric_without_parts_is_stated_without_a_cause() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_broker_that_redelivers_is_named() {
-    let sentences = explained("exactly-once", ("global.loss", "10%"), "duplicates");
-    assert_says(
+    let sentences = explain_both_ways("exactly-once", ("global.loss", "10%"), "duplicates");
+    assert_each_contains(
         &sentences,
         [
             "More writes get executed twice after they get redelivered to Payment",
@@ -87,8 +87,8 @@ fn a_broker_that_redelivers_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_saga_on_a_slow_network_is_named() {
-    let sentences = explained("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
-    assert_says(
+    let sentences = explain_both_ways("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
+    assert_each_contains(
         &sentences,
         ["longer on the network", "less time on the network"],
     );
@@ -97,19 +97,20 @@ fn a_saga_on_a_slow_network_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_store_whose_verdict_changes_gives_its_cause() {
-    let sentences = explained(
+    let sentences = explain_both_ways(
         "raft-partition",
         ("nodes.db.replication.reads", "leader-local"),
         "p99",
     );
-    assert_says(
+    assert_each_contains(
         &sentences,
         ["\u{201c}Linearizability\u{201d} now fails.", "now passes."],
     );
     assert!(
         sentences
             .iter()
-            .all(|says| says.contains("deposed leader") && !says.contains("read by request")),
+            .all(|sentence| sentence.contains("deposed leader")
+                && !sentence.contains("read by request")),
         "{sentences:?}"
     );
 }
@@ -117,16 +118,18 @@ fn a_store_whose_verdict_changes_gives_its_cause() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_setting_without_effect_is_said_to_have_none() {
-    let sentences = explained("start", ("global.load", "1.0001"), "availability");
-    assert_says(&sentences, ["Nothing changes", "Nothing changes"]);
+    let sentences = explain_both_ways("start", ("global.load", "1.0001"), "availability");
+    assert_each_contains(&sentences, ["Nothing changes", "Nothing changes"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_median_that_falls_on_another_request_does_not_blame_its_work() {
-    let sentences = explained("load-balancing", ("global.loss", "10%"), "p50");
+    let sentences = explain_both_ways("load-balancing", ("global.loss", "10%"), "p50");
     assert!(
-        sentences.iter().all(|says| !says.contains("processed")),
+        sentences
+            .iter()
+            .all(|sentence| !sentence.contains("processed")),
         "{sentences:?}"
     );
 }
@@ -134,19 +137,19 @@ fn a_median_that_falls_on_another_request_does_not_blame_its_work() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn packet_loss_that_acts_as_jitter_shortens_the_backoff() {
-    let sentences = explained("backoff-contention", ("global.loss", "22%"), "finished");
-    assert_says(&sentences, ["less time in backoff", "longer in backoff"]);
+    let sentences = explain_both_ways("backoff-contention", ("global.loss", "22%"), "finished");
+    assert_each_contains(&sentences, ["less time in backoff", "longer in backoff"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_largest_effect_comes_before_the_number_on_screen() {
-    let sentences = explained(
+    let sentences = explain_both_ways(
         "rolling-deployment",
         ("global.latency", "150ms"),
         "availability",
     );
-    assert_says(
+    assert_each_contains(
         &sentences,
         [
             "spend longer on the network",
@@ -158,12 +161,12 @@ fn the_largest_effect_comes_before_the_number_on_screen() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_single_machine_saves_round_trips_on_the_same_network() {
-    let sentences = explained("cap", ("store", "is one machine"), "availability");
-    assert_says(&sentences, ["round trips between the replicas"; 2]);
+    let sentences = explain_both_ways("cap", ("store", "is one machine"), "availability");
+    assert_each_contains(&sentences, ["round trips between the replicas"; 2]);
     assert!(
         sentences
             .iter()
-            .all(|says| !says.contains("network") && !says.contains("due to")),
+            .all(|sentence| !sentence.contains("network") && !sentence.contains("due to")),
         "{sentences:?}"
     );
 }
@@ -171,8 +174,8 @@ fn a_single_machine_saves_round_trips_on_the_same_network() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
-    let sentences = explained("raft-membership", ("global.errors", "10%"), "availability");
-    assert_says(
+    let sentences = explain_both_ways("raft-membership", ("global.errors", "10%"), "availability");
+    assert_each_contains(
         &sentences,
         [
             "fails in this run, which may be chance",
@@ -184,22 +187,22 @@ fn a_verdict_that_depends_on_the_seed_is_reported_and_never_cured() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_change_of_the_request_mix_is_not_a_shorter_wait() {
-    let sentences = explained("timeline-fanout", ("readers", "5.2/s"), "p50");
-    assert_says(&sentences, ["smaller share", "larger share"]);
+    let sentences = explain_both_ways("timeline-fanout", ("readers", "5.2/s"), "p50");
+    assert_each_contains(&sentences, ["smaller share", "larger share"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_queue_limit_comes_before_the_retries_that_it_causes() {
-    let sentences = explained("retry-jitter", ("queue", "none"), "availability");
-    assert_says(&sentences, ["can queue more", "can queue fewer"]);
+    let sentences = explain_both_ways("retry-jitter", ("queue", "none"), "availability");
+    assert_each_contains(&sentences, ["can queue more", "can queue fewer"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn connection_setup_is_named() {
-    let sentences = explained("fallacies", ("tls", "new connections"), "p50");
-    assert_says(
+    let sentences = explain_both_ways("fallacies", ("tls", "new connections"), "p50");
+    assert_each_contains(
         &sentences,
         ["for a connection to Shop", "for a connection to Shop"],
     );
@@ -208,16 +211,18 @@ fn connection_setup_is_named() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_lagging_follower_is_not_a_lost_quorum() {
-    let sentences = explained("raft-replication", ("batch", "64"), "availability");
-    assert_says(&sentences, ["lagging follower"; 2]);
+    let sentences = explain_both_ways("raft-replication", ("batch", "64"), "availability");
+    assert_each_contains(&sentences, ["lagging follower"; 2]);
     assert!(
-        sentences.iter().all(|says| !says.contains("quorum")),
+        sentences
+            .iter()
+            .all(|sentence| !sentence.contains("quorum")),
         "{sentences:?}"
     );
 }
 
 /// Each case has a lab, a setting change, the displayed metric, and the expected words for the mechanism.
-const LESSONS: &[(&str, &str, &str, &str)] = &[
+const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
     (
         "raft-election",
         "timeout=13ms",
@@ -364,32 +369,33 @@ const LESSONS: &[(&str, &str, &str, &str)] = &[
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_mechanism_that_a_lab_teaches_is_named_in_both_directions() {
-    let missed: Vec<_> = LESSONS
+    let mismatches: Vec<_> = MECHANISM_CASES
         .iter()
         .filter_map(|(lab, setting, focus, words)| {
-            let sentences = explained(lab, setting.split_once('=').unwrap(), focus);
-            (!sentences.iter().all(|says| says.contains(words))).then_some((lab, words, sentences))
+            let sentences = explain_both_ways(lab, setting.split_once('=').unwrap(), focus);
+            (!sentences.iter().all(|sentence| sentence.contains(words)))
+                .then_some((lab, words, sentences))
         })
         .collect();
-    assert!(missed.is_empty(), "{missed:#?}");
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_shorter_timeout_does_not_make_requests_faster() {
-    let sentences = explained(
+    let sentences = explain_both_ways(
         "timeouts-and-deadlines",
         ("user_timeout", "390ms"),
         "p99_success",
     );
-    assert_says(
+    assert_each_contains(
         &sentences,
         ["More requests time out", "Fewer requests time out"],
     );
     assert!(
         sentences
             .iter()
-            .all(|says| !says.contains("successful requests spend")),
+            .all(|sentence| !sentence.contains("successful requests spend")),
         "{sentences:?}"
     );
 }

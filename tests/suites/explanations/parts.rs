@@ -1,4 +1,4 @@
-//! The parts of a harm add up to its metric, and depend only on what has happened by then.
+//! Tests that the per-cause parts of a `Harm` (failures, stale reads and so on) sum to its metric, and never depend on later events.
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::internal::cause::{Harm, Part};
@@ -20,7 +20,7 @@ fn profile(run: &Run) -> Profile {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn parts_add_up_to_their_metric() {
-    let sample = [
+    let sampled_labs = [
         "serializable-transfer",
         "idempotency-keys",
         "saga-choreography",
@@ -46,14 +46,18 @@ fn parts_add_up_to_their_metric() {
     });
     let labs = presets::all()
         .iter()
-        .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))
+        .filter(|lab| netsplit_tests::is_full() || sampled_labs.contains(&lab.id))
         .map(presets::Preset::document);
-    let random = (1..=40 * u64::from(netsplit_tests::seeds(1))).map(architecture);
-    let planted = plants()
+    let random_designs = (1..=40 * u64::from(netsplit_tests::seeds(1))).map(architecture);
+    let planted_designs = plants()
         .into_iter()
         .map(|plant| plant.documents()[1].clone());
-    let mut unseen: Vec<_> = Harm::ALL.iter().filter_map(|(_, id)| *id).collect();
-    for document in planted.chain(labs).chain(variants).chain(random) {
+    let mut uncovered_metrics: Vec<_> = Harm::ALL.iter().filter_map(|(_, id)| *id).collect();
+    for document in planted_designs
+        .chain(labs)
+        .chain(variants)
+        .chain(random_designs)
+    {
         let run = labs::run(&document, 1);
         let profile = profile(&run);
         for metric in run
@@ -76,16 +80,19 @@ fn parts_add_up_to_their_metric() {
                 "{harm:?} is {expected}, its parts {sum}: {}",
                 document.text()
             );
-            unseen.retain(|id| *id != metric.id || sum == 0.0);
+            uncovered_metrics.retain(|id| *id != metric.id || sum == 0.0);
         }
     }
-    assert!(unseen.is_empty(), "no design has {unseen:?}");
+    assert!(
+        uncovered_metrics.is_empty(),
+        "no design has {uncovered_metrics:?}"
+    );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_later_fault_changes_no_earlier_cause() {
-    // The other harms are an extreme or a percentile of the whole run.
+    // The remaining `Harm` variants are extremes or percentiles of the whole run, so a later fault can change them.
     let harms = [
         Harm::Failures,
         Harm::Leaderless,
@@ -94,16 +101,16 @@ fn a_later_fault_changes_no_earlier_cause() {
         Harm::Compensations,
         Harm::CommitAborts,
     ];
-    let mut compared = 0;
+    let mut compared_count = 0;
     for plant in plants() {
-        let [_, plain] = plant.documents();
-        let mut faulty = plain.clone();
+        let [_, baseline] = plant.documents();
+        let mut faulty = baseline.clone();
         faulty.intervene(
             json!({ "fault": "crash", "at": "5.5s", "duration": "1s", "target": "weak" }),
         );
-        let [without, faulty_causes] = [plain, faulty].map(|document| {
+        let [baseline_causes, faulty_causes] = [baseline, faulty].map(|document| {
             let profile = profile(&labs::run(&document, 1));
-            // These requests have ended or timed out by the fault.
+            // Requests from before 3.9 s have finished or timed out when the fault starts.
             let is_early = |part: &&Part| part.witness.at < Instant::from_secs(3.9);
             let parts = harms
                 .iter()
@@ -113,13 +120,16 @@ fn a_later_fault_changes_no_earlier_cause() {
                 .map(|part| (part.cause, part.witness))
                 .collect::<Vec<_>>()
         });
-        assert_eq!(without, faulty_causes, "{:?}", plant.setting);
-        compared += faulty_causes.len();
+        assert_eq!(baseline_causes, faulty_causes, "{:?}", plant.setting);
+        compared_count += faulty_causes.len();
     }
-    assert!(compared > 500, "only {compared} causes were compared");
+    assert!(
+        compared_count > 500,
+        "only {compared_count} causes were compared"
+    );
 }
 
-/// Key 0 is on the first three nodes, and the second is too slow for a write that needs all three.
+/// Key 0 is stored on the first three nodes. A write needs all three, but the second node is too slow.
 #[test]
 fn only_a_replica_of_the_key_explains_a_wait_on_a_ring() {
     let ring =
@@ -133,8 +143,8 @@ fn only_a_replica_of_the_key_explains_a_wait_on_a_ring() {
             { "fault": "crash", "at": "0s", "target": crashed },
         ]);
         let parts = experiment::why(&labs::run(&document(&scenario), 1), 1).parts;
-        let blames = parts.iter().any(|part| part.says.contains("is down"));
-        assert_eq!(blames, is_blamed, "{crashed}");
+        let blames_crash = parts.iter().any(|part| part.says.contains("is down"));
+        assert_eq!(blames_crash, is_blamed, "{crashed}");
     }
 }
 
@@ -153,8 +163,8 @@ fn a_quorum_write_takes_one_sync_and_one_round_trip() {
     }
 }
 
-/// All that a figure shows at several instants of the third to fifth second.
-fn drawn(scenario: &Value, figure: &str) -> String {
+/// Renders `figure` every 250 ms from 2 s to 5 s and returns the frames as debug text.
+fn render_frames(scenario: &Value, figure: &str) -> String {
     let run = labs::run(&document(scenario), 1);
     let replay = Replay::new(run.plan, run.recording);
     let query = netsplit_core::internal::Query {
@@ -176,24 +186,27 @@ fn a_figure_blames_the_policy_that_rejects_at_that_instant() {
     );
     scenario["calls"] = json!({ "app->target": { "bulkhead": { "permits": 2 }, "breaker": {} } });
     scenario["faults"] = json!([{ "fault": "crash", "target": "target", "at": "8s" }]);
-    let shown = drawn(&scenario, "system");
-    assert!(shown.contains("The bulkhead rejects") && shown.contains("bulkhead full"));
-    assert!(!shown.contains("breaker"));
+    let frames = render_frames(&scenario, "system");
+    assert!(frames.contains("The bulkhead rejects") && frames.contains("bulkhead full"));
+    assert!(!frames.contains("breaker"));
 }
 
 #[test]
 fn the_name_of_a_request_type_changes_no_drawing() {
-    let [plain, odd] = ["plain-order", "hedge-crashed"].map(|name| {
+    let [plain_frames, keyword_frames] = ["plain-order", "hedge-crashed"].map(|name| {
         let mut scenario = design(
             &json!([{ "work": "20ms" }, { "call": "target" }]),
             &json!({ "kind": "store" }),
         );
         scenario["requests"] = json!({ name: {} });
         scenario["workload"]["users"]["mix"] = json!({ "requests": [name] });
-        drawn(&scenario, "request")
+        render_frames(&scenario, "request")
     });
-    assert!(plain.contains("plain-order"));
-    assert_eq!(plain.replace("plain-order", "hedge-crashed"), odd);
+    assert!(plain_frames.contains("plain-order"));
+    assert_eq!(
+        plain_frames.replace("plain-order", "hedge-crashed"),
+        keyword_frames
+    );
 }
 
 #[test]

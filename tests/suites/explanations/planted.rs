@@ -1,4 +1,4 @@
-//! A comparison names the place, mechanism and setting of a weakness that is planted in one of two similar nodes.
+//! Plants a weakness in one of two similar nodes, and tests that the comparison names the right node, mechanism and setting.
 
 use netsplit_core::experiment::seeds::{self, Design};
 use netsplit_core::internal::{Change, ChangeStudy, Scope};
@@ -12,26 +12,26 @@ use serde_json::{Value, json};
 pub(super) struct PlantedWeakness {
     pub(super) scenario: Value,
     pub(super) setting: (&'static str, String),
-    /// Words that only the planted mechanism has.
+    /// A phrase that appears only in the explanation of the planted mechanism.
     words: &'static str,
 }
 
-fn design(front: &Value, node: &Value, reads: &str, dice: &mut Dice) -> Value {
+fn design(front: &Value, node: &Value, read_ratio: &str, rng: &mut Dice) -> Value {
     json!({
         "v": 1, "duration": "8s", "warm_up": "2s", "cool_down": "2s", "faults": [],
         "nodes": { "users": { "kind": "client" }, "front": front, "weak": node, "sound": node },
         "calls": { "users->front": { "timeout": "1500ms" } },
-        "workload": { "users": { "loop": "open", "to": "front", "rate": format!("{}/s", dice.between(40, 60)), "mix": { "reads": reads, "keys": 2 } } }
+        "workload": { "users": { "loop": "open", "to": "front", "rate": format!("{}/s", rng.between(40, 60)), "mix": { "reads": read_ratio, "keys": 2 } } }
     })
 }
 
-fn stores(replication: &Value, reads: &str, dice: &mut Dice) -> Value {
+fn store_design(replication: &Value, read_ratio: &str, rng: &mut Dice) -> Value {
     let front = super::service(&json!([{ "parallel": ["sound", "weak"] }]));
     design(
         &front,
         &json!({ "kind": "store", "replication": replication }),
-        reads,
-        dice,
+        read_ratio,
+        rng,
     )
 }
 
@@ -59,24 +59,24 @@ fn crash() -> Value {
     json!({ "fault": "crash", "at": "3s", "duration": "2s" })
 }
 
-fn in_consensus(dice: &mut Dice) -> Vec<PlantedWeakness> {
-    let five = json!({ "mode": dice.pick(&["raft", "multi-paxos"]), "replicas": 5 });
+fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
+    let five_replicas = json!({ "mode": rng.pick(&["raft", "multi-paxos"]), "replicas": 5 });
     let degraded = with_fault(
-        with_fault(stores(&five, "0%", dice), crash(), 1),
+        with_fault(store_design(&five_replicas, "0%", rng), crash(), 1),
         crash(),
         2,
     );
     let slow_election = json!({ "mode": "raft", "election_timeout": "500ms", "election_spread": "500ms", "heartbeat": "20ms" });
-    let mut hasty = stores(&slow_election, "0%", dice);
-    hasty["nodes"]["weak"]["replication"]["election_timeout"] = json!("60ms");
-    hasty["nodes"]["weak"]["replication"]["election_spread"] = json!("20ms");
-    let mut duel = stores(
+    let mut short_election_timeout = store_design(&slow_election, "0%", rng);
+    short_election_timeout["nodes"]["weak"]["replication"]["election_timeout"] = json!("60ms");
+    short_election_timeout["nodes"]["weak"]["replication"]["election_spread"] = json!("20ms");
+    let mut duelling_proposers = store_design(
         &json!({ "mode": "paxos", "proposers": 1, "backoff": "0s" }),
         "0%",
-        dice,
+        rng,
     );
-    duel["nodes"]["weak"]["fsync"] = json!("5ms");
-    let fsync = format!("{}ms", dice.between(15, 30));
+    duelling_proposers["nodes"]["weak"]["fsync"] = json!("5ms");
+    let fsync = format!("{}ms", rng.between(15, 30));
     vec![
         plant(
             degraded,
@@ -84,62 +84,77 @@ fn in_consensus(dice: &mut Dice) -> Vec<PlantedWeakness> {
             "3",
             "too few replicas are up",
         ),
-        plant(hasty, "global.latency", "55ms", "votes take longer"),
         plant(
-            stores(&slow_election, "0%", dice),
+            short_election_timeout,
+            "global.latency",
+            "55ms",
+            "votes take longer",
+        ),
+        plant(
+            store_design(&slow_election, "0%", rng),
             "nodes.weak.replication.election_spread",
             "0s",
             "split votes",
         ),
         plant(
-            stores(&five, "0%", dice),
+            store_design(&five_replicas, "0%", rng),
             "nodes.weak.fsync",
             &fsync,
             "disk",
         ),
-        plant(duel, "nodes.weak.replication.proposers", "5", "preempt"),
+        plant(
+            duelling_proposers,
+            "nodes.weak.replication.proposers",
+            "5",
+            "preempt",
+        ),
     ]
 }
 
-fn in_replication(dice: &mut Dice) -> Vec<PlantedWeakness> {
+fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let quorum = json!({ "mode": "quorum", "timeout": "200ms" });
-    let mut wide = stores(
+    let mut large_read_quorum = store_design(
         &json!({ "mode": "quorum", "replicas": 5, "write": 1, "read": 5 }),
         "60%",
-        dice,
+        rng,
     );
-    wide["network"] = json!({ "links": { "weak->weak": { "latency": "exp(40ms)" }, "sound->sound": { "latency": "exp(40ms)" } } });
-    let clock = json!({ "fault": "clock", "at": "1s", "offset": "0ms", "behind": true });
-    let slow = json!({ "fault": "slow", "at": "0s", "factor": dice.between(30, 60) });
-    let lagging = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
+    large_read_quorum["network"] = json!({ "links": { "weak->weak": { "latency": "exp(40ms)" }, "sound->sound": { "latency": "exp(40ms)" } } });
+    let clock_fault = json!({ "fault": "clock", "at": "1s", "offset": "0ms", "behind": true });
+    let slow_fault = json!({ "fault": "slow", "at": "0s", "factor": rng.between(30, 60) });
+    let async_replication = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
-        plant(wide, "nodes.weak.replication.read", "1", "does not overlap"),
         plant(
-            with_fault(stores(&quorum, "60%", dice), clock, 2),
+            large_read_quorum,
+            "nodes.weak.replication.read",
+            "1",
+            "does not overlap",
+        ),
+        plant(
+            with_fault(store_design(&quorum, "60%", rng), clock_fault, 2),
             "faults.0.offset",
             "900ms",
             "clock skew",
         ),
         plant(
-            with_fault(stores(&quorum, "100%", dice), slow, 3),
+            with_fault(store_design(&quorum, "100%", rng), slow_fault, 3),
             "nodes.weak.replication.read",
             "3",
             "slowest replica",
         ),
         plant(
-            with_fault(stores(&quorum, "0%", dice), crash(), 1),
+            with_fault(store_design(&quorum, "0%", rng), crash(), 1),
             "nodes.weak.replication.write",
             "3",
             "reach a quorum",
         ),
         plant(
-            stores(&lagging, "60%", dice),
+            store_design(&async_replication, "60%", rng),
             "nodes.weak.replication.reads",
             "any",
             "has not applied",
         ),
         plant(
-            stores(&lagging, "0%", dice),
+            store_design(&async_replication, "0%", rng),
             "nodes.weak.replication.acknowledge",
             "semi-sync",
             "to catch up",
@@ -147,45 +162,45 @@ fn in_replication(dice: &mut Dice) -> Vec<PlantedWeakness> {
     ]
 }
 
-fn in_workflows(dice: &mut Dice) -> Vec<PlantedWeakness> {
+fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let (service, participant) = (
         super::service(&json!([{ "work": "30ms" }])),
         json!({ "kind": "participant", "refuse": "3%" }),
     );
-    let calls = json!({ "kind": "orchestrator", "steps": [{ "call": "sound", "compensate": "sound" }, { "call": "weak" }] });
+    let call_saga = json!({ "kind": "orchestrator", "steps": [{ "call": "sound", "compensate": "sound" }, { "call": "weak" }] });
     let mut transfer =
         json!({ "kind": "orchestrator", "steps": [{ "debit": "sound" }, { "credit": "weak" }] });
-    let mut saga = design(&transfer, &participant, "0%", dice);
+    let mut saga = design(&transfer, &participant, "0%", rng);
     saga["workload"]["users"]["mix"]["keys"] = json!(1000);
-    let mut commit = saga.clone();
+    let mut two_phase_commit = saga.clone();
     transfer["protocol"] = json!("two-phase");
-    commit["nodes"]["front"] = transfer;
+    two_phase_commit["nodes"]["front"] = transfer;
     let mut events = design(
         &super::service(&json!([{ "publish": "orders", "to": "bus" }])),
         &super::service(&json!([{ "work": "2ms" }])),
         "0%",
-        dice,
+        rng,
     );
     events["nodes"]["bus"] = json!({ "kind": "broker", "topics": { "orders": { "to": ["sound", "weak"], "partitions": 2 } } });
-    let mut guarded = design(
+    let mut with_bulkhead = design(
         &super::service(&json!([{ "call": "sound" }, { "call": "weak" }])),
         &service,
         "0%",
-        dice,
+        rng,
     );
-    guarded["calls"]["front->weak"] = json!({ "bulkhead": { "permits": 50 }, "breaker": {} });
+    with_bulkhead["calls"]["front->weak"] = json!({ "bulkhead": { "permits": 50 }, "breaker": {} });
     vec![
         plant(
-            design(&calls, &service, "0%", dice),
+            design(&call_saga, &service, "0%", rng),
             "calls.front->weak.timeout",
             "20ms",
             "rolled back after steps time out",
         ),
         plant(saga, "nodes.weak.refuse", "50%", "rejected by"),
-        plant(commit, "nodes.weak.refuse", "50%", "rejected by"),
+        plant(two_phase_commit, "nodes.weak.refuse", "50%", "rejected by"),
         plant(events, "nodes.weak.handlers.any.0.work", "90ms", "back up"),
         plant(
-            guarded,
+            with_bulkhead,
             "calls.front->weak.bulkhead.permits",
             "1",
             "full bulkhead",
@@ -195,27 +210,31 @@ fn in_workflows(dice: &mut Dice) -> Vec<PlantedWeakness> {
 
 /// One design for each kind of weakness and seed.
 pub(super) fn plants() -> Vec<PlantedWeakness> {
-    let of_seed = |seed: u32| {
-        let dice = &mut Dice::new(seed.into());
-        [in_consensus(dice), in_replication(dice), in_workflows(dice)]
+    let weaknesses_for_seed = |seed: u32| {
+        let rng = &mut Dice::new(seed.into());
+        [
+            consensus_weaknesses(rng),
+            replication_weaknesses(rng),
+            workflow_weaknesses(rng),
+        ]
     };
     (1..=netsplit_tests::seeds(1))
-        .flat_map(of_seed)
+        .flat_map(weaknesses_for_seed)
         .flatten()
         .collect()
 }
 
-fn with(document: &Document, path: &str, value: &str) -> Document {
+fn with_setting(document: &Document, path: &str, value: &str) -> Document {
     let mut changed = document.clone();
     scenario::apply(&mut changed, path, value).expect("the setting is valid");
     changed
 }
 
 impl PlantedWeakness {
-    /// The design without and with its weakness exposed.
+    /// Returns the design before and after applying the setting that exposes its weakness.
     pub(super) fn documents(&self) -> [Document; 2] {
         let good = super::document(&self.scenario);
-        let bad = with(&good, self.setting.0, &self.setting.1);
+        let bad = with_setting(&good, self.setting.0, &self.setting.1);
         [good, bad]
     }
 }
@@ -234,11 +253,13 @@ fn a_planted_cause_is_named_and_a_harmless_second_change_is_not() {
             ("global.load", "1.01"),
             ("calls.users->front.timeout", "1490ms"),
         ][index % 3];
-        let bad = with(&bad, path, value);
+        let bad = with_setting(&bad, path, value);
         for (change, is_better) in [(explain(&good, &bad), false), (explain(&bad, &good), true)] {
-            let first = change.says.split(". But").next().unwrap();
+            let main_effect = change.says.split(". But").next().unwrap();
             assert!(
-                first.contains(plant.words) && first.contains(" weak") && !first.contains("sound"),
+                main_effect.contains(plant.words)
+                    && main_effect.contains(" weak")
+                    && !main_effect.contains("sound"),
                 "{}: {change:?}",
                 plant.words
             );
@@ -255,27 +276,30 @@ fn a_planted_cause_is_named_and_a_harmless_second_change_is_not() {
 fn relabelling_changes_only_the_labels() {
     const LABEL: &str = "Hedge {retry|@} #1: ^crashed";
     for mut plant in plants() {
-        let [plain, odd] = ["Plain", LABEL].map(|label| {
+        let [plain_text, special_text] = ["Plain", LABEL].map(|label| {
             plant.scenario["nodes"]["weak"]["label"] = json!(label);
             let [good, bad] = plant.documents();
             explain(&good, &bad).says
         });
-        assert!(plain.contains("Plain"), "{plain}");
-        assert_eq!(plain.replace("Plain", LABEL), odd);
+        assert!(plain_text.contains("Plain"), "{plain_text}");
+        assert_eq!(plain_text.replace("Plain", LABEL), special_text);
     }
 }
 
 #[test]
 fn a_trade_off_gives_both_sides() {
-    let mut plant = in_replication(&mut Dice::new(1)).remove(0);
+    let mut plant = replication_weaknesses(&mut Dice::new(1)).remove(0);
     plant.scenario["network"]["links"]["sound->sound"]["latency"] = json!("1ms");
     let [fresh, stale] = plant.documents();
-    let says = explain(&stale, &fresh).says;
-    let (gain, cost) = says.split_once(". But ").expect(&says);
-    assert!(gain.contains("no longer return stale data"), "{says}");
+    let explanation = explain(&stale, &fresh).says;
+    let (gain, cost) = explanation.split_once(". But ").expect(&explanation);
+    assert!(
+        gain.contains("no longer return stale data"),
+        "{explanation}"
+    );
     assert!(
         cost.contains("longer waiting for round trips between the replicas of weak"),
-        "{says}"
+        "{explanation}"
     );
 }
 
@@ -291,7 +315,7 @@ fn two_settings_that_harm_only_together_are_both_named() {
     ];
     let mut change = explain(
         &good,
-        &with(&with(&good, paths[0], "15ms"), paths[1], "20ms"),
+        &with_setting(&with_setting(&good, paths[0], "15ms"), paths[1], "20ms"),
     );
     change.settings.sort();
     assert_eq!(change.settings, paths, "{change:?}");
@@ -311,7 +335,7 @@ fn a_truncated_run_is_not_explained() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
-    let sample = [
+    let sampled_labs = [
         "raft-election",
         "raft-partition",
         "saga-orchestration",
@@ -320,12 +344,12 @@ fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
     ];
     let labs: Vec<_> = presets::all()
         .iter()
-        .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))
+        .filter(|lab| netsplit_tests::is_full() || sampled_labs.contains(&lab.id))
         .collect();
     let unconfirmed = labs.par_iter().filter_map(|lab| {
         let before = lab.document();
         let (after, tiles) = (
-            with(&before, "global.load", "1.01"),
+            with_setting(&before, "global.load", "1.01"),
             &before.scenario().unwrap().story.tiles,
         );
         let change = ChangeStudy::explain(
@@ -339,13 +363,14 @@ fn one_percent_more_load_claims_no_effect_that_thirty_seeds_do_not_confirm() {
             let design = Design::new(document).unwrap();
             (101..=130).map(|seed| design.run(seed)).collect::<Vec<_>>()
         });
-        let word = change.is_better.map_or(
-            "differs",
-            |is_better| if is_better { "better" } else { "worse" },
-        );
+        let expected_rating =
+            change.is_better.map_or(
+                "differs",
+                |is_better| if is_better { "better" } else { "worse" },
+            );
         let is_confirmed = seeds::compare(&old, &new)
             .iter()
-            .any(|row| row.id == subject && row.word() == word);
+            .any(|row| row.id == subject && row.word() == expected_rating);
         (!is_confirmed).then(|| format!("{}: {}", lab.id, change.says))
     });
     let unconfirmed: Vec<_> = unconfirmed.collect();

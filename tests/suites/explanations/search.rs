@@ -1,4 +1,4 @@
-//! The fault space of `search`, and inconclusive runs in `search` and `inevitable`.
+//! Tests which faults `search` generates, and how `search` and `inevitable` treat inconclusive runs.
 
 use netsplit_core::experiment::inevitable::{Extent, Inquest};
 use netsplit_core::experiment::search::{Bounds, Finding, Search};
@@ -24,15 +24,15 @@ fn run_search(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str
     search
 }
 
-/// The faults of each run that a search would make.
-fn drawn_faults(scenario: &Value, runs: u32) -> Vec<Vec<Value>> {
+/// Returns the faults that a search generates for each trial, without running the trials.
+fn generated_faults(scenario: &Value, runs: u32) -> Vec<Vec<Value>> {
     let mut search = start_search(scenario, runs, (3, 3), None);
     let trials = std::iter::from_fn(|| search.next_trial());
     let faults = trials.filter_map(|(_, trial)| trial.document.get("faults")?.as_array().cloned());
     faults.collect()
 }
 
-fn store(replication: &Value) -> Value {
+fn store_scenario(replication: &Value) -> Value {
     json!({
         "v": 1, "duration": "60s",
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
@@ -42,7 +42,7 @@ fn store(replication: &Value) -> Value {
 }
 
 fn failover_after(timeout: &str) -> Value {
-    store(
+    store_scenario(
         &json!({ "mode": "leader-follower", "replicas": 2, "lag": "1s", "timeout": timeout, "heartbeat": "1s" }),
     )
 }
@@ -91,16 +91,16 @@ fn zones_are_lost_and_every_node_keeps_a_replica() {
     scenario["nodes"]["app"]["replicas"] = json!(3);
     scenario["nodes"]["app"]["zones"] = json!(["home/a", "home/b", "home/c"]);
     let (mut zones, mut permanent) = (Vec::new(), Vec::new());
-    for faults in drawn_faults(&scenario, 300) {
+    for faults in generated_faults(&scenario, 300) {
         let crashes = faults.iter().filter(|fault| fault["fault"] == "crash");
         let target = |fault: &Value| fault["target"].as_str().unwrap().to_owned();
-        let for_good: Vec<_> = crashes
+        let permanent_targets: Vec<_> = crashes
             .clone()
             .filter(|fault| fault.get("lasts").is_none())
             .map(target)
             .collect();
-        assert!(for_good.len() <= 1, "{faults:?}");
-        permanent.extend(for_good);
+        assert!(permanent_targets.len() <= 1, "{faults:?}");
+        permanent.extend(permanent_targets);
         zones.extend(crashes.map(target).filter(|target| target.contains(':')));
     }
     for targets in [&mut zones, &mut permanent] {
@@ -118,7 +118,7 @@ fn zones_are_lost_and_every_node_keeps_a_replica() {
 #[test]
 fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
     for (step, scenario) in one_design_per_step() {
-        let faults = drawn_faults(&scenario, 60).concat();
+        let faults = generated_faults(&scenario, 60).concat();
         assert!(
             faults
                 .iter()
@@ -136,7 +136,7 @@ fn the_node_and_the_call_behind_every_kind_of_step_are_hit() {
 
 #[test]
 fn a_replica_that_is_down_at_the_end_is_no_failure_to_converge() {
-    let mut scenario = store(&json!({ "mode": "multi-leader", "replicas": 3 }));
+    let mut scenario = store_scenario(&json!({ "mode": "multi-leader", "replicas": 3 }));
     scenario["duration"] = json!("30s");
     let search = run_search(&scenario, 60, (1, 1), Some("converges"));
     assert_eq!(
@@ -168,15 +168,15 @@ fn a_truncated_run_does_not_pass() {
     assert_eq!(search.passed_for("availability >= 99%"), 0);
 }
 
-fn healthy() -> Value {
+fn healthy_design() -> Value {
     design(
         &json!([{ "call": "target" }]),
         &service(&json!([{ "work": "1ms" }])),
     )
 }
 
-/// The same trial with a scenario that cannot be planned.
-fn invalid(mut trial: Trial) -> Trial {
+/// Makes the trial's scenario invalid by adding a fault on a missing node.
+fn make_invalid(mut trial: Trial) -> Trial {
     trial
         .document
         .intervene(json!({ "fault": "crash", "at": "1s", "target": "missing" }));
@@ -185,10 +185,10 @@ fn invalid(mut trial: Trial) -> Trial {
 
 #[test]
 fn inconclusive_runs_do_not_add_to_the_bound() {
-    let mut search = start_search(&healthy(), 10, (0, 0), Some("availability >= 99%"));
+    let mut search = start_search(&healthy_design(), 10, (0, 0), Some("availability >= 99%"));
     while let Some((number, trial)) = search.next_trial() {
         let trial = if number.place < 3 {
-            invalid(trial)
+            make_invalid(trial)
         } else {
             trial
         };
@@ -207,7 +207,7 @@ fn inconclusive_runs_do_not_add_to_the_bound() {
 
 #[test]
 fn an_undecided_verdict_matters_only_if_it_was_asked_for() {
-    let scenario = store(&json!({ "mode": "raft" }));
+    let scenario = store_scenario(&json!({ "mode": "raft" }));
     for (want, outcome) in [(None, Holds::Yes), (Some("linearizable"), Holds::Undecided)] {
         let mut search = start_search(&scenario, 2, (0, 0), want);
         let undecided = json!({ "violated": [], "inconclusive": [{ "cause": "undecided", "want": "linearizable", "says": "" }] });
@@ -227,7 +227,7 @@ fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
         &json!([{ "call": "target" }]),
         &service(&json!([{ "fail": { "500": "100%" } }])),
     );
-    for (every, says) in [
+    for (invalid_interval, expected_text) in [
         (2, "100 % of runs with other seeds fail"),
         (1, "The analysis is inconclusive: 8 of 8"),
     ] {
@@ -239,14 +239,14 @@ fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
         };
         let mut inquest = Inquest::new(&document(&scenario), 1, extent).unwrap();
         while let Some((number, trial)) = inquest.next_trial() {
-            let trial = if number.place % every == 0 {
-                invalid(trial)
+            let trial = if number.place % invalid_interval == 0 {
+                make_invalid(trial)
             } else {
                 trial
             };
             inquest.record(number, trial.evaluate());
         }
-        assert_eq!(inquest.inconclusive().runs, 8 / every);
-        assert!(inquest.says().contains(says), "{}", inquest.says());
+        assert_eq!(inquest.inconclusive().runs, 8 / invalid_interval);
+        assert!(inquest.says().contains(expected_text), "{}", inquest.says());
     }
 }

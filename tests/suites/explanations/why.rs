@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{design, document, one_design_per_step, service, with_events};
 
-fn explained(scenario: &Value) -> Explanation {
+fn run_and_explain(scenario: &Value) -> Explanation {
     experiment::explain(
         &experiment::run(&document(scenario), 1).expect("the test sets it up"),
         1,
@@ -23,7 +23,7 @@ fn assert_near(actual: f64, expected: f64, tolerance: f64) {
 #[test]
 fn the_waterfall_shows_the_node_behind_every_kind_of_step() {
     for (step, scenario) in one_design_per_step() {
-        let rows = &explained(&scenario).latency.shown[0].rows;
+        let rows = &run_and_explain(&scenario).latency.shown[0].rows;
         assert!(
             rows.iter().any(|row| row.says == "target"),
             "{step}: {rows:?}"
@@ -35,7 +35,7 @@ fn the_waterfall_shows_the_node_behind_every_kind_of_step() {
 fn a_failure_is_found_behind_every_kind_of_step_that_passes_it_on() {
     for (step, mut scenario) in one_design_per_step() {
         scenario["faults"] = json!([{ "fault": "crash", "at": "0s", "target": "target" }]);
-        let causes = explained(&scenario).failures.causes;
+        let causes = run_and_explain(&scenario).failures.causes;
         let causes: Vec<_> = causes
             .iter()
             .map(|cause| (cause.says.as_str(), cause.share))
@@ -53,21 +53,21 @@ fn failures_are_split_by_where_they_began() {
     let steps = json!([{ "call": "target" }, { "fail": { "404": "25%" } }]);
     let mut scenario = design(&steps, &service(&json!([{ "fail": { "503": "20%" } }])));
     scenario["workload"]["users"]["rate"] = json!("500/s");
-    let failures = explained(&scenario).failures;
+    let failures = run_and_explain(&scenario).failures;
     assert!(failures.followed < failures.failed, "it is a sample");
     assert_near(
         f64::from(failures.failed) / f64::from(failures.requests),
         0.4,
         0.03,
     );
-    let mut places: Vec<_> = failures
+    let mut origins: Vec<_> = failures
         .causes
         .iter()
         .map(|cause| (&*cause.at, &*cause.outcome))
         .collect();
-    places.sort_unstable();
+    origins.sort_unstable();
     assert_eq!(
-        places,
+        origins,
         [("app", "not found"), ("target", "service unavailable")]
     );
     assert_near(failures.causes[0].share, 0.5, 0.06);
@@ -77,7 +77,7 @@ fn failures_are_split_by_where_they_began() {
 fn a_timeout_names_the_call_and_what_took_the_time() {
     let host_down = json!([{ "fault": "crash", "at": "0s", "target": "target", "scope": "host" }]);
     let partition = json!([{ "fault": "cut", "at": "0s", "from": ["target"] }]);
-    for (call, faults, ending) in [
+    for (call, faults, expected_suffix) in [
         ("app->target", json!([]), "mostly processing at target"),
         ("users->app", json!([]), "mostly processing at target"),
         (
@@ -97,12 +97,12 @@ fn a_timeout_names_the_call_and_what_took_the_time() {
         );
         scenario["calls"] = json!({ call: { "timeout": "100ms" } });
         scenario["faults"] = faults;
-        let cause = &explained(&scenario).failures.causes[0];
+        let cause = &run_and_explain(&scenario).failures.causes[0];
         assert_eq!(
             (&*cause.at, &*cause.outcome, cause.share),
             (call, "timeout", 1.0)
         );
-        assert!(cause.says.ends_with(ending), "{}", cause.says);
+        assert!(cause.says.ends_with(expected_suffix), "{}", cause.says);
     }
 }
 
@@ -113,7 +113,7 @@ fn an_open_breaker_is_a_cause_of_its_own() {
         &service(&json!([{ "fail": { "500": "100%" } }])),
     );
     scenario["calls"] = json!({ "app->target": { "breaker": {} } });
-    let causes = explained(&scenario).failures.causes;
+    let causes = run_and_explain(&scenario).failures.causes;
     let mut causes: Vec<_> = causes
         .iter()
         .map(|cause| (&*cause.at, &*cause.outcome))
@@ -133,10 +133,10 @@ fn stage(events: &EventDelays, stage: EventStage) -> f64 {
 
 #[test]
 fn an_undisturbed_event_takes_the_time_of_the_broker_and_the_handler() {
-    let events = explained(&with_events(json!({}), &json!([{ "work": "10ms" }])))
+    let events = run_and_explain(&with_events(json!({}), &json!([{ "work": "10ms" }])))
         .events
         .unwrap();
-    // One hop, work and fsync; then one hop and the work of the handler.
+    // The broker stage is one network hop, work and an fsync. The handler stage is one hop and the handler's work.
     assert_near(stage(&events, EventStage::Broker), 0.005, 1e-6);
     assert_near(stage(&events, EventStage::Handler), 0.011, 1e-6);
     assert_near(events.usual, 0.016, 1e-6);
@@ -147,7 +147,7 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
     let work = json!([{ "work": "10ms" }]);
     let mut paused = with_events(json!({ "parallel": 100, "delivery": "queue" }), &work);
     paused["faults"] = json!([{ "fault": "pause", "at": "3s", "lasts": "2s", "target": "target" }]);
-    let flaky = json!([{ "fail": { "500": "20%" } }]);
+    let flaky_handler = json!([{ "fail": { "500": "20%" } }]);
     for (scenario, expected) in [
         (paused, EventStage::Broker),
         (
@@ -155,7 +155,10 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
             EventStage::Backlog,
         ),
         (
-            with_events(json!({ "parallel": 100, "delivery": "queue" }), &flaky),
+            with_events(
+                json!({ "parallel": 100, "delivery": "queue" }),
+                &flaky_handler,
+            ),
             EventStage::Redelivery,
         ),
         (
@@ -166,7 +169,7 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
             EventStage::Handler,
         ),
     ] {
-        let events = explained(&scenario).events.unwrap();
+        let events = run_and_explain(&scenario).events.unwrap();
         assert!(
             stage(&events, expected) > 0.9 * events.slow,
             "{expected:?}: {events:?}"
@@ -180,7 +183,7 @@ fn dead_letters_have_no_delay() {
         json!({ "deliveries": 1 }),
         &json!([{ "fail": { "500": "100%" } }]),
     );
-    let events = explained(&scenario).events.unwrap();
+    let events = run_and_explain(&scenario).events.unwrap();
     assert!(events.dropped > 150, "{events:?}");
     assert_eq!(
         (events.handled, events.pending, events.parts.len()),
@@ -194,7 +197,7 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
     let labs = presets::all()
         .iter()
         .filter(|lab| lab.document().text().contains("\"broker\""));
-    let mut compared = 0;
+    let mut compared_count = 0;
     for lab in labs {
         let run = experiment::run(&lab.document(), 1).unwrap();
         let metric = |id: &str| {
@@ -207,8 +210,8 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
         let Explanation {
             failures, events, ..
         } = experiment::explain(&run, 1);
-        let failed = f64::from(failures.failed) / f64::from(failures.requests);
-        assert_near(1.0 - failed, metric("availability").unwrap(), 1e-9);
+        let failure_ratio = f64::from(failures.failed) / f64::from(failures.requests);
+        assert_near(1.0 - failure_ratio, metric("availability").unwrap(), 1e-9);
         assert_eq!(
             events.is_some(),
             metric("event_p99").is_some(),
@@ -217,18 +220,18 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
         );
         if let Some((events, p99)) = events.zip(metric("event_p99")) {
             assert!(events.slow >= p99, "{}: {p99} {events:?}", lab.id);
-            compared += 1;
+            compared_count += 1;
         }
     }
-    assert!(compared >= 3, "{compared}");
+    assert!(compared_count >= 3, "{compared_count}");
 }
 
 #[test]
 fn statements_of_a_transaction_are_work_and_lock_waits_are_waits() {
     use super::database;
     use netsplit_core::views::Spent;
-    let times = |work: &str| {
-        let breakdown = explained(&design(
+    let work_and_wait = |work: &str| {
+        let breakdown = run_and_explain(&design(
             &json!([{ "transaction": "pay", "at": "target" }]),
             &database(work),
         ))
@@ -238,12 +241,12 @@ fn statements_of_a_transaction_are_work_and_lock_waits_are_waits() {
             parts.map(|part| part.usual).sum::<f64>()
         })
     };
-    // Requests are 50 ms apart, so that only the fsync is a wait.
-    let [work, wait] = times("30ms");
+    // Requests arrive 50 ms apart and never contend, so the only wait is the fsync.
+    let [work, wait] = work_and_wait("30ms");
     assert_near(work, 0.031, 1e-6);
     assert_near(wait, 0.002, 1e-6);
-    // Transactions queue for the lock of the row.
-    let [work, wait] = times("55ms");
+    // With 55 ms of work, transactions queue for the row lock.
+    let [work, wait] = work_and_wait("55ms");
     assert_near(work, 0.056, 1e-6);
     assert!(wait > 0.2, "{wait}");
 }

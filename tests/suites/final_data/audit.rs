@@ -45,13 +45,13 @@ struct Audit<'a> {
     design: &'a Design,
     plan: &'a Plan,
     recording: &'a Recording,
-    /// The net change by request, and by counter or participant.
+    /// The net change that each request made to each counter or participant.
     changes: BTreeMap<u32, BTreeMap<String, i64>>,
     findings: Findings,
 }
 
-/// Audits the data that the run `judged` leaves behind.
-pub(super) fn audit(design: &Design, seed: u32, judged: &Recording) -> Findings {
+/// Audits the data left by `judged_run`, the run whose verdicts are under test.
+pub(super) fn audit(design: &Design, seed: u32, judged_run: &Recording) -> Findings {
     let mut scenario = design.scenario.clone();
     scenario["duration"] = millis(END + 2500);
     for path in ["global.errors", "global.loss"] {
@@ -61,13 +61,13 @@ pub(super) fn audit(design: &Design, seed: u32, judged: &Recording) -> Findings 
         );
     }
     let mut plan = experiment::plan(&labs::document(scenario)).expect("a valid scenario");
-    // The trace must have every change of a balance.
+    // Disable rate limiting in the trace, so that it records every balance change.
     plan.tracing.load_gap = Span::ZERO;
     let plan = Arc::new(plan);
     let recording = Simulation::new(Arc::clone(&plan), Seed(u64::from(seed))).run();
-    let later = recording
+    let later_observations = recording
         .observations
-        .strip_prefix(&judged.observations[..])
+        .strip_prefix(&judged_run.observations[..])
         .expect("the audit continues the same run");
     let mut audit = Audit {
         design,
@@ -76,19 +76,21 @@ pub(super) fn audit(design: &Design, seed: u32, judged: &Recording) -> Findings 
         changes: BTreeMap::new(),
         findings: Findings::default(),
     };
-    audit.findings.is_unsettled = later.iter().any(|seen| audit.is_progress(seen));
+    audit.findings.is_unsettled = later_observations
+        .iter()
+        .any(|observation| audit.is_progress(observation));
     for (name, counters) in &design.databases {
-        audit.database(name, counters);
+        audit.check_database(name, counters);
     }
     for name in &design.participants {
-        audit.participant(name);
+        audit.check_participant(name);
     }
-    audit.atomicity();
+    audit.check_atomicity();
     audit.findings
 }
 
 impl<'a> Audit<'a> {
-    fn violation(&mut self, verdict: &'static str, evidence: String) {
+    fn record_violation(&mut self, verdict: &'static str, evidence: String) {
         self.findings.violations.entry(verdict).or_insert(evidence);
     }
 
@@ -96,8 +98,8 @@ impl<'a> Audit<'a> {
         Some(self.recording.operations[request as usize].client) == self.plan.shape.node("users")
     }
 
-    fn is_progress(&self, seen: &Observation) -> bool {
-        match seen.what {
+    fn is_progress(&self, observation: &Observation) -> bool {
+        match observation.what {
             Observed::Saga { .. } | Observed::Commitment { .. } => true,
             Observed::Transaction { request, .. }
             | Observed::Event {
@@ -113,11 +115,13 @@ impl<'a> Audit<'a> {
         let node = shape.node(name);
         let observations = self.recording.observations.iter();
         observations
-            .filter(move |seen| Some(shape.processes[seen.process as usize].node) == node)
-            .map(|seen| seen.what)
+            .filter(move |observation| {
+                Some(shape.processes[observation.process as usize].node) == node
+            })
+            .map(|observation| observation.what)
     }
 
-    fn change(&mut self, request: u32, name: &str, amount: i64) {
+    fn record_change(&mut self, request: u32, name: &str, amount: i64) {
         *self
             .changes
             .entry(request)
@@ -126,21 +130,25 @@ impl<'a> Audit<'a> {
             .or_default() += amount;
     }
 
-    /// All commits of a database that wrote, by version.
+    /// Returns a database's commits by version, excluding read-only transactions.
     fn commits(&self, name: &str) -> BTreeMap<u32, Commit> {
-        let (mut commits, mut open) = (BTreeMap::new(), Commit::default());
+        let (mut commits, mut pending_commit) = (BTreeMap::new(), Commit::default());
         for observed in self.observed_at(name) {
             let Observed::Transaction { request, change } = observed else {
                 continue;
             };
-            open.request = request;
+            pending_commit.request = request;
             match change {
-                TransactionChange::Read { item, commit } => open.reads.extend([(item, commit)]),
-                TransactionChange::Wrote { item, value } => open.writes.extend([(item, value)]),
+                TransactionChange::Read { item, commit } => {
+                    pending_commit.reads.extend([(item, commit)])
+                }
+                TransactionChange::Wrote { item, value } => {
+                    pending_commit.writes.extend([(item, value)])
+                }
                 TransactionChange::Committed { commit } => {
-                    let earlier = commits.insert(commit, std::mem::take(&mut open));
+                    let duplicate = commits.insert(commit, std::mem::take(&mut pending_commit));
                     assert!(
-                        commit == 0 || earlier.is_none(),
+                        commit == 0 || duplicate.is_none(),
                         "{name} reuses version {commit}"
                     );
                 }
@@ -151,39 +159,39 @@ impl<'a> Audit<'a> {
         commits
     }
 
-    /// The commits that led to the final values, in order. A row that no auditor could rewrite is still locked.
+    /// Returns the commits that produced the final values, in order. Reports a row as locked if no auditor could rewrite it.
     fn surviving_commits(&mut self, name: &str, columns: u32) -> Vec<Commit> {
         let mut commits = self.commits(name);
-        let mut surviving = BTreeSet::new();
+        let mut surviving_versions = BTreeSet::new();
         for item in 0..ROWS * columns {
-            let last = commits
+            let last_write = commits
                 .iter()
                 .rfind(|(_, commit)| commit.writes.contains_key(&item));
-            if last.is_none_or(|(_, commit)| {
+            if last_write.is_none_or(|(_, commit)| {
                 self.recording.operations[commit.request as usize].arrived.0
                     < u64::from(END) * 1_000_000
             }) {
-                self.violation(
+                self.record_violation(
                     "nobody-in-doubt",
                     format!("row {} of {name} is locked", item / columns),
                 );
             }
-            let mut version = last.map_or(0, |(version, _)| *version);
+            let mut version = last_write.map_or(0, |(version, _)| *version);
             while version != 0 {
-                surviving.insert(version);
+                surviving_versions.insert(version);
                 version = commits[&version].reads[&item];
             }
         }
-        self.findings.has_lost_commits |= surviving.len() < commits.len();
-        commits.retain(|version, _| surviving.contains(version));
+        self.findings.has_lost_commits |= surviving_versions.len() < commits.len();
+        commits.retain(|version, _| surviving_versions.contains(version));
         commits.into_values().collect()
     }
 
-    fn database(&mut self, name: &str, counters: &[String]) {
+    fn check_database(&mut self, name: &str, counters: &[String]) {
         let columns = counters.len() * 2;
         let commits = self.surviving_commits(name, columns as u32);
         let mut rows = vec![vec![0; columns]; ROWS as usize];
-        let nets =
+        let net_counts =
             |row: &[i64]| -> Vec<_> { row.chunks(2).map(|pair| pair[0] - pair[1]).collect() };
         for commit in &commits {
             for (&item, &value) in &commit.writes {
@@ -194,29 +202,32 @@ impl<'a> Audit<'a> {
                     i64::from(self.is_from_user(commit.request)),
                     "{name}: a user changes a value by 1, and an auditor by 0"
                 );
-                self.change(
+                self.record_change(
                     commit.request,
                     &counters[column / 2],
                     [change, -change][column % 2],
                 );
-                let nets = nets(&rows[row]);
+                let nets = net_counts(&rows[row]);
                 if nets.iter().any(|net| !(0..=nets[0]).contains(net)) {
-                    self.violation("rules-hold", format!("row {row} of {name} was {nets:?}"));
+                    self.record_violation(
+                        "rules-hold",
+                        format!("row {row} of {name} was {nets:?}"),
+                    );
                 }
             }
         }
-        for (row, nets) in rows.iter().map(|row| nets(row)).enumerate() {
+        for (row, nets) in rows.iter().map(|row| net_counts(row)).enumerate() {
             if nets.iter().any(|net| *net < 0 || *net != nets[0]) {
-                self.violation("adds-up", format!("row {row} of {name} ends as {nets:?}"));
+                self.record_violation("adds-up", format!("row {row} of {name} ends as {nets:?}"));
             }
         }
         if let Some(broker) = self.design.scenario["nodes"][name]["outbox"]["to"].as_str() {
-            self.outbox(broker, &commits);
+            self.check_outbox(broker, &commits);
         }
     }
 
-    /// An outbox publishes each commit at least once, and nothing for a request without a commit.
-    fn outbox(&mut self, broker: &str, commits: &[Commit]) {
+    /// Checks that the outbox published each commit at least once, and published nothing for requests that did not commit.
+    fn check_outbox(&mut self, broker: &str, commits: &[Commit]) {
         let mut counts = BTreeMap::<u32, (u32, u32)>::new();
         for commit in commits {
             counts.entry(commit.request).or_default().0 += 1;
@@ -232,7 +243,7 @@ impl<'a> Audit<'a> {
         }
         for (request, (commits, events)) in counts {
             if self.is_from_user(request) && (commits == 0 || events < commits) {
-                self.violation(
+                self.record_violation(
                     "rows-and-events",
                     format!(
                         "request {request} has {commits} commits and {events} events at {broker}"
@@ -242,9 +253,9 @@ impl<'a> Audit<'a> {
         }
     }
 
-    fn last_report(&self, node: &str, wanted: ReportName) -> i64 {
+    fn last_report(&self, node: &str, report_name: ReportName) -> i64 {
         let shape = &self.plan.shape;
-        let last = self
+        let last_value = self
             .recording
             .entries
             .iter()
@@ -254,25 +265,25 @@ impl<'a> Audit<'a> {
                     process,
                     name,
                     value,
-                } if name == wanted
+                } if name == report_name
                     && Some(shape.processes[process as usize].node) == shape.node(node) =>
                 {
                     Some(value)
                 }
                 _ => None,
             });
-        last.unwrap_or(0).cast_signed()
+        last_value.unwrap_or(0).cast_signed()
     }
 
     /// Attributes the change of a participant's total balance to requests.
-    fn participant(&mut self, name: &str) {
+    fn check_participant(&mut self, name: &str) {
         let mut branches = BTreeSet::new();
         for observed in self.observed_at(name) {
             match observed {
                 Observed::Saga {
                     saga,
                     change: SagaChange::Step { change, .. },
-                } => self.change(saga as u32, name, change.into()),
+                } => self.record_change(saga as u32, name, change.into()),
                 Observed::Commitment {
                     transaction,
                     change:
@@ -294,20 +305,21 @@ impl<'a> Audit<'a> {
             }
         }
         for (transaction, _) in branches {
-            self.change(transaction as u32, name, self.design.complete[name]);
+            self.record_change(transaction as u32, name, self.design.complete[name]);
         }
         if self.last_report(name, ReportName::InDoubt) > 0 {
-            self.violation("nobody-in-doubt", format!("{name} holds a lock"));
+            self.record_violation("nobody-in-doubt", format!("{name} holds a lock"));
         }
-        let surplus = self.last_report(name, ReportName::Balance) - i64::from(ROWS * BALANCE);
-        let attributed: i64 = self
+        let balance_change =
+            self.last_report(name, ReportName::Balance) - i64::from(ROWS * BALANCE);
+        let recorded_change: i64 = self
             .changes
             .values()
             .filter_map(|changes| changes.get(name))
             .sum();
         assert!(
-            self.findings.is_unsettled || surplus == attributed,
-            "{name}: the balance changed by {surplus}, and its records by {attributed}"
+            self.findings.is_unsettled || balance_change == recorded_change,
+            "{name}: the balance changed by {balance_change}, and its records by {recorded_change}"
         );
     }
 
@@ -347,8 +359,8 @@ impl<'a> Audit<'a> {
             .collect()
     }
 
-    /// Each request made all of its changes once or none of them, as its outcome says.
-    fn atomicity(&mut self) {
+    /// Checks that each request applied either all of its changes exactly once or none, matching its outcome.
+    fn check_atomicity(&mut self) {
         let verdict = if self.design.is_saga {
             "all-or-compensated"
         } else {
@@ -358,24 +370,24 @@ impl<'a> Audit<'a> {
         for request in 0..self.recording.operations.len() as u32 {
             let mut changes = self.changes.remove(&request).unwrap_or_default();
             changes.retain(|_, change| *change != 0);
-            // Per request, because errors in opposite directions cancel in the total.
-            let surplus: i64 = self
+            // Check conservation per request, because opposite errors would cancel out in the total.
+            let net_change: i64 = self
                 .design
                 .participants
                 .iter()
                 .filter_map(|name| changes.get(name))
                 .sum();
-            if surplus != 0 {
-                self.violation(
+            if net_change != 0 {
+                self.record_violation(
                     "money-conserved",
-                    format!("request {request} changed the total by {surplus}"),
+                    format!("request {request} changed the total by {net_change}"),
                 );
             }
             let succeeded = outcomes.get(&request);
             let is_complete = changes == self.design.complete && succeeded != Some(&false);
             let is_undone = changes.is_empty() && succeeded != Some(&true);
             if !is_complete && !is_undone {
-                self.violation(
+                self.record_violation(
                     verdict,
                     format!("request {request} (succeeded: {succeeded:?}) left {changes:?}"),
                 );

@@ -1,4 +1,4 @@
-//! Seeded designs in which every action adds 1 to a counter of its own, and its compensation subtracts 1.
+//! Generates random designs in which each action increments its own counter and each compensation decrements it.
 
 use std::collections::BTreeMap;
 
@@ -45,8 +45,8 @@ pub(super) fn push(list: &mut Value, item: Value) {
     list.as_array_mut().expect("a list").push(item);
 }
 
-/// A temporary fault that begins by `latest`, in milliseconds.
-pub(super) fn disruption(dice: &mut Dice, target: &str, latest: u32) -> Value {
+/// Generates a temporary fault on `target` that starts no later than `latest_start_ms`.
+pub(super) fn disruption(dice: &mut Dice, target: &str, latest_start_ms: u32) -> Value {
     let mut fault = dice.pick(&[
         json!({ "fault": "crash", "target": target }),
         json!({ "fault": "crash", "target": target, "scope": "host" }),
@@ -54,7 +54,7 @@ pub(super) fn disruption(dice: &mut Dice, target: &str, latest: u32) -> Value {
         json!({ "fault": "cut", "from": [target] }),
         json!({ "fault": "cut", "from": [target], "one_way": true }),
     ]);
-    fault["at"] = millis(dice.between(600, latest));
+    fault["at"] = millis(dice.between(600, latest_start_ms));
     fault["lasts"] = millis(dice.between(100, 1500));
     fault
 }
@@ -62,10 +62,10 @@ pub(super) fn disruption(dice: &mut Dice, target: &str, latest: u32) -> Value {
 /// Two quick leader changes: a leader keeps entries that it cannot replicate, and its successor crashes soon after its election.
 pub(super) fn leader_burst(dice: &mut Dice, leader: &str) -> [Value; 2] {
     let at = dice.between(600, 2400);
-    let crash = millis(at + dice.between(250, 550));
+    let crash_time = millis(at + dice.between(250, 550));
     [
         json!({ "fault": "cut", "from": [leader], "one_way": true, "at": millis(at), "lasts": "400ms" }),
-        json!({ "fault": "crash", "target": leader, "at": crash, "lasts": "700ms" }),
+        json!({ "fault": "crash", "target": leader, "at": crash_time, "lasts": "700ms" }),
     ]
 }
 
@@ -98,13 +98,13 @@ pub(super) fn generate(seed: u32) -> Design {
         shards: BTreeMap::new(),
         fault_targets: Vec::new(),
     };
-    generator.orchestrator();
-    generator.users();
-    generator.invariants();
-    generator.faults();
-    generator.leader_bursts();
-    generator.slow_steps();
-    generator.auditors();
+    generator.add_orchestrator();
+    generator.add_users();
+    generator.add_invariants();
+    generator.add_faults();
+    generator.add_leader_bursts();
+    generator.add_slow_steps();
+    generator.add_auditors();
     generator.design
 }
 
@@ -114,7 +114,7 @@ impl Generator {
     }
 
     /// Adds a node that faults may hit.
-    fn add(&mut self, name: &str, node: Value) {
+    fn add_node(&mut self, name: &str, node: Value) {
         self.fault_targets.push(name.to_owned());
         if node["replicas"].as_u64() > Some(1) {
             self.fault_targets.push(format!("{name}/1"));
@@ -122,7 +122,7 @@ impl Generator {
         *self.node(name) = node;
     }
 
-    fn call(&mut self, from: &str, to: &str) {
+    fn add_call(&mut self, from: &str, to: &str) {
         let mut policy = json!({ "timeout": millis(self.dice.pick(&[120, 250, 500])) });
         if self.dice.chance(0.6) {
             policy["retry"] = json!({ "attempts": self.dice.between(2, 4) });
@@ -130,22 +130,22 @@ impl Generator {
         self.design.scenario["calls"][format!("{from}->{to}")] = policy;
     }
 
-    fn fault(&mut self, fault: Value) {
+    fn add_fault(&mut self, fault: Value) {
         push(&mut self.design.scenario["faults"], fault);
     }
 
     fn replication(&mut self, name: &str) -> Value {
         let leader = format!("leader:{name}");
-        let mut followers = json!({
+        let mut leader_follower = json!({
             "mode": "leader-follower", "acknowledge": "sync", "heartbeat": "100ms", "timeout": "400ms", "fencing": self.dice.chance(0.5),
         });
         if self.is_lossy && self.dice.chance(0.7) {
             self.design.is_safe = false;
-            followers["acknowledge"] = json!("async");
-            followers["lag"] = millis(self.dice.pick(&[0, 100, 300]));
+            leader_follower["acknowledge"] = json!("async");
+            leader_follower["lag"] = millis(self.dice.pick(&[0, 100, 300]));
             self.disrupt(&leader);
             self.fault_targets.push(leader);
-            return followers;
+            return leader_follower;
         }
         let mode = self
             .dice
@@ -154,13 +154,13 @@ impl Generator {
             self.fault_targets.extend([leader.clone(), leader]);
         }
         if mode == "leader-follower" {
-            followers
+            leader_follower
         } else {
             json!({ "mode": mode })
         }
     }
 
-    fn database(&mut self, name: &str) {
+    fn add_database(&mut self, name: &str) {
         let mut node = json!({
             "kind": "database", "rows": ROWS, "replication": self.replication(name),
             "isolation": self.dice.pick(&["serializable", "snapshot", "serializable-snapshot"]),
@@ -175,33 +175,33 @@ impl Generator {
             if self.dice.chance(0.5) {
                 node["outbox"]["capture"] = json!({ "checkpoint": 5 });
             }
-            self.add(
+            self.add_node(
                 &broker,
                 json!({ "kind": "broker", "topics": { name: { "to": ["mail"] } } }),
             );
             *self.node("mail") = json!({ "kind": "service" });
-            self.call(name, &broker);
+            self.add_call(name, &broker);
         }
-        self.add(name, node);
+        self.add_node(name, node);
     }
 
-    /// The name of a database or shard router, which is created on first use.
-    fn storage(&mut self) -> String {
+    /// Picks a database or shard router at random, creates it if needed, and returns its name.
+    fn pick_storage(&mut self) -> String {
         let name = self.dice.pick(&["db", "db", "stock"]).to_owned();
         if !self.shards.contains_key(&name) {
             let mut shards = vec![name.clone()];
             if self.dice.chance(0.25) {
                 shards = vec![format!("{name}-a"), format!("{name}-b")];
-                self.add(
+                self.add_node(
                     &name,
                     json!({ "kind": "router", "by": "range", "keys": ROWS, "shards": shards }),
                 );
                 for shard in &shards {
-                    self.call(&name, shard);
+                    self.add_call(&name, shard);
                 }
             }
             for shard in &shards {
-                self.database(shard);
+                self.add_database(shard);
             }
             self.shards.insert(name.clone(), shards);
         }
@@ -209,12 +209,18 @@ impl Generator {
     }
 
     /// Adds a counter, and returns the steps of its action and its compensation. An inverse compensation decrements the action's column.
-    fn counter(&mut self, is_inverse: bool) -> [Value; 2] {
-        let (at, name) = (self.storage(), format!("c{}", self.design.complete.len()));
-        let undone = format!("{name}_undone");
+    fn add_counter(&mut self, is_inverse: bool) -> [Value; 2] {
+        let (storage, name) = (
+            self.pick_storage(),
+            format!("c{}", self.design.complete.len()),
+        );
+        let undo_column = format!("{name}_undone");
         let mut action = vec![json!({ "write": { &name: format!("{name} + 1") } })];
         if self.dice.chance(0.25) {
-            action.insert(0, json!({ "require": format!("{name} - {undone} < 4") }));
+            action.insert(
+                0,
+                json!({ "require": format!("{name} - {undo_column} < 4") }),
+            );
         }
         if self.dice.chance(0.3) {
             action.push(json!({ "work": "exp(20ms)" }));
@@ -222,11 +228,11 @@ impl Generator {
         let undo = if is_inverse {
             json!({ &name: format!("{name} - 1") })
         } else {
-            json!({ &undone: format!("{undone} + 1") })
+            json!({ &undo_column: format!("{undo_column} + 1") })
         };
-        for shard in self.shards[&at].clone() {
+        for shard in self.shards[&storage].clone() {
             let node = self.node(&shard);
-            for column in [&name, &undone] {
+            for column in [&name, &undo_column] {
                 node["values"][column] = json!(0);
             }
             node["transactions"][format!("do-{name}")] = json!(action);
@@ -238,31 +244,37 @@ impl Generator {
                 .push(name.clone());
         }
         self.design.complete.insert(name.clone(), 1);
-        ["do", "undo"].map(|verb| json!({ "transaction": format!("{verb}-{name}"), "at": at }))
+        ["do", "undo"].map(|verb| json!({ "transaction": format!("{verb}-{name}"), "at": storage }))
     }
 
-    /// Adds a service with the endpoints `do` and `undo`, and returns the node to call. `used` collects the storage of its transactions.
-    fn service(&mut self, name: &str, is_inverse: bool, used: &mut Vec<String>) -> String {
+    /// Adds a service with the endpoints `do` and `undo`, and returns the node to call. Appends each database or router it uses to `used_storage`.
+    fn add_service(
+        &mut self,
+        name: &str,
+        is_inverse: bool,
+        used_storage: &mut Vec<String>,
+    ) -> String {
         let (mut action, mut undo) = (Vec::new(), Vec::new());
         for _ in 0..self.dice.between(1, 2) {
-            let [forward, backward] = self.counter(is_inverse);
-            let at = forward["at"].as_str().expect("a name").to_owned();
-            self.call(name, &at);
-            // Nothing then tells which of a database's two transactions a compensation undoes.
-            self.design.is_safe &= is_inverse || !used.contains(&at);
-            used.push(at);
+            let [forward, backward] = self.add_counter(is_inverse);
+            let storage = forward["at"].as_str().expect("a name").to_owned();
+            self.add_call(name, &storage);
+            // With two actions on one database, only an inverse compensation shows which action it undoes.
+            self.design.is_safe &= is_inverse || !used_storage.contains(&storage);
+            used_storage.push(storage);
             action.push(forward);
             undo.insert(0, backward);
         }
-        if used.len() < 2 && self.dice.chance(0.5) {
-            let inner = self.service(&format!("{name}-inner"), is_inverse, used);
-            self.call(name, &inner);
-            action.push(json!({ "call": inner, "endpoint": "do" }));
-            undo.insert(0, json!({ "call": inner, "endpoint": "undo" }));
+        if used_storage.len() < 2 && self.dice.chance(0.5) {
+            let inner_service =
+                self.add_service(&format!("{name}-inner"), is_inverse, used_storage);
+            self.add_call(name, &inner_service);
+            action.push(json!({ "call": inner_service, "endpoint": "do" }));
+            undo.insert(0, json!({ "call": inner_service, "endpoint": "undo" }));
         }
         let handlers = json!({ "do": self.handler(action), "undo": self.handler(undo) });
         let replicas = self.dice.between(1, 2);
-        self.add(
+        self.add_node(
             name,
             json!({ "kind": "service", "replicas": replicas, "handlers": handlers }),
         );
@@ -270,8 +282,8 @@ impl Generator {
             return name.to_owned();
         }
         let balancer = format!("{name}-lb");
-        self.add(&balancer, json!({ "kind": "balancer" }));
-        self.call(&balancer, name);
+        self.add_node(&balancer, json!({ "kind": "balancer" }));
+        self.add_call(&balancer, name);
         balancer
     }
 
@@ -281,40 +293,43 @@ impl Generator {
             steps = vec![json!({ "parallel": steps.chunks(1).collect::<Vec<_>>() })];
         }
         let status = self.dice.pick(&["503", "500", "400", "404"]);
-        for extra in [
+        for extra_step in [
             json!({ "work": "exp(25ms)" }),
             json!({ "fail": { status: "10%" } }),
         ] {
             if self.dice.chance(0.4) {
-                steps.insert(self.dice.between(0, steps.len() as u32) as usize, extra);
+                steps.insert(
+                    self.dice.between(0, steps.len() as u32) as usize,
+                    extra_step,
+                );
             }
         }
         steps
     }
 
-    fn participant(&mut self, name: &str, change: i64) {
+    fn add_participant(&mut self, name: &str, change: i64) {
         let mut node = json!({
             "kind": "participant", "accounts": ROWS, "balance": BALANCE, "work": "exp(5ms)", "refuse": self.dice.pick(&["0%", "15%"]),
         });
         if self.dice.chance(0.6) {
             let store = format!("{name}-log");
             let replication = self.replication(&store);
-            self.add(
+            self.add_node(
                 &store,
                 json!({ "kind": "store", "replication": replication }),
             );
-            self.call(name, &store);
+            self.add_call(name, &store);
             node["store"] = json!(store);
             // A participant notices a lost write only after a restart.
             let at = millis(self.dice.between(2500, 5500));
-            self.fault(json!({ "fault": "crash", "target": name, "at": at, "lasts": "50ms" }));
+            self.add_fault(json!({ "fault": "crash", "target": name, "at": at, "lasts": "50ms" }));
         }
         if !self.design.is_saga && self.dice.chance(0.4) {
-            self.add("fraud", json!({ "kind": "service" }));
-            self.call(name, "fraud");
+            self.add_node("fraud", json!({ "kind": "service" }));
+            self.add_call(name, "fraud");
             node["call"] = json!("fraud");
         }
-        self.add(name, node);
+        self.add_node(name, node);
         self.design.participants.push(name.to_owned());
         self.design.complete.insert(name.to_owned(), change);
     }
@@ -322,12 +337,12 @@ impl Generator {
     fn saga_step(&mut self, index: u32) -> Value {
         let is_inverse = self.dice.chance(0.8);
         let mut step = if self.dice.chance(0.6) {
-            let callee = self.service(&format!("service{index}"), is_inverse, &mut Vec::new());
-            self.call("order", &callee);
+            let callee = self.add_service(&format!("service{index}"), is_inverse, &mut Vec::new());
+            self.add_call("order", &callee);
             json!({ "call": callee, "endpoint": "do", "compensate": callee, "compensate_endpoint": "undo" })
         } else {
-            let [mut step, undo] = self.counter(is_inverse);
-            self.call("order", step["at"].as_str().expect("a name"));
+            let [mut step, undo] = self.add_counter(is_inverse);
+            self.add_call("order", step["at"].as_str().expect("a name"));
             step["compensate"] = undo["transaction"].clone();
             step
         };
@@ -338,19 +353,19 @@ impl Generator {
         step
     }
 
-    fn orchestrator(&mut self) {
+    fn add_orchestrator(&mut self) {
         let has_money = self.dice.chance(0.35);
-        let count = self.dice.between(0, 1) + if has_money { 0 } else { 2 };
+        let step_count = self.dice.between(0, 1) + if has_money { 0 } else { 2 };
         let mut steps = Vec::new();
-        for index in 0..count {
+        for index in 0..step_count {
             steps.push(if self.design.is_saga {
                 self.saga_step(index)
             } else {
-                self.counter(true)[0].take()
+                self.add_counter(true)[0].take()
             });
         }
-        if self.design.is_saga && count < 3 && self.dice.chance(0.2) {
-            // Two steps with the same transactions are no duplicates of each other.
+        if self.design.is_saga && step_count < 3 && self.dice.chance(0.2) {
+            // Repeat the steps: two steps that run the same transactions must not be mistaken for duplicates.
             steps.extend(steps.clone());
             self.design
                 .complete
@@ -358,11 +373,11 @@ impl Generator {
                 .for_each(|change| *change = 2);
         }
         if has_money {
-            self.participant("payer", -1);
-            self.participant("payee", 1);
+            self.add_participant("payer", -1);
+            self.add_participant("payee", 1);
             steps.insert(0, json!({ "debit": "payer" }));
             steps.insert(
-                self.dice.between(1, count + 1) as usize,
+                self.dice.between(1, step_count + 1) as usize,
                 json!({ "credit": "payee" }),
             );
         }
@@ -392,49 +407,49 @@ impl Generator {
                 self.design.is_safe = false;
             }
         }
-        self.add("order", node);
+        self.add_node("order", node);
     }
 
-    fn users(&mut self) {
-        let to = self.dice.pick(&["order", "order", "api"]);
-        if to == "api" {
-            self.add(
-                to,
+    fn add_users(&mut self) {
+        let entry_node = self.dice.pick(&["order", "order", "api"]);
+        if entry_node == "api" {
+            self.add_node(
+                entry_node,
                 json!({ "kind": "service", "handlers": { "any": [{ "call": "order" }] } }),
             );
-            self.call(to, "order");
+            self.add_call(entry_node, "order");
         }
         *self.node("users") = json!({ "kind": "client" });
-        self.call("users", to);
+        self.add_call("users", entry_node);
         self.design.scenario["workload"]["users"] = json!({
-            "loop": "open", "to": to, "rate": "0.001/s", "spike": { "rate": "12/s", "at": "0s", "lasts": "3s" },
+            "loop": "open", "to": entry_node, "rate": "0.001/s", "spike": { "rate": "12/s", "at": "0s", "lasts": "3s" },
             "mix": { "reads": "0%", "keys": ROWS },
         });
     }
 
-    /// No counter is ever negative or ahead of the first counter of its row, and all end equal.
-    fn invariants(&mut self) {
+    /// Adds the invariants: no counter is ever negative or greater than the first counter in its row, and all counters end equal.
+    fn add_invariants(&mut self) {
         for (name, counters) in self.design.databases.clone() {
-            let nets: Vec<_> = counters
+            let net_counts: Vec<_> = counters
                 .iter()
                 .map(|counter| format!("{counter} - {counter}_undone"))
                 .collect();
             for (key, relation) in [("rules", ">="), ("at_rest", "==")] {
-                let signs = nets.iter().map(|net| format!("{net} >= 0"));
-                let pairs = nets[1..]
+                let sign_rules = net_counts.iter().map(|net| format!("{net} >= 0"));
+                let order_rules = net_counts[1..]
                     .iter()
-                    .map(|net| format!("{} {relation} {net}", nets[0]));
-                self.node(&name)[key] = signs.chain(pairs).collect();
+                    .map(|net| format!("{} {relation} {net}", net_counts[0]));
+                self.node(&name)[key] = sign_rules.chain(order_rules).collect();
             }
         }
     }
 
     fn disrupt(&mut self, target: &str) {
         let fault = disruption(&mut self.dice, target, 3200);
-        self.fault(fault);
+        self.add_fault(fault);
     }
 
-    fn faults(&mut self) {
+    fn add_faults(&mut self) {
         for _ in 0..self.dice.between(1, 4) {
             let target = self.dice.pick(&self.fault_targets);
             self.disrupt(&target);
@@ -443,29 +458,29 @@ impl Generator {
         if target.starts_with("leader:") && self.dice.chance(0.5) {
             let at = millis(self.dice.between(1000, 3200));
             let scope = self.dice.pick(&["process", "host"]);
-            self.fault(json!({ "fault": "crash", "target": target, "at": at, "scope": scope }));
+            self.add_fault(json!({ "fault": "crash", "target": target, "at": at, "scope": scope }));
         }
         if self.design.loses_orchestrator {
             let at = millis(self.dice.between(2000, 3000));
-            self.fault(json!({ "fault": "crash", "target": "order", "at": at }));
+            self.add_fault(json!({ "fault": "crash", "target": "order", "at": at }));
         }
     }
 
-    fn leader_bursts(&mut self) {
+    fn add_leader_bursts(&mut self) {
         let mut leaders = self.fault_targets.clone();
         leaders.retain(|target| target.starts_with("leader:"));
         leaders.dedup();
         for leader in leaders {
             if self.dice.chance(0.4) {
                 for fault in leader_burst(&mut self.dice, &leader) {
-                    self.fault(fault);
+                    self.add_fault(fault);
                 }
             }
         }
     }
 
     /// Makes some actions outlast every timeout, so that they commit after their retry or their compensation.
-    fn slow_steps(&mut self) {
+    fn add_slow_steps(&mut self) {
         let nodes = self.design.scenario["nodes"].as_object_mut();
         for node in nodes.expect("nodes").values_mut() {
             if let Some(steps) = node
@@ -478,14 +493,15 @@ impl Generator {
         }
     }
 
-    /// After [`END`], one client per row rewrites every column with its own value. That reveals the value, and blocks on a lock.
-    fn auditors(&mut self) {
+    /// Adds one client per row that rewrites each column with its current value after [`END`]. The write reveals the value, or blocks if the row is
+    /// locked.
+    fn add_auditors(&mut self) {
         let mut audits = Vec::new();
         for name in self.design.databases.clone().keys() {
             let node = self.node(name);
             let columns = node["values"].as_object().expect("columns").keys();
-            let unchanged: BTreeMap<_, _> = columns.map(|column| (column, column)).collect();
-            node["transactions"]["audit"] = json!([{ "write": unchanged }]);
+            let identity_writes: BTreeMap<_, _> = columns.map(|column| (column, column)).collect();
+            node["transactions"]["audit"] = json!([{ "write": identity_writes }]);
             self.design.scenario["calls"][format!("audit->{name}")] =
                 json!({ "timeout": "300ms", "retry": { "attempts": 3 } });
             audits.push(json!([{ "transaction": "audit", "at": name }]));

@@ -1,4 +1,5 @@
-//! Saga steps whose effects atomicity cannot pair up. The verdict may be inconclusive, but it never contradicts the data.
+//! Tests sagas in which the atomicity check cannot match a step to its compensation. The verdict may be inconclusive, but must never contradict the
+//! data.
 
 use netsplit_core::summary::Holds;
 use netsplit_core::vocabulary::Verb;
@@ -15,7 +16,7 @@ use crate::sample::{Sample, property_test};
 const ATOMICITY: &str = "all-or-compensated";
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Shape {
+enum SagaShape {
     StepByEvent,
     StepByEventWithoutUndo,
     UndoByEvent,
@@ -23,49 +24,53 @@ enum Shape {
     UndoAtOtherDatabase,
 }
 
-const SHAPES: [Shape; 5] = [
-    Shape::StepByEvent,
-    Shape::StepByEventWithoutUndo,
-    Shape::UndoByEvent,
-    Shape::UndoRepeatsStep,
-    Shape::UndoAtOtherDatabase,
+const SHAPES: [SagaShape; 5] = [
+    SagaShape::StepByEvent,
+    SagaShape::StepByEventWithoutUndo,
+    SagaShape::UndoByEvent,
+    SagaShape::UndoRepeatsStep,
+    SagaShape::UndoAtOtherDatabase,
 ];
 
-/// The step that runs a transaction, at any depth.
-fn find<'a>(value: &'a mut Value, transaction: &str) -> Option<&'a mut Value> {
+/// Finds the step that runs `transaction`, at any nesting depth.
+fn find_step<'a>(value: &'a mut Value, transaction: &str) -> Option<&'a mut Value> {
     if value["transaction"] == transaction {
         return Some(value);
     }
     match value {
-        Value::Array(items) => items.iter_mut().find_map(|item| find(item, transaction)),
-        Value::Object(keys) => keys.values_mut().find_map(|item| find(item, transaction)),
+        Value::Array(items) => items
+            .iter_mut()
+            .find_map(|item| find_step(item, transaction)),
+        Value::Object(keys) => keys
+            .values_mut()
+            .find_map(|item| find_step(item, transaction)),
         _ => None,
     }
 }
 
-fn step<'a>(scenario: &'a mut Value, transaction: &str) -> &'a mut Value {
-    find(&mut scenario["nodes"]["service0"], transaction)
+fn transaction_step<'a>(scenario: &'a mut Value, transaction: &str) -> &'a mut Value {
+    find_step(&mut scenario["nodes"]["service0"], transaction)
         .expect("the first service has the first counter")
 }
 
 /// Moves a transaction to the consumer of an event.
-fn defer(scenario: &mut Value, transaction: &str) {
-    let moved = std::mem::replace(
-        step(scenario, transaction),
+fn move_to_consumer(scenario: &mut Value, transaction: &str) {
+    let moved_step = std::mem::replace(
+        transaction_step(scenario, transaction),
         json!({ "publish": "commands", "to": "bus" }),
     );
-    let storage = moved["at"].as_str().expect("a name");
+    let storage = moved_step["at"].as_str().expect("a name");
     scenario["calls"][format!("worker->{storage}")] = json!({ "timeout": "500ms" });
     scenario["nodes"]["bus"] = json!({ "kind": "broker", "topics": { "commands": { "to": ["worker"], "pause": "100ms" } } });
-    scenario["nodes"]["worker"] = json!({ "kind": "service", "handlers": { "any": [moved] } });
+    scenario["nodes"]["worker"] = json!({ "kind": "service", "handlers": { "any": [moved_step] } });
 }
 
-fn reshape(scenario: &mut Value, shape: Shape) {
+fn reshape(scenario: &mut Value, shape: SagaShape) {
     match shape {
-        Shape::StepByEvent => defer(scenario, "do-c0"),
-        Shape::StepByEventWithoutUndo => {
-            defer(scenario, "do-c0");
-            step(scenario, "undo-c0")["transaction"] = json!("look");
+        SagaShape::StepByEvent => move_to_consumer(scenario, "do-c0"),
+        SagaShape::StepByEventWithoutUndo => {
+            move_to_consumer(scenario, "do-c0");
+            transaction_step(scenario, "undo-c0")["transaction"] = json!("look");
             let nodes = scenario["nodes"]
                 .as_object_mut()
                 .expect("nodes")
@@ -74,10 +79,12 @@ fn reshape(scenario: &mut Value, shape: Shape) {
                 node["transactions"]["look"] = json!([{ "require": "c0 == c0" }]);
             }
         }
-        Shape::UndoByEvent => defer(scenario, "undo-c0"),
-        Shape::UndoRepeatsStep => step(scenario, "undo-c0")["transaction"] = json!("do-c0"),
-        Shape::UndoAtOtherDatabase => {
-            step(scenario, "undo-c0")["at"] = json!("archive");
+        SagaShape::UndoByEvent => move_to_consumer(scenario, "undo-c0"),
+        SagaShape::UndoRepeatsStep => {
+            transaction_step(scenario, "undo-c0")["transaction"] = json!("do-c0")
+        }
+        SagaShape::UndoAtOtherDatabase => {
+            transaction_step(scenario, "undo-c0")["at"] = json!("archive");
             scenario["nodes"]["archive"] = json!({
                 "kind": "database", "rows": ROWS, "values": { "c0": 0 }, "transactions": { "undo-c0": [{ "write": { "c0": "c0 - 1" } }] },
             });
@@ -86,11 +93,11 @@ fn reshape(scenario: &mut Value, shape: Shape) {
 }
 
 /// Whether the data violates atomicity, and whether the verdict contradicts the data.
-fn check(mut design: Design, seed: u32, shape: Shape) -> (bool, bool) {
+fn check(mut design: Design, seed: u32, shape: SagaShape) -> (bool, bool) {
     reshape(&mut design.scenario, shape);
     let run = labs::run(&labs::document(design.scenario.clone()), seed);
     let findings = audit::audit(&design, seed, &run.recording);
-    let ((holds, says), violation) = (
+    let ((holds, message), violation) = (
         verdict(&run.summary, ATOMICITY),
         findings.violations.get(ATOMICITY),
     );
@@ -100,7 +107,7 @@ fn check(mut design: Design, seed: u32, shape: Shape) -> (bool, bool) {
     );
     if is_wrong {
         println!(
-            "seed {seed}, {shape:?}: {says} Violation in the data: {violation:?}\n{}",
+            "seed {seed}, {shape:?}: {message} Violation in the data: {violation:?}\n{}",
             design.scenario
         );
     }
@@ -109,14 +116,14 @@ fn check(mut design: Design, seed: u32, shape: Shape) -> (bool, bool) {
 
 fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Sample) {
     let designs = (1..).map(|seed| (design::generate(seed), seed));
-    let safe = designs.filter(|(design, _)| {
+    let safe_designs = designs.filter(|(design, _)| {
         design.is_safe
             && !design.loses_orchestrator
             && design.scenario["nodes"]["service0"].is_object()
     });
     let count = netsplit_tests::seeds(10).max(10) as usize * SHAPES.len();
     let cases = sample
-        .of(safe.zip(SHAPES.into_iter().cycle()).take(count))
+        .of(safe_designs.zip(SHAPES.into_iter().cycle()).take(count))
         .into_par_iter();
     let results: Vec<_> = cases
         .map(|((design, seed), shape)| (shape, check(design, seed, shape)))
@@ -130,7 +137,7 @@ fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Samp
     );
     if sample.is_whole {
         for shape in SHAPES {
-            let is_violated = shape != Shape::UndoByEvent;
+            let is_violated = shape != SagaShape::UndoByEvent;
             assert!(
                 results.contains(&(shape, (is_violated, false))),
                 "{shape:?} never has its typical result"
@@ -141,8 +148,8 @@ fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Samp
 property_test!(atomicity_agrees_with_the_data_of_events_and_wrong_compensations);
 
 /// A saga whose step writes to a store that fails over. Returns the verdict, and whether the write of a completed saga is missing.
-fn plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
-    let crash = millis(Dice::new(u64::from(seed)).between(1000, 2500));
+fn run_plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
+    let crash_time = millis(Dice::new(u64::from(seed)).between(1000, 2500));
     let mut scenario = json!({
         "v": 1, "duration": millis(AUDIT + 2000), "warm_up": "0s",
         "nodes": {
@@ -157,16 +164,16 @@ fn plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
             "loop": "open", "to": "order", "rate": "0.001/s", "spike": { "rate": "15/s", "at": "0s", "lasts": millis(TRAFFIC) },
             "mix": { "reads": "0%", "keys": 1_000_000 },
         } },
-        "faults": [{ "fault": "crash", "target": "leader:db", "at": crash }],
+        "faults": [{ "fault": "crash", "target": "leader:db", "at": crash_time }],
     });
     for write in writes(&labs::record(&labs::document(scenario.clone()), seed)) {
         add_auditor(&mut scenario, write.key);
     }
     let run = labs::run(&labs::document(scenario), seed);
     let requests = run.recording.operations.iter();
-    let mut empty =
+    let mut empty_reads =
         requests.filter(|read| read.kind == Verb::Read && read.is_success() && read.value == 0);
-    let is_lost = empty.any(|read| {
+    let is_lost = empty_reads.any(|read| {
         writes(&run.recording).any(|write| write.is_success() && write.key == read.key)
     });
     (verdict(&run.summary, ATOMICITY).0, is_lost)
@@ -176,7 +183,7 @@ fn plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
 #[ignore = "slow: cargo xtask test"]
 fn atomicity_passes_only_if_the_store_keeps_the_plain_write_of_a_step() {
     for seed in 1..=2 {
-        assert_eq!(plain_write(seed, "async"), (Holds::Undecided, true));
-        assert_eq!(plain_write(seed, "sync"), (Holds::Yes, false));
+        assert_eq!(run_plain_write(seed, "async"), (Holds::Undecided, true));
+        assert_eq!(run_plain_write(seed, "sync"), (Holds::Yes, false));
     }
 }

@@ -1,4 +1,4 @@
-//! `nothing-lost` agrees with the final data of every store mode, after the faults have ended and in the middle of them.
+//! Tests that the `nothing-lost` verdict agrees with the final data in every store mode, both during and after faults.
 //!
 //! Users write each key once. Long after the faults, one auditor for each key reads it back.
 
@@ -18,9 +18,9 @@ use super::Agreement;
 use super::design::{disruption, leader_burst, millis, push};
 use crate::sample::{Sample, property_test};
 
-/// Traffic stops and every fault has begun by then, in milliseconds.
+/// The time at which traffic stops, in milliseconds. Every fault starts before it.
 pub(super) const TRAFFIC: u32 = 3000;
-/// The start of the audit.
+/// The time at which the audit starts, in milliseconds.
 pub(super) const AUDIT: u32 = 7000;
 
 const MODES: [&str; 11] = [
@@ -38,7 +38,7 @@ const MODES: [&str; 11] = [
 ];
 
 fn design(seed: u32) -> Value {
-    let mut dice = Dice::new(u64::from(seed));
+    let mut rng = Dice::new(u64::from(seed));
     let mode: Value = serde_json::from_str(MODES[seed as usize % MODES.len()]).expect("JSON");
     let name = mode["mode"].as_str().expect("a mode");
     let has_leader = ["leader-follower", "raft", "multi-paxos"].contains(&name);
@@ -47,13 +47,13 @@ fn design(seed: u32) -> Value {
         _ if has_leader => &["db/1", "db/2", "db/3", "leader:db", "leader:db"],
         _ => &["db/1", "db/2", "db/3"],
     };
-    let is_database = has_leader && dice.chance(0.5);
+    let is_database = has_leader && rng.chance(0.5);
     let kind = if is_database { "database" } else { "store" };
     let mut scenario = json!({
         "v": 1, "warm_up": "0s", "cool_down": "0s", "faults": [],
         "nodes": {
             "db": { "kind": kind, "replication": mode, "fsync": "exp(10ms)" },
-            // The verdict covers an unreplicated or a Paxos store only beside a store such as this one.
+            // The verdict checks an unreplicated or Paxos store only if another store, such as this quorum store, enables it.
             "other": { "kind": "store", "replication": { "mode": "quorum" } },
             "users": { "kind": "client" },
         },
@@ -66,17 +66,17 @@ fn design(seed: u32) -> Value {
         "objectives": [{ "want": "nothing-lost" }],
     });
     let faults = &mut scenario["faults"];
-    for _ in 0..dice.between(1, 3) {
-        let target = dice.pick(targets);
-        push(faults, disruption(&mut dice, target, TRAFFIC - 100));
+    for _ in 0..rng.between(1, 3) {
+        let target = rng.pick(targets);
+        push(faults, disruption(&mut rng, target, TRAFFIC - 100));
     }
-    if has_leader && dice.chance(0.6) {
-        for fault in leader_burst(&mut dice, "leader:db") {
+    if has_leader && rng.chance(0.6) {
+        for fault in leader_burst(&mut rng, "leader:db") {
             push(faults, fault);
         }
     }
-    if dice.chance(0.3) {
-        let (target, at) = (dice.pick(targets), millis(dice.between(1500, TRAFFIC - 50)));
+    if rng.chance(0.3) {
+        let (target, at) = (rng.pick(targets), millis(rng.between(1500, TRAFFIC - 50)));
         let lost_host = json!({ "fault": "crash", "scope": "host", "target": target, "at": at });
         push(faults, lost_host);
     }
@@ -112,15 +112,15 @@ pub(super) fn writes(recording: &Recording) -> impl Iterator<Item = &ClientReque
     requests.filter(|request| request.kind != Verb::Read)
 }
 
-/// True if a failover monitor promotes a replica after the judged run has ended. That may be a deposed leader with its lost writes.
-fn may_revive(judged: &Recording, audit: &Recording) -> bool {
-    let mut later = audit
+/// Whether a replica is promoted after the judged run ends. If it is a deposed leader, its lost writes reappear.
+fn may_restore_writes(judged: &Recording, audit: &Recording) -> bool {
+    let mut later_observations = audit
         .observations
         .iter()
-        .filter(|seen| seen.at > judged.end);
-    later.any(|seen| {
+        .filter(|observation| observation.at > judged.end);
+    later_observations.any(|observation| {
         matches!(
-            seen.what,
+            observation.what,
             Observed::Became {
                 role: ReplicaRole::Leader,
                 ..
@@ -132,8 +132,8 @@ fn may_revive(judged: &Recording, audit: &Recording) -> bool {
 fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agreement {
     let mut final_values = BTreeMap::<u32, BTreeSet<u32>>::new();
     for request in &audit.operations {
-        let is_late = request.arrived.0 >= u64::from(AUDIT) * 1_000_000;
-        if request.kind == Verb::Read && request.is_success() && is_late {
+        let is_during_audit = request.arrived.0 >= u64::from(AUDIT) * 1_000_000;
+        if request.kind == Verb::Read && request.is_success() && is_during_audit {
             final_values
                 .entry(request.key)
                 .or_default()
@@ -142,10 +142,10 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agre
     }
     let (mut is_lost, mut is_unknown) = (false, false);
     for write in writes(judged).filter(|write| write.is_success()) {
-        let is_only = writes(audit).filter(|other| other.key == write.key).count() == 1;
+        let is_only_write = writes(audit).filter(|other| other.key == write.key).count() == 1;
         match final_values.get(&write.key) {
-            Some(values) if is_only => is_lost |= !values.contains(&write.value),
-            // A replicated store may have the data and no leader. Another that no auditor can read has lost its only host.
+            Some(values) if is_only_write => is_lost |= !values.contains(&write.value),
+            // An unreadable single store has lost its only host. An unreadable replicated store may merely lack a leader.
             None if final_values.is_empty() && mode == "single" => is_lost = true,
             Some(_) | None => is_unknown = true,
         }
@@ -157,7 +157,7 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agre
         (Holds::Yes, true) => Agreement::FalsePass,
         (Holds::No, true) => Agreement::TrueAlarm,
         (Holds::No, false)
-            if is_unknown || mode == "leader-follower" && may_revive(judged, audit) =>
+            if is_unknown || mode == "leader-follower" && may_restore_writes(judged, audit) =>
         {
             Agreement::Unverified
         }
@@ -165,7 +165,7 @@ fn compare(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agre
     }
 }
 
-/// Checks the design of a seed at the end of its traffic and once it is idle, and prints a reproduction if it fails.
+/// Checks the design generated from `seed` twice: when traffic stops and when the system is idle. Prints the scenario on failure.
 fn check(seed: u32) -> [Agreement; 2] {
     let mut scenario = design(seed);
     let (traffic, _) = run(&scenario, seed, TRAFFIC);
@@ -185,13 +185,18 @@ fn check(seed: u32) -> [Agreement; 2] {
 }
 
 fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
-    let designs = netsplit_tests::seeds(3).max(3) * 2 * MODES.len() as u32;
+    let design_count = netsplit_tests::seeds(3).max(3) * 2 * MODES.len() as u32;
     let results: Vec<_> = sample
-        .of(1..=designs)
+        .of(1..=design_count)
         .into_par_iter()
         .flat_map_iter(check)
         .collect();
-    let count = |wanted| results.iter().filter(|result| **result == wanted).count();
+    let count = |agreement| {
+        results
+            .iter()
+            .filter(|result| **result == agreement)
+            .count()
+    };
     let [
         passes,
         alarms,
@@ -209,7 +214,7 @@ fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
     ]
     .map(count);
     println!(
-        "{designs} designs: {passes} passes, {alarms} alarms, {inconclusive} inconclusive, {unverified} unverified"
+        "{design_count} designs: {passes} passes, {alarms} alarms, {inconclusive} inconclusive, {unverified} unverified"
     );
     assert_eq!((false_passes, false_alarms), (0, 0));
     if !sample.is_whole {

@@ -1,4 +1,4 @@
-//! Unusual but valid scenarios: they run, they end, and their requests are accounted for.
+//! Tests that unusual but valid scenarios terminate and account for every request.
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::scenario::Document;
@@ -12,19 +12,21 @@ use super::watchdog::with_timeout;
 use super::{open, with};
 
 /// Number of events after which a run may be truncated.
-const BUDGET: u64 = 200_000;
+const EVENT_BUDGET: u64 = 200_000;
 
 /// Runs a scenario to its end or to the event budget, and checks the result.
 fn assert_terminates(name: &str, document: Document) {
     let summary = with_timeout(name, move || {
         let plan = labs::plan(&document).unwrap_or_else(|issues| panic!("refused: {issues}"));
-        let recording = labs::simulation(&document, 1).with_budget(BUDGET).run();
+        let recording = labs::simulation(&document, 1)
+            .with_budget(EVENT_BUDGET)
+            .run();
         experiment::judge(&plan, &recording)
     });
     for verdict in &summary.verdicts {
-        let is_excused =
+        let is_undecidable =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-        let expected = if is_excused {
+        let expected = if is_undecidable {
             Holds::Undecided
         } else {
             Holds::Yes
@@ -44,8 +46,8 @@ fn assert_terminates(name: &str, document: Document) {
     }
 }
 
-fn assert_all_terminate(rows: &[(&str, Value)]) {
-    for (name, changes) in rows {
+fn assert_all_terminate(cases: &[(&str, Value)]) {
+    for (name, changes) in cases {
         let changes = changes.as_object().expect("a patch");
         let changes: Vec<_> = changes
             .iter()
@@ -184,7 +186,7 @@ fn contradictory_faults_terminate() {
     ]);
 }
 
-/// Nothing takes any time, so time never advances: only the budget ends the run.
+/// Every delay is zero, so simulated time never advances and only the event budget ends the run.
 #[test]
 fn a_zero_delay_loop_stops_at_the_event_budget() {
     let document = with(&[
@@ -197,8 +199,8 @@ fn a_zero_delay_loop_stops_at_the_event_budget() {
         ),
     ]);
     let run: Run = with_timeout("a circle in no time", move || labs::run(&document, 1));
-    let says = run.summary.truncated.expect("it ends before its time");
-    assert!(says.contains("truncated at 0.000 s"), "{says}");
+    let message = run.summary.truncated.expect("it ends before its time");
+    assert!(message.contains("truncated at 0.000 s"), "{message}");
     assert!(
         run.summary
             .verdicts
@@ -210,18 +212,18 @@ fn a_zero_delay_loop_stops_at_the_event_budget() {
 /// A chain in which each service calls the next one twice: the calls of one request double at each step.
 #[test]
 fn exponential_fan_out_terminates() {
-    let mut value = super::valid_scenario();
+    let mut scenario = super::valid_scenario();
     for index in 0..60 {
         let next = if index == 59 {
             "db".to_owned()
         } else {
             format!("s{}", index + 1)
         };
-        value["nodes"][format!("s{index}")] = json!({ "kind": "service", "handlers": { "any": [{ "call": next }, { "call": next }] } });
+        scenario["nodes"][format!("s{index}")] = json!({ "kind": "service", "handlers": { "any": [{ "call": next }, { "call": next }] } });
     }
-    value["workload"]["users"]["to"] = json!("s0");
-    value["calls"] = json!({});
-    assert_terminates("work that doubles", labs::document(value));
+    scenario["workload"]["users"]["to"] = json!("s0");
+    scenario["calls"] = json!({});
+    assert_terminates("work that doubles", labs::document(scenario));
 }
 
 #[test]
@@ -250,7 +252,7 @@ fn assert_terminates_or_is_refused(name: &str, document: Document) {
     }
 }
 
-/// Processes in a region each, all linked.
+/// Each of 400 processes runs in its own region, and every caller is linked to every callee.
 #[test]
 fn one_region_per_process_terminates() {
     let zones =
@@ -268,32 +270,32 @@ fn one_region_per_process_terminates() {
     );
 }
 
-/// Many interventions, each on many links.
+/// Each partition affects the links between two services of 200 replicas.
 #[test]
 fn a_thousand_partitions_terminate() {
-    let crowd =
+    let large_service =
         json!({ "kind": "service", "replicas": 200, "handlers": { "any": [{ "call": "b" }] } });
-    let cut = |index: u32| json!({ "fault": "cut", "at": format!("{index}ms"), "lasts": "500ms", "from": ["app"] });
-    let cuts: Vec<_> = (0..1000).map(cut).collect();
+    let partition = |index: u32| json!({ "fault": "cut", "at": format!("{index}ms"), "lasts": "500ms", "from": ["app"] });
+    let partitions: Vec<_> = (0..1000).map(partition).collect();
     assert_terminates_or_is_refused(
         "cuts",
         with(&[
-            ("nodes.app", crowd),
+            ("nodes.app", large_service),
             (
                 "nodes.b",
                 json!({ "kind": "service", "replicas": 200, "handlers": {} }),
             ),
-            ("faults", json!(cuts)),
+            ("faults", json!(partitions)),
         ]),
     );
 }
 
-/// Each `set` has settings of its own, with tables for the largest number of keys.
+/// Each `set` fault creates its own copy of the settings, which include tables sized for a million keys.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_thousand_set_faults_on_a_million_keys_terminate() {
-    let set = |index: u32| json!({ "fault": "set", "at": format!("{index}ms"), "path": "nodes.app.concurrency", "value": 1 + index });
-    let sets: Vec<_> = (0..1000).map(set).collect();
+    let set_fault = |index: u32| json!({ "fault": "set", "at": format!("{index}ms"), "path": "nodes.app.concurrency", "value": 1 + index });
+    let faults: Vec<_> = (0..1000).map(set_fault).collect();
     assert_terminates_or_is_refused(
         "settings",
         with(&[
@@ -301,7 +303,7 @@ fn a_thousand_set_faults_on_a_million_keys_terminate() {
                 "workload.users.mix",
                 json!({ "keys": 1_000_000, "skew": 1 }),
             ),
-            ("faults", json!(sets)),
+            ("faults", json!(faults)),
         ]),
     );
 }

@@ -10,7 +10,7 @@ use wasm_bindgen_test::wasm_bindgen_test as test;
 use super::check_sentence;
 use super::watchdog::with_timeout;
 
-/// Opens a link; whatever its contents, there is a scenario that runs.
+/// Opens a link and asserts that it yields a valid scenario, whatever the link contains.
 fn open(query: &str, fragment: &str) -> Link {
     let (owned_query, owned_fragment) = (query.to_owned(), fragment.to_owned());
     let name = format!("{query}#{fragment}")
@@ -26,8 +26,8 @@ fn open(query: &str, fragment: &str) -> Link {
     link
 }
 
-/// Links with one broken part: the query, the part that the problem names, and words of its sentence.
-const BROKEN: &[(&str, &str, &[&str])] = &[
+/// Links with one invalid parameter. Each entry has the query, the expected error path, and phrases that the message must contain.
+const BROKEN_LINKS: &[(&str, &str, &[&str])] = &[
     (
         "lab=nowhere",
         "lab",
@@ -108,21 +108,21 @@ const BROKEN: &[(&str, &str, &[&str])] = &[
 
 #[test]
 fn each_broken_part_is_named() {
-    for (query, path, words) in BROKEN {
+    for (query, path, words) in BROKEN_LINKS {
         expect_problem(query, path, words);
     }
 }
 
 #[test]
 fn huge_values_are_refused_with_a_short_message() {
-    let long = "9".repeat(100_000);
+    let huge_number = "9".repeat(100_000);
     for (name, words) in [
         ("rate", "a rate such as"),
         ("latency", "a time"),
         ("attempts", "a whole number"),
         ("t", "a time"),
     ] {
-        expect_problem(&format!("lab=start&{name}={long}"), name, &[words]);
+        expect_problem(&format!("lab=start&{name}={huge_number}"), name, &[words]);
     }
 }
 
@@ -140,7 +140,7 @@ fn expect_problem(query: &str, path: &str, words: &[&str]) {
 
 #[test]
 fn malformed_interventions_are_reported() {
-    for bad in [
+    for intervention in [
         json!("crash"),
         json!({ "fault": "crash" }),
         json!([1]),
@@ -148,8 +148,8 @@ fn malformed_interventions_are_reported() {
         json!([{ "fault": "earthquake", "at": "1s" }]),
         json!(vec![Value::Null; 1000]),
     ] {
-        let link = open(&format!("lab=start&x={}", pack(&bad)), "");
-        assert!(!link.problems.is_empty(), "accepted: {bad}");
+        let link = open(&format!("lab=start&x={}", pack(&intervention)), "");
+        assert!(!link.problems.is_empty(), "accepted: {intervention}");
         assert_eq!(link.problems[0].path, "x");
         assert_eq!(link.document, link.original);
     }
@@ -167,21 +167,18 @@ fn a_truncated_or_corrupt_packed_scenario_is_handled() {
         );
         assert_eq!(link.lab.as_deref(), Some(DEFAULT_LAB));
     }
-    let mut dice = Dice::new(7);
+    let mut rng = Dice::new(7);
     for _ in 0..200 {
-        let mut letters: Vec<_> = packed.chars().collect();
-        let place = dice.between(0, letters.len() as u32 - 1) as usize;
-        letters[place] = dice.pick(&['A', 'z', '_', '%', '\u{0}', 'é']);
-        open(
-            "",
-            &format!("s1={}", letters.into_iter().collect::<String>()),
-        );
+        let mut chars: Vec<_> = packed.chars().collect();
+        let index = rng.between(0, chars.len() as u32 - 1) as usize;
+        chars[index] = rng.pick(&['A', 'z', '_', '%', '\u{0}', 'é']);
+        open("", &format!("s1={}", chars.into_iter().collect::<String>()));
     }
 }
 
 #[test]
 fn random_links_open_without_panic() {
-    let mut dice = Dice::new(1);
+    let mut rng = Dice::new(1);
     let parts = [
         "lab=",
         "start",
@@ -202,11 +199,9 @@ fn random_links_open_without_panic() {
         "v=",
     ];
     for _ in 0..500 {
-        let noise: String = (0..dice.between(0, 12))
-            .map(|_| dice.pick(&parts))
-            .collect();
-        open(&noise, "");
-        open("", &noise);
+        let random_text: String = (0..rng.between(0, 12)).map(|_| rng.pick(&parts)).collect();
+        open(&random_text, "");
+        open("", &random_text);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Invalid scenarios, each with the path and words of its refusal.
+//! Tests that invalid scenarios are rejected with the expected error path and message.
 
 use netsplit_core::params::Issue;
 use netsplit_core::presets;
@@ -10,7 +10,7 @@ use wasm_bindgen_test::wasm_bindgen_test as test;
 use super::watchdog::with_timeout;
 use super::{check_sentence, open, valid_scenario, with};
 
-fn refusal(name: &str, document: &Document) -> Vec<Issue> {
+fn expect_errors(name: &str, document: &Document) -> Vec<Issue> {
     let text = document.text();
     let issues = with_timeout(name, move || open(&text).err());
     let Some(issues) = issues else {
@@ -20,33 +20,33 @@ fn refusal(name: &str, document: &Document) -> Vec<Issue> {
     issues.0
 }
 
-/// Checks one row: the changes, the path that the refusal must name, and words that it must contain.
-fn check(row: &Value) {
-    let set = row["set"].as_object().into_iter().flatten();
-    let changes: Vec<_> = set
+/// Applies the changes in the row's `set`, and asserts that an error at the path `at` contains every phrase in `says`.
+fn assert_refused(row: &Value) {
+    let settings = row["set"].as_object().into_iter().flatten();
+    let changes: Vec<_> = settings
         .map(|(path, value)| (path.as_str(), value.clone()))
         .collect();
     let name: String = row["set"].to_string().chars().take(200).collect();
-    let issues = refusal(&name, &with(&changes));
-    let says: Vec<_> = row["says"]
+    let issues = expect_errors(&name, &with(&changes));
+    let phrases: Vec<_> = row["says"]
         .as_array()
         .expect("words")
         .iter()
         .filter_map(Value::as_str)
         .collect();
-    let fits = |issue: &Issue| {
-        row["at"] == *issue.path && says.iter().all(|word| issue.problem.contains(word))
+    let is_expected = |issue: &Issue| {
+        row["at"] == *issue.path && phrases.iter().all(|word| issue.problem.contains(word))
     };
     let messages: Vec<_> = issues.iter().map(ToString::to_string).collect();
     assert!(
-        issues.iter().any(fits),
-        "{name}\nwanted {}: {says:?}\nfound {}",
+        issues.iter().any(is_expected),
+        "{name}\nwanted {}: {phrases:?}\nfound {}",
         row["at"],
         messages.join("\n")
     );
 }
 
-/// Each row of `refused.json`: changes of the valid scenario by path, and the refusal.
+/// Each row of `refused.json` lists changes to the valid scenario and the error they must cause.
 #[test]
 fn every_listed_invalid_scenario_is_refused() {
     let table: Value =
@@ -58,26 +58,26 @@ fn every_listed_invalid_scenario_is_refused() {
         .flatten()
         .collect();
     assert!(rows.len() > 80, "the table is there");
-    rows.into_iter().for_each(check);
+    rows.into_iter().for_each(assert_refused);
 }
 
 #[test]
 fn invalid_names_are_refused() {
-    let (markup, long) = ("<script>alert(1)</script>", "a".repeat(5000));
+    let (markup, long_name) = ("<script>alert(1)</script>", "a".repeat(5000));
     for name in [
         markup,
         "a\u{7}b",
         "a\nb",
         "",
-        &long,
+        &long_name,
         "App",
         "ap p",
         "\u{202e}app",
         "app\u{0}",
     ] {
-        let mut value = valid_scenario();
-        value["nodes"][name] = json!({ "kind": "store" });
-        let issues = refusal(name, &Document::from_value(value).expect("an object"));
+        let mut scenario = valid_scenario();
+        scenario["nodes"][name] = json!({ "kind": "store" });
+        let issues = expect_errors(name, &Document::from_value(scenario).expect("an object"));
         assert!(issues[0].path.starts_with("nodes"), "{:?}", issues[0]);
         assert!(
             issues[0].problem.contains("1 to 40 characters from a-z"),
@@ -89,7 +89,7 @@ fn invalid_names_are_refused() {
 
 #[test]
 fn control_characters_and_huge_values_are_refused() {
-    let bad = [
+    let invalid_values = [
         "\u{7}\u{1b}[31m",
         &"9".repeat(100_000),
         &"(".repeat(100_000),
@@ -110,10 +110,10 @@ fn control_characters_and_huge_values_are_refused() {
         "nodes.app.queue",
         "network.duplicate",
     ] {
-        for text in bad {
+        for text in invalid_values {
             // A label may be any short text, and every output escapes it.
             if path != "nodes.app.label" || text.len() > 4000 {
-                refusal(path, &with(&[(path, json!(text))]));
+                expect_errors(path, &with(&[(path, json!(text))]));
             }
         }
     }
@@ -121,28 +121,28 @@ fn control_characters_and_huge_values_are_refused() {
 
 #[test]
 fn oversized_scenarios_are_refused() {
-    let many = |count: usize, node: &Value| -> Map<String, Value> {
+    let repeated_nodes = |count: usize, node: &Value| -> Map<String, Value> {
         (0..count)
             .map(|index| (format!("n{index}"), node.clone()))
             .collect()
     };
     let store = json!({ "kind": "store" });
-    let crowd = json!({ "kind": "service", "replicas": 200 });
+    let large_service = json!({ "kind": "service", "replicas": 200 });
     let fault = json!({ "fault": "pause", "at": "1s", "target": "db" });
-    let mut nodes = many(11, &crowd);
+    let mut nodes = repeated_nodes(11, &large_service);
     nodes.extend(
         valid_scenario()["nodes"]
             .as_object()
             .expect("nodes")
             .clone(),
     );
-    let crowds = json!({
+    let too_many_links = json!({
         "nodes.app": { "kind": "service", "replicas": 200, "handlers": { "any": [{ "parallel": ["b", "c"] }] } },
-        "nodes.b": crowd, "nodes.c": { "kind": "service", "replicas": 60 },
+        "nodes.b": large_service, "nodes.c": { "kind": "service", "replicas": 60 },
     });
-    for (set, at, says) in [
+    for (changes, path, phrase) in [
         (
-            json!({ "nodes": many(201, &store) }),
+            json!({ "nodes": repeated_nodes(201, &store) }),
             "nodes",
             "nodes, found 201",
         ),
@@ -152,14 +152,14 @@ fn oversized_scenarios_are_refused() {
             "faults",
             "found 1001",
         ),
-        (crowds, "calls.app->c", "at most 100000 links"),
+        (too_many_links, "calls.app->c", "at most 100000 links"),
     ] {
-        check(&json!({ "set": set, "at": at, "says": [says, "expected"] }));
+        assert_refused(&json!({ "set": changes, "at": path, "says": [phrase, "expected"] }));
     }
 }
 
-/// Short texts that are no scenario, each with words of the refusal.
-const MALFORMED: [(&str, &str); 14] = [
+/// Short inputs that are not scenarios, each with a phrase of the expected error.
+const MALFORMED_INPUTS: [(&str, &str); 14] = [
     ("", "invalid JSON"),
     ("\u{0}\u{1}\u{2}", "invalid JSON"),
     ("null", "not an object"),
@@ -181,18 +181,18 @@ const MALFORMED: [(&str, &str); 14] = [
 
 #[test]
 fn malformed_text_is_refused() {
-    let deep = "[".repeat(10_000);
-    let deeper = "{\"v\":".repeat(10_000);
-    let inside = format!("{{\"v\":1,\"story\":{}", "{\"claim\":".repeat(10_000));
+    let nested_arrays = "[".repeat(10_000);
+    let nested_objects = "{\"v\":".repeat(10_000);
+    let nested_story = format!("{{\"v\":1,\"story\":{}", "{\"claim\":".repeat(10_000));
     let ten_megabytes = format!("{{\"v\":1,\"title\":\"{}\"}}", "a".repeat(10_000_000));
-    let large = [
-        (deep, "invalid JSON"),
-        (deeper, "invalid JSON"),
-        (inside, "invalid JSON"),
+    let large_inputs = [
+        (nested_arrays, "invalid JSON"),
+        (nested_objects, "invalid JSON"),
+        (nested_story, "invalid JSON"),
         (ten_megabytes, "at most 2000000 bytes, found 10000018"),
     ];
-    let small = MALFORMED.map(|(text, words)| (text.to_owned(), words));
-    for (text, words) in small.into_iter().chain(large) {
+    let small_inputs = MALFORMED_INPUTS.map(|(text, words)| (text.to_owned(), words));
+    for (text, words) in small_inputs.into_iter().chain(large_inputs) {
         let name: String = text.chars().take(40).collect();
         let issues = with_timeout(&name, move || open(&text).err());
         let issues = issues.unwrap_or_else(|| panic!("accepted: {name}"));

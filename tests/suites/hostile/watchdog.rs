@@ -1,4 +1,4 @@
-//! Turns a hang into a failure, where there are threads.
+//! Turns a hang into a test failure on platforms that have threads.
 
 #[cfg(not(target_arch = "wasm32"))]
 use std::sync::mpsc;
@@ -11,7 +11,7 @@ use std::time::Duration;
 #[cfg(not(target_arch = "wasm32"))]
 const TIMEOUT: Duration = Duration::from_secs(100);
 
-/// Returns the result of `work`, which must end in time.
+/// Runs `work` on another thread and panics if it does not finish within [`TIMEOUT`].
 #[cfg(not(target_arch = "wasm32"))]
 pub(super) fn with_timeout<T: Send + 'static>(
     name: &str,
@@ -26,7 +26,7 @@ pub(super) fn with_timeout<T: Send + 'static>(
     }
 }
 
-/// Returns the result of `work`. A hang would stop the test run of the browser.
+/// Runs `work` directly. The browser build has no threads, so a hang stalls the whole test run.
 #[cfg(target_arch = "wasm32")]
 pub(super) fn with_timeout<T>(_: &str, work: impl FnOnce() -> T) -> T {
     work()

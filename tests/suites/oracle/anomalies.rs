@@ -14,7 +14,7 @@ const REGISTER: Model = Model::RwRegister { initial: None };
 /// Parses transactions that run one after another, such as `0 ok wx1 ry12; 1 fail wy3`: process, outcome, operations.
 /// Each digit after a key is one value.
 fn parse(model: Model, text: &str) -> History {
-    let op = |word: &str| {
+    let parse_op = |word: &str| {
         let key = usize::from(word.as_bytes()[1] - b'x');
         let values: Vec<u32> = word
             .chars()
@@ -26,7 +26,7 @@ fn parse(model: Model, text: &str) -> History {
             Op::Read(key, values)
         }
     };
-    let transaction = |(text, index): (&str, u32)| {
+    let parse_transaction = |(text, index): (&str, u32)| {
         let words: Vec<&str> = text.split_whitespace().collect();
         let timing = Timing {
             process: words[0].parse().expect("a process"),
@@ -38,10 +38,10 @@ fn parse(model: Model, text: &str) -> History {
                 _ => Outcome::Ok,
             },
         };
-        let ops = words[2..].iter().copied().map(op).collect();
+        let ops = words[2..].iter().copied().map(parse_op).collect();
         Transaction { timing, ops }
     };
-    let transactions = text.split(';').zip(0..).map(transaction).collect();
+    let transactions = text.split(';').zip(0..).map(parse_transaction).collect();
     History {
         model,
         transactions,
@@ -106,13 +106,13 @@ fn correct_databases_satisfy_their_level() {
     ];
     for seed in 0..500 {
         for (clock, reads, name) in databases {
-            let dice = &mut Dice::new(seed);
-            let model = dice.pick(&[LIST, REGISTER]);
-            let mut history = generator::workload(dice, model, Values::Unique);
-            generator::execute(dice, &mut history, clock, reads);
+            let rng = &mut Dice::new(seed);
+            let model = rng.pick(&[LIST, REGISTER]);
+            let mut history = generator::workload(rng, model, Values::Unique);
+            generator::execute(rng, &mut history, clock, reads);
             let actual = expected(&history, level(name));
-            let is_right = matches!(actual, Expected::Valid | Expected::NothingToCheck);
-            assert!(is_right, "{name}: {actual:?}\n{}", history.to_edn());
+            let is_accepted = matches!(actual, Expected::Valid | Expected::NothingToCheck);
+            assert!(is_accepted, "{name}: {actual:?}\n{}", history.to_edn());
         }
     }
 }
@@ -120,19 +120,19 @@ fn correct_databases_satisfy_their_level() {
 #[test]
 fn each_level_implies_the_weaker_ones() {
     for seed in 0..1_000 {
-        let dice = &mut Dice::new(seed);
-        let model = dice.pick(&[LIST, REGISTER]);
-        let history = generator::any(dice, model, Values::Unique);
+        let rng = &mut Dice::new(seed);
+        let model = rng.pick(&[LIST, REGISTER]);
+        let history = generator::any(rng, model, Values::Unique);
         let verdicts = LEVELS.map(|(name, level)| (name, level, expected(&history, level)));
-        for (name, strong, _) in verdicts
+        for (name, strong_level, _) in verdicts
             .iter()
             .filter(|(.., verdict)| *verdict == Expected::Valid)
         {
-            for (weaker, weak, actual) in verdicts {
-                let is_implied = weak.0 <= strong.0 && weak.1 <= strong.1;
+            for (weak_name, weak_level, actual) in verdicts {
+                let is_implied = weak_level.0 <= strong_level.0 && weak_level.1 <= strong_level.1;
                 assert!(
                     !is_implied || actual == Expected::Valid,
-                    "{name} but not {weaker}\n{}",
+                    "{name} but not {weak_name}\n{}",
                     history.to_edn()
                 );
             }

@@ -6,7 +6,7 @@ use super::schedule::{self, Entry, Outcome, Timing};
 use super::tally::{self, Expected, Tally, histories};
 use crate::sample::{Sample, property_test};
 
-const TRANSACTIONS: u32 = 12;
+const TRANSACTION_COUNT: u32 = 12;
 
 /// A key with two writers. The reader sees the value of `source`, so `rival` does not run between them.
 struct Key {
@@ -15,43 +15,43 @@ struct Key {
     rival: u32,
 }
 
-/// Sources and readers are disjoint, so the known dependencies have no cycle.
-fn random_keys(dice: &mut Dice) -> Vec<Key> {
-    let half = TRANSACTIONS / 2;
-    let keys = (0..dice.between(40, 110)).map(|_| {
-        let source = dice.between(0, half - 1);
+/// Generates random keys. No transaction is both a source and a reader, so the known dependencies are acyclic.
+fn random_keys(rng: &mut Dice) -> Vec<Key> {
+    let half = TRANSACTION_COUNT / 2;
+    let keys = (0..rng.between(40, 110)).map(|_| {
+        let source = rng.between(0, half - 1);
         Key {
             source,
-            reader: half + (source + u32::from(dice.chance(0.05))) % half,
-            rival: dice.between(0, TRANSACTIONS - 1),
+            reader: half + (source + u32::from(rng.chance(0.05))) % half,
+            rival: rng.between(0, TRANSACTION_COUNT - 1),
         }
     });
     keys.filter(|key| key.rival != key.source && key.rival != key.reader)
         .collect()
 }
 
-/// Finds every set of transactions that can begin a serial order.
+/// Decides serializability by finding every set of transactions that can form a prefix of a serial order.
 fn is_serializable(keys: &[Key]) -> bool {
-    let mut is_prefix = vec![false; 1 << TRANSACTIONS];
+    let mut is_prefix = vec![false; 1 << TRANSACTION_COUNT];
     is_prefix[0] = true;
-    for set in 0..is_prefix.len() {
-        let contains = |transaction: u32| set >> transaction & 1 == 1;
-        for next in 0..TRANSACTIONS {
-            let allows = |key: &Key| {
+    for subset in 0..is_prefix.len() {
+        let contains = |transaction: u32| subset >> transaction & 1 == 1;
+        for next in 0..TRANSACTION_COUNT {
+            let allows_next = |key: &Key| {
                 (key.reader != next || contains(key.source))
                     && (key.rival != next || contains(key.source) == contains(key.reader))
             };
-            if is_prefix[set] && keys.iter().all(allows) {
-                is_prefix[set | 1 << next] = true;
+            if is_prefix[subset] && keys.iter().all(allows_next) {
+                is_prefix[subset | 1 << next] = true;
             }
         }
     }
     is_prefix[is_prefix.len() - 1]
 }
 
-/// All transactions overlap, and complete in a random order.
-fn to_edn(keys: &[Key], dice: &mut Dice) -> String {
-    schedule::to_edn((0..TRANSACTIONS).map(|process| {
+/// Formats the history as EDN. All transactions overlap and complete in random order.
+fn to_edn(keys: &[Key], rng: &mut Dice) -> String {
+    schedule::to_edn((0..TRANSACTION_COUNT).map(|process| {
         let operation = |(name, key): (usize, &Key)| match process {
             id if id == key.source => format!("[:w {name} 1]"),
             id if id == key.rival => format!("[:w {name} 2]"),
@@ -63,7 +63,7 @@ fn to_edn(keys: &[Key], dice: &mut Dice) -> String {
             timing: Timing {
                 process,
                 invoked: process,
-                completed: dice.between(1, 100) * TRANSACTIONS + process,
+                completed: rng.between(1, 100) * TRANSACTION_COUNT + process,
                 outcome: Outcome::Ok,
             },
             function: "txn",
@@ -76,10 +76,10 @@ fn to_edn(keys: &[Key], dice: &mut Dice) -> String {
 fn random_polygraphs_agree(sample: Sample) {
     let mut tally = Tally::new("rw-register", Some("serializable"), None);
     for seed in sample.of(0..histories()) {
-        let mut dice = Dice::new(seed);
-        let keys = random_keys(&mut dice);
+        let mut rng = Dice::new(seed);
+        let keys = random_keys(&mut rng);
         let expected = Expected::valid_if(is_serializable(&keys));
-        tally.check(seed, &to_edn(&keys, &mut dice), expected, true);
+        tally.check(seed, &to_edn(&keys, &mut rng), expected, true);
     }
     tally::assert_agreement(&[tally]);
 }

@@ -16,7 +16,7 @@ pub(super) enum Values {
 #[derive(Clone, Copy)]
 pub(super) enum Clock {
     RealTime,
-    /// Keeps the order of each process only.
+    /// Commits preserve the order within each process, but not across processes.
     Skewed,
     Arbitrary,
 }
@@ -25,65 +25,67 @@ pub(super) enum Clock {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reads {
     Latest,
-    /// An old snapshot that has all conflicting writes: write skew.
+    /// Reads use an old snapshot that includes all conflicting writes, which allows write skew.
     Snapshot,
-    /// Any old snapshot: lost updates.
+    /// Reads use any old snapshot, which allows lost updates.
     StaleSnapshot,
-    /// Another snapshot for each read: fractured and non-repeatable reads.
+    /// Each read uses its own snapshot, which allows fractured and non-repeatable reads.
     StalePerRead,
 }
 
-/// A valid, stale or damaged history.
-pub(super) fn any(dice: &mut Dice, model: Model, values: Values) -> History {
+/// Generates a history that may be valid, have stale reads, or have corrupted reads.
+pub(super) fn any(rng: &mut Dice, model: Model, values: Values) -> History {
     use Reads::{Latest, Snapshot, StalePerRead, StaleSnapshot};
-    let clock = dice.pick(&[
+    let clock = rng.pick(&[
         Clock::RealTime,
         Clock::RealTime,
         Clock::Skewed,
         Clock::Arbitrary,
     ]);
-    let reads = dice.pick(&[Latest, Snapshot, Snapshot, StaleSnapshot, StalePerRead]);
-    let mut history = workload(dice, model, values);
-    if dice.chance(0.15) {
-        interleave(dice, &mut history);
+    let reads = rng.pick(&[Latest, Snapshot, Snapshot, StaleSnapshot, StalePerRead]);
+    let mut history = workload(rng, model, values);
+    if rng.chance(0.15) {
+        interleave(rng, &mut history);
     } else {
-        execute(dice, &mut history, clock, reads);
+        execute(rng, &mut history, clock, reads);
     }
-    for _ in 0..dice.pick(&[0, 0, 0, 1, 1, 2]) {
-        damage(dice, &mut history);
+    for _ in 0..rng.pick(&[0, 0, 0, 1, 1, 2]) {
+        corrupt_read(rng, &mut history);
     }
     history
 }
 
-fn index(dice: &mut Dice, len: usize) -> usize {
-    dice.between(0, len as u32 - 1) as usize
+fn random_index(rng: &mut Dice, len: usize) -> usize {
+    rng.between(0, len as u32 - 1) as usize
 }
 
-/// Transactions whose reads have no results yet.
-pub(super) fn workload(dice: &mut Dice, model: Model, values: Values) -> History {
-    let (count, keys) = (dice.between(2, 6), dice.pick(&[1, 2, 2, KEYS]));
+/// Generates transactions without read results; [`execute`] fills those in.
+pub(super) fn workload(rng: &mut Dice, model: Model, values: Values) -> History {
+    let (count, key_count) = (rng.between(2, 6), rng.pick(&[1, 2, 2, KEYS]));
     let mut counters = [0; KEYS];
     let mut transactions = Vec::new();
-    for timing in schedule::random(dice, count) {
+    for timing in schedule::random(rng, count) {
         // Each operation is a key and whether it writes.
-        let read_all = (0..keys).map(|key| (key, false));
-        let shape: Vec<(usize, bool)> = match dice.between(0, 7) {
+        let read_all = (0..key_count).map(|key| (key, false));
+        let accesses: Vec<(usize, bool)> = match rng.between(0, 7) {
             0 => read_all.collect(),
-            1 | 2 => read_all.chain([(index(dice, keys), true)]).collect(),
-            3 => (0..keys).map(|key| (key, true)).collect(),
-            _ => (0..dice.between(1, 4))
-                .map(|_| (index(dice, keys), dice.chance(0.5)))
+            1 | 2 => read_all
+                .chain([(random_index(rng, key_count), true)])
+                .collect(),
+            3 => (0..key_count).map(|key| (key, true)).collect(),
+            _ => (0..rng.between(1, 4))
+                .map(|_| (random_index(rng, key_count), rng.chance(0.5)))
                 .collect(),
         };
-        let op = |(key, is_write): (usize, bool)| match values {
+        let to_op = |(key, is_write): (usize, bool)| match values {
             _ if !is_write => Op::Read(key, Vec::new()),
-            Values::Repeated => Op::Write(key, dice.between(1, 3)),
+            Values::Repeated => Op::Write(key, rng.between(1, 3)),
             Values::Unique => {
                 counters[key] += 1;
                 Op::Write(key, counters[key])
             }
         };
-        let ops = shape.into_iter().map(op).collect();
+        let ops = accesses.into_iter().map(to_op).collect();
         transactions.push(Transaction { timing, ops });
     }
     History {
@@ -93,42 +95,42 @@ pub(super) fn workload(dice: &mut Dice, model: Model, values: Values) -> History
 }
 
 /// Commits the transactions atomically, one after another, and fills in their reads.
-pub(super) fn execute(dice: &mut Dice, history: &mut History, clock: Clock, reads: Reads) {
+pub(super) fn execute(rng: &mut Dice, history: &mut History, clock: Clock, reads: Reads) {
     let model = history.model;
-    let skews: Vec<u32> = (0..4).map(|_| dice.between(0, 200)).collect();
+    let skews: Vec<u32> = (0..4).map(|_| rng.between(0, 200)).collect();
     history
         .transactions
         .sort_by_cached_key(|transaction| match clock {
-            Clock::RealTime => transaction.timing.point(dice),
+            Clock::RealTime => transaction.timing.point(rng),
             Clock::Skewed => {
-                transaction.timing.point(dice)
+                transaction.timing.point(rng)
                     + skews[transaction.timing.process as usize % skews.len()]
             }
-            Clock::Arbitrary => dice.between(0, 1000),
+            Clock::Arbitrary => rng.between(0, 1000),
         });
     let mut states = vec![model.initial_state()];
     let mut committed: Vec<Transaction> = Vec::new();
     for transaction in &mut history.transactions {
-        let conflict = committed
+        let last_conflict = committed
             .iter()
             .rposition(|earlier| earlier.conflicts_with(transaction));
-        let oldest = match reads {
+        let oldest_snapshot = match reads {
             Reads::Latest => committed.len(),
-            Reads::Snapshot => conflict.map_or(0, |position| position + 1),
+            Reads::Snapshot => last_conflict.map_or(0, |position| position + 1),
             Reads::StaleSnapshot | Reads::StalePerRead => 0,
         };
-        let mut snapshot = dice.pick(&states[oldest..]);
+        let mut snapshot = rng.pick(&states[oldest_snapshot..]);
         for position in 0..transaction.ops.len() {
             let (before, rest) = transaction.ops.split_at_mut(position);
             if let Op::Read(key, version) = &mut rest[0] {
                 if reads == Reads::StalePerRead {
-                    snapshot = dice.pick(&states);
+                    snapshot = rng.pick(&states);
                 }
                 version.clone_from(&snapshot[*key]);
                 writes(before, *key).for_each(|value| model.write(version, value));
             }
         }
-        if transaction.timing.takes_effect(dice) {
+        if transaction.timing.takes_effect(rng) {
             let mut state = states[committed.len()].clone();
             model.commit(&mut state, transaction);
             states.push(state);
@@ -138,11 +140,11 @@ pub(super) fn execute(dice: &mut Dice, history: &mut History, clock: Clock, read
 }
 
 /// Runs the operations with no isolation and no rollback: dirty writes, dirty reads and intermediate reads.
-fn interleave(dice: &mut Dice, history: &mut History) {
+fn interleave(rng: &mut Dice, history: &mut History) {
     let mut steps = Vec::new();
     for (owner, transaction) in history.transactions.iter().enumerate() {
         let ops = transaction.ops.iter();
-        let mut times: Vec<u32> = ops.map(|_| transaction.timing.point(dice)).collect();
+        let mut times: Vec<u32> = ops.map(|_| transaction.timing.point(rng)).collect();
         times.sort_unstable();
         steps.extend(
             times
@@ -162,13 +164,13 @@ fn interleave(dice: &mut Dice, history: &mut History) {
 }
 
 /// Corrupts one read.
-fn damage(dice: &mut Dice, history: &mut History) {
+fn corrupt_read(rng: &mut Dice, history: &mut History) {
     let original = history.clone();
-    let ok = history
+    let ok_transactions = history
         .transactions
         .iter_mut()
         .filter(|transaction| transaction.timing.is_ok());
-    let mut reads: Vec<_> = ok
+    let mut reads: Vec<_> = ok_transactions
         .flat_map(|transaction| &mut transaction.ops)
         .filter_map(|op| match op {
             Op::Read(key, version) => Some((*key, version)),
@@ -178,23 +180,25 @@ fn damage(dice: &mut Dice, history: &mut History) {
     if reads.is_empty() {
         return;
     }
-    let (key, version) = reads.swap_remove(index(dice, reads.len()));
-    // Includes aborted, intermediate and future writes, and elements that the list has already.
+    let (key, version) = reads.swap_remove(random_index(rng, reads.len()));
+    // The candidate values include aborted, intermediate and future writes, and elements already in the list.
     let transactions = original.transactions.iter();
-    let written: Vec<u32> = transactions
+    let written_values: Vec<u32> = transactions
         .flat_map(|transaction| writes(&transaction.ops, key))
         .collect();
-    let value = if written.is_empty() || dice.chance(0.2) {
-        dice.pick(&[0, 99])
+    let value = if written_values.is_empty() || rng.chance(0.2) {
+        rng.pick(&[0, 99])
     } else {
-        dice.pick(&written)
+        rng.pick(&written_values)
     };
     let len = version.len();
-    match dice.between(0, 6) {
-        0 if len > 0 => drop(version.remove(index(dice, len))),
-        1 | 2 if len > 1 => version.swap(index(dice, len - 1), len - 1),
-        3 if len > 0 => version[index(dice, len)] = value,
-        4 | 5 if original.model == Model::ListAppend => version.insert(index(dice, len + 1), value),
+    match rng.between(0, 6) {
+        0 if len > 0 => drop(version.remove(random_index(rng, len))),
+        1 | 2 if len > 1 => version.swap(random_index(rng, len - 1), len - 1),
+        3 if len > 0 => version[random_index(rng, len)] = value,
+        4 | 5 if original.model == Model::ListAppend => {
+            version.insert(random_index(rng, len + 1), value)
+        }
         _ => original.model.write(version, value),
     }
 }

@@ -71,7 +71,7 @@ pub(super) const LEVELS: [(&str, Level); 14] = {
 };
 
 pub(super) fn level(name: &str) -> Level {
-    let entry = LEVELS.iter().find(|(known, _)| *known == name);
+    let entry = LEVELS.iter().find(|(level_name, _)| *level_name == name);
     entry.expect("a known level").1
 }
 
@@ -121,7 +121,7 @@ fn is_valid(history: &History, level: Level, definition: Definition) -> bool {
             definition,
             committed: &committed,
         };
-        execution.exists()
+        execution.has_valid_order()
     })
 }
 
@@ -134,7 +134,7 @@ struct Execution<'a> {
 }
 
 impl Execution<'_> {
-    fn exists(&self) -> bool {
+    fn has_valid_order(&self) -> bool {
         let Level(isolation, order) = self.level;
         let is_possible = |read| isolation >= Isolation::Snapshot || self.is_possible(&read);
         self.history.reads().all(is_possible)
@@ -144,20 +144,20 @@ impl Execution<'_> {
                     .iter()
                     .any(|later| order.requires(later.timing, last.timing))
                     && match isolation {
-                        Isolation::Serializable => self.runs_on(last, earlier),
+                        Isolation::Serializable => self.reads_match(last, earlier),
                         Isolation::Snapshot => self.has_snapshot(last, earlier),
                         Isolation::ReadCommitted => {
                             last.reads()
                                 .all(|read| self.reads_committed(&read, earlier))
-                                && self.lists_follow(prefix)
+                                && self.lists_match_order(prefix)
                         }
-                        Isolation::ReadUncommitted => self.lists_follow(prefix),
+                        Isolation::ReadUncommitted => self.lists_match_order(prefix),
                     }
             })
     }
 
     /// True if the transaction returns its recorded reads when it runs alone after `visible`.
-    fn runs_on(&self, transaction: &Transaction, visible: &[&Transaction]) -> bool {
+    fn reads_match(&self, transaction: &Transaction, visible: &[&Transaction]) -> bool {
         let model = self.history.model;
         transaction.reads().all(|read| {
             let mut version = self.version(read.key, visible);
@@ -184,38 +184,43 @@ impl Execution<'_> {
             concurrent.iter().all(|other| {
                 !other.conflicts_with(transaction)
                     && !self.level.1.requires(other.timing, transaction.timing)
-            }) && self.runs_on(transaction, visible)
+            }) && self.reads_match(transaction, visible)
         })
     }
 
-    /// No G1: apart from the reader's own writes, the read returns a version that an earlier transaction installed.
+    /// Whether the read is free of G1: apart from the reader's own writes, it returns a version that an earlier transaction installed.
     fn reads_committed(&self, read: &Read<'_>, earlier: &[&Transaction]) -> bool {
-        let is_own = |value: &u32| writes(read.before, read.key).any(|written| written == *value);
+        let is_own_write =
+            |value: &u32| writes(read.before, read.key).any(|written| written == *value);
         let local_writes = read
             .version
             .iter()
             .rev()
-            .take_while(|value| is_own(value))
+            .take_while(|value| is_own_write(value))
             .count();
-        let foreign = &read.version[..read.version.len() - local_writes];
+        let foreign_writes = &read.version[..read.version.len() - local_writes];
         local_writes > 0 && self.history.model != Model::ListAppend
-            || (0..=earlier.len()).any(|end| self.version(read.key, &earlier[..end]) == foreign)
+            || (0..=earlier.len())
+                .any(|end| self.version(read.key, &earlier[..end]) == foreign_writes)
     }
 
-    /// No G0: the committed elements of every list read agree with the version order that begins with `prefix`.
-    fn lists_follow(&self, prefix: &[&Transaction]) -> bool {
+    /// Whether the lists are free of G0: the committed elements of every list read match the version order that begins with `prefix`.
+    fn lists_match_order(&self, prefix: &[&Transaction]) -> bool {
         self.history.model != Model::ListAppend
             || self.history.reads().all(|read| {
-                let seen = read.version.iter().copied();
-                let seen = seen.filter(|value| self.is_committed(read.key, *value));
+                let elements = read.version.iter().copied();
+                let elements = elements.filter(|value| self.is_committed(read.key, *value));
                 let order = prefix
                     .iter()
                     .flat_map(|transaction| writes(&transaction.ops, read.key));
-                seen.zip(order).all(|(seen, next)| seen == next) || self.is_exempt(read.key)
+                elements
+                    .zip(order)
+                    .all(|(actual, expected)| actual == expected)
+                    || self.is_exempt(read.key)
             })
     }
 
-    /// Elle allows incompatible orders at read uncommitted, and such a key has no version order to check.
+    /// Whether `key` has no version order to check because its reads have incompatible orders, which Elle allows at read uncommitted.
     fn is_exempt(&self, key: usize) -> bool {
         let lists = || self.history.reads().filter(|read| read.key == key);
         let diverge = |a: &[u32], b: &[u32]| !a.starts_with(b) && !b.starts_with(a);
@@ -230,7 +235,7 @@ impl Execution<'_> {
             .any(|transaction| transaction.writes_value(key, value))
     }
 
-    /// The conditions on a read that do not depend on the commit order.
+    /// Checks the conditions on a read that do not depend on the commit order.
     fn is_possible(&self, read: &Read<'_>) -> bool {
         let Read { key, version, .. } = *read;
         let transactions = &self.history.transactions;
@@ -240,40 +245,44 @@ impl Execution<'_> {
                     .iter()
                     .any(|transaction| transaction.writes_value(key, *value))
         };
-        let exists = version == self.version(key, &[])
+        let version_exists = version == self.version(key, &[])
             || !version.is_empty() && version.iter().enumerate().all(is_written);
-        exists
+        version_exists
             && (self.definition == Definition::Lenient
                 || self.follows_program_order(read) && self.has_orderly_dirty_appends(read))
     }
 
-    /// The read returns the earlier writes of its transaction, and no value that only a later one explains.
+    /// Whether the read includes its transaction's earlier writes, and no value that only the transaction's later writes produce.
     fn follows_program_order(&self, read: &Read<'_>) -> bool {
         let (model, key) = (self.history.model, read.key);
         let mut local_writes = Vec::new();
         writes(read.before, key).for_each(|value| model.write(&mut local_writes, value));
-        let count = |ops, value| writes(ops, key).filter(|written| *written == value).count();
+        let count_writes =
+            |ops, value| writes(ops, key).filter(|written| *written == value).count();
         let is_future = |value: &u32| {
             let transactions = self.history.transactions.iter();
             let total: usize = transactions
-                .map(|transaction| count(&transaction.ops, *value))
+                .map(|transaction| count_writes(&transaction.ops, *value))
                 .sum();
-            model.initial() != Some(*value) && total == count(read.after, *value)
+            model.initial() != Some(*value) && total == count_writes(read.after, *value)
         };
         read.version.ends_with(&local_writes) && !read.version.iter().any(is_future)
     }
 
-    /// Uncommitted elements of a list come from `fail` transactions, each as one run of its first appends.
+    /// Whether a list's uncommitted elements all come from `fail` transactions, each contributing a contiguous prefix of its appends.
     fn has_orderly_dirty_appends(&self, read: &Read<'_>) -> bool {
         let is_orderly = |writer: &Transaction| {
             let is_dirty = |value: &&u32| {
                 writer.writes_value(read.key, **value) && !self.is_committed(read.key, **value)
             };
-            let count = read.version.iter().filter(is_dirty).count();
-            let run: Vec<u32> = writes(&writer.ops, read.key).take(count).collect();
-            count == 0
+            let dirty_count = read.version.iter().filter(is_dirty).count();
+            let append_prefix: Vec<u32> = writes(&writer.ops, read.key).take(dirty_count).collect();
+            dirty_count == 0
                 || writer.timing.outcome == Outcome::Fail
-                    && read.version.windows(count).any(|window| window == run)
+                    && read
+                        .version
+                        .windows(dirty_count)
+                        .any(|window| window == append_prefix)
         };
         self.history.model != Model::ListAppend || self.history.transactions.iter().all(is_orderly)
     }

@@ -7,29 +7,31 @@ use netsplit_core::verdicts::judge::{Question, check, judge};
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
 use netsplit_core::verdicts::workloads::WORKLOADS;
 
-/// Consecutive operations of one process, separated by `;`. Each is its completion type, function and value.
+/// Builds a single-process EDN history from operations separated by `;`. Each operation is a completion type, a function and a value.
 fn history(operations: &str) -> String {
     let events = operations.split(';').flat_map(|operation| {
-        let (end, rest) = operation.trim().split_once(' ').expect("a type");
+        let (completion, rest) = operation.trim().split_once(' ').expect("a type");
         let (function, value) = rest.split_once(' ').expect("a function and a value");
         let argument = if function == "read" { "nil" } else { value };
-        [("invoke", argument), (end, value)].map(|(kind, value)| {
+        [("invoke", argument), (completion, value)].map(|(kind, value)| {
             format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")
         })
     });
     events.collect()
 }
 
-/// Elle's names of the anomalies of transactions, separated by `;`. Each succeeds unless it begins with `fail` or `info`.
+/// Checks transactions separated by `;` and returns Elle's names for the anomalies found. A transaction succeeds unless it begins with `fail` or
+/// `info`.
 fn anomalies(transactions: &str, level: &str) -> String {
     let operations = transactions.split(';').map(|transaction| {
-        let (end, operations) = transaction.split_at(transaction.find('[').expect("an operation"));
-        let end = if end.trim().is_empty() {
+        let (completion, operations) =
+            transaction.split_at(transaction.find('[').expect("an operation"));
+        let completion = if completion.trim().is_empty() {
             "ok"
         } else {
-            end.trim()
+            completion.trim()
         };
-        format!("{end} txn [{operations}]")
+        format!("{completion} txn [{operations}]")
     });
     let text = history(&operations.collect::<Vec<_>>().join(";"));
     let level = level.parse().expect("a known level");
@@ -140,17 +142,25 @@ const CYCLES: [(&str, &str, &str, &str); 10] = [
 
 #[test]
 fn cycles_have_the_names_that_elle_gives_them() {
-    for (expected, forbids, allows, transactions) in CYCLES {
-        assert_eq!(anomalies(transactions, forbids), expected, "{transactions}");
-        assert_eq!(anomalies(transactions, allows), "", "{transactions}");
+    for (expected, forbidding_level, allowing_level, transactions) in CYCLES {
+        assert_eq!(
+            anomalies(transactions, forbidding_level),
+            expected,
+            "{transactions}"
+        );
+        assert_eq!(
+            anomalies(transactions, allowing_level),
+            "",
+            "{transactions}"
+        );
     }
 }
 
 #[test]
 fn unread_appends_do_not_hide_a_later_writer() {
-    let unread = (0..50).map(|element| format!("[:append x {element}];"));
-    let skew = "[:r y nil] [:append x 50]; [:r x nil] [:append y 1]";
-    let transactions = unread.collect::<String>() + skew;
+    let unread_appends = (0..50).map(|element| format!("[:append x {element}];"));
+    let write_skew = "[:r y nil] [:append x 50]; [:r x nil] [:append y 1]";
+    let transactions = unread_appends.collect::<String>() + write_skew;
     assert_eq!(anomalies(&transactions, "serializable"), "G2-item");
 }
 
@@ -161,19 +171,23 @@ fn every_level_is_parsed_from_its_name() {
     }
 }
 
-fn verdict(model: &str, operations: &str, set: impl Fn(&mut Question)) -> Result<Holds, String> {
+fn verdict(
+    model: &str,
+    operations: &str,
+    configure: impl Fn(&mut Question),
+) -> Result<Holds, String> {
     let mut question = Question {
         judge: Some(model.parse()?),
         ..Question::default()
     };
-    set(&mut question);
+    configure(&mut question);
     let judged = judge(history(operations).as_bytes(), &question, |_| {});
     judged
         .map(|judged| judged.holds())
         .map_err(|issue| issue.problem)
 }
 
-/// Each model with a write and a read of it.
+/// Each model with an example write and a read that observes the write.
 const MODELS: [(&str, &str, &str); 11] = [
     ("register", "write 1", "read 1"),
     ("cas-register", "write 1", "cas [1 2]"),
@@ -192,13 +206,13 @@ const MODELS: [(&str, &str, &str); 11] = [
 fn no_model_passes_without_a_successful_read() {
     for (model, write, read) in MODELS {
         let verdict = |operations: String| verdict(model, &operations, |_| {});
-        let second = if model == "cas-register" {
+        let second_read = if model == "cas-register" {
             "read 2"
         } else {
             read
         };
         assert_eq!(
-            verdict(format!("ok {write}; ok {read}; ok {second}")),
+            verdict(format!("ok {write}; ok {read}; ok {second_read}")),
             Ok(Holds::Yes),
             "{model}"
         );
@@ -268,33 +282,47 @@ fn a_long_fork_read_of_a_failed_write_fails() {
 
 #[test]
 fn the_initial_value_is_honoured_or_refused() {
-    let five = |question: &mut Question| question.options.initial = "5".parse().expect("a number");
+    let set_initial_five =
+        |question: &mut Question| question.options.initial = "5".parse().expect("a number");
     for (model, valid, invalid) in [
         ("rw-register", "ok txn [[:r x 5]]", "ok txn [[:r x nil]]"),
         ("counter", "ok add 1; ok read 6", "ok add 1; ok read 1"),
         ("bank", "ok read {0 3, 1 7}", "ok read {0 3, 1 6}"),
     ] {
-        assert_eq!(verdict(model, valid, five), Ok(Holds::Yes), "{model}");
-        assert_eq!(verdict(model, invalid, five), Ok(Holds::No), "{model}");
-    }
-    for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
-        let refused = verdict(model, "ok read nil", five).expect_err(model);
-        assert!(
-            refused.starts_with("expected nil ")
-                && refused.ends_with(&format!("for model {model}, found --initial 5")),
-            "{refused}"
+        assert_eq!(
+            verdict(model, valid, set_initial_five),
+            Ok(Holds::Yes),
+            "{model}"
+        );
+        assert_eq!(
+            verdict(model, invalid, set_initial_five),
+            Ok(Holds::No),
+            "{model}"
         );
     }
-    let ambiguous = verdict("rw-register", "ok txn [[:w x 5]]; ok txn [[:r x 5]]", five);
+    for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
+        let error = verdict(model, "ok read nil", set_initial_five).expect_err(model);
+        assert!(
+            error.starts_with("expected nil ")
+                && error.ends_with(&format!("for model {model}, found --initial 5")),
+            "{error}"
+        );
+    }
+    let ambiguous = verdict(
+        "rw-register",
+        "ok txn [[:w x 5]]; ok txn [[:r x 5]]",
+        set_initial_five,
+    );
     assert!(ambiguous.is_err_and(|problem| problem.contains("other than the initial 5")));
 }
 
 #[test]
 fn other_options_are_honoured_or_refused() {
-    let unknown = |question: &mut Question| question.options.nil = Nil::Unknown;
+    let nil_as_unknown = |question: &mut Question| question.options.nil = Nil::Unknown;
     for (model, write, read) in &MODELS[3..] {
         let operations = format!("ok {write}; ok {read}");
-        let is_refused = |set: fn(&mut Question)| verdict(model, &operations, set).is_err();
+        let is_refused =
+            |configure: fn(&mut Question)| verdict(model, &operations, configure).is_err();
         assert!(is_refused(
             |question| question.options.failed_cas = FailedCas::NoEffect
         ));
@@ -302,10 +330,19 @@ fn other_options_are_honoured_or_refused() {
         assert!(is_refused(
             |question| question.reading.read_value = Some("result".into())
         ));
-        if !is_refused(unknown) {
-            let missed = format!("ok {}; ok {read}", write.replace("]]", "] [:r x nil]]"));
-            assert_eq!(verdict(model, &missed, |_| {}), Ok(Holds::No), "{model}");
-            assert_eq!(verdict(model, &missed, unknown), Ok(Holds::Yes), "{model}");
+        if !is_refused(nil_as_unknown) {
+            let missed_own_write =
+                format!("ok {}; ok {read}", write.replace("]]", "] [:r x nil]]"));
+            assert_eq!(
+                verdict(model, &missed_own_write, |_| {}),
+                Ok(Holds::No),
+                "{model}"
+            );
+            assert_eq!(
+                verdict(model, &missed_own_write, nil_as_unknown),
+                Ok(Holds::Yes),
+                "{model}"
+            );
         }
     }
 }
@@ -317,9 +354,9 @@ fn a_completion_that_drops_the_operations_is_refused() {
         judge: "rw-register".parse().ok(),
         ..Question::default()
     };
-    let refused = judge(text, &question, |_| {}).expect_err("the write is missing");
+    let error = judge(text, &question, |_| {}).expect_err("the write is missing");
     assert!(
-        refused
+        error
             .problem
             .contains("the same micro-operations as its invocation")
     );

@@ -20,7 +20,7 @@ struct Database {
     uses_snapshots: bool,
 }
 
-const REGISTERS: Database = Database {
+const REGISTER_DATABASE: Database = Database {
     is_list: false,
     transactions: 3_000,
     processes: 10,
@@ -34,22 +34,22 @@ type Operation = (u32, Option<u32>);
 
 enum Client {
     Idle,
-    /// The operations, and the number of commits at the invocation.
+    /// A transaction in flight, with its operations and the number of commits before its invocation.
     Invoked(Vec<Operation>, u32),
-    /// The type and the value of the completion.
+    /// An executed transaction, with the type and value of the completion still to be logged.
     Executed(&'static str, String),
 }
 
-/// The writes of each key, each with the number of its commit.
+/// The writes to each key, as `(commit number, value)` pairs.
 type Versions = BTreeMap<u32, Vec<(u32, u32)>>;
 
 impl Database {
     fn history(self, seed: u64) -> String {
-        let (mut dice, mut text) = (Dice::new(seed), String::new());
+        let (mut rng, mut text) = (Dice::new(seed), String::new());
         let mut clients: Vec<_> = (0..self.processes).map(|_| Client::Idle).collect();
-        let (mut versions, mut commits, mut values, mut completed) = (Versions::new(), 0, 0, 0);
+        let (mut versions, mut commits, mut last_value, mut completed) = (Versions::new(), 0, 0, 0);
         while completed < self.transactions {
-            let process = dice.between(0, self.processes - 1) as usize;
+            let process = rng.between(0, self.processes - 1) as usize;
             let mut log = |kind: &str, value: &str| {
                 let event = format!(":process {process}, :type :{kind}, :f :txn, :value [{value}]");
                 writeln!(text, "{{{event}}}").expect("a string");
@@ -57,12 +57,12 @@ impl Database {
             clients[process] = match &clients[process] {
                 Client::Idle => {
                     // Lists are retired as they grow, which leaves their last appends unread.
-                    let first_key = if self.is_list { values / 16 } else { 0 };
-                    let operations = (0..dice.between(1, 4)).map(|_| {
-                        let is_write = dice.chance(0.5);
-                        values += u32::from(is_write);
-                        let key = first_key + dice.between(0, self.keys - 1);
-                        (key, is_write.then_some(values))
+                    let first_key = if self.is_list { last_value / 16 } else { 0 };
+                    let operations = (0..rng.between(1, 4)).map(|_| {
+                        let is_write = rng.chance(0.5);
+                        last_value += u32::from(is_write);
+                        let key = first_key + rng.between(0, self.keys - 1);
+                        (key, is_write.then_some(last_value))
                     });
                     let operations: Vec<_> = operations.collect();
                     log("invoke", &self.execute(&operations, &Versions::new(), 0));
@@ -74,20 +74,20 @@ impl Database {
                         .filter_map(|(key, value)| Some((*key, (*value)?)));
                     let mut snapshot = if self.uses_snapshots { *start } else { commits };
                     if writes.clone().next().is_none() {
-                        snapshot = snapshot.saturating_sub(dice.between(0, self.staleness));
+                        snapshot = snapshot.saturating_sub(rng.between(0, self.staleness));
                     }
                     let result = self.execute(operations, &versions, snapshot);
-                    let mut latest = writes
+                    let mut latest_versions = writes
                         .clone()
                         .filter_map(|(key, _)| versions.get(&key)?.last());
-                    let kind = if latest.any(|(commit, _)| *commit > snapshot) {
+                    let kind = if latest_versions.any(|(commit, _)| *commit > snapshot) {
                         "fail"
                     } else {
                         commits += 1;
                         for (key, value) in writes {
                             versions.entry(key).or_default().push((commits, value));
                         }
-                        if dice.chance(0.02) { "info" } else { "ok" }
+                        if rng.chance(0.02) { "info" } else { "ok" }
                     };
                     Client::Executed(kind, result)
                 }
@@ -103,28 +103,28 @@ impl Database {
 
     /// The operations in EDN, with the results of reads from a snapshot.
     fn execute(self, operations: &[Operation], versions: &Versions, snapshot: u32) -> String {
-        let printed = operations.iter().enumerate().map(|(index, (key, value))| {
+        let formatted_ops = operations.iter().enumerate().map(|(index, (key, value))| {
             let key_versions = versions.get(key).map_or(&[][..], Vec::as_slice);
-            let visible =
+            let visible_versions =
                 &key_versions[..key_versions.partition_point(|(commit, _)| *commit <= snapshot)];
-            let earlier = operations[..index].iter().filter(|(other, _)| other == key);
-            let seen = visible.iter().map(|(_, value)| *value);
-            let mut seen = seen.chain(earlier.filter_map(|(_, value)| *value));
+            let earlier_ops = operations[..index].iter().filter(|(other, _)| other == key);
+            let read_values = visible_versions.iter().map(|(_, value)| *value);
+            let mut read_values = read_values.chain(earlier_ops.filter_map(|(_, value)| *value));
             match (value, self.is_list) {
                 (Some(value), true) => format!("[:append {key} {value}]"),
                 (Some(value), false) => format!("[:w {key} {value}]"),
-                (None, true) => format!("[:r {key} {:?}]", seen.collect::<Vec<_>>()),
-                (None, false) => match seen.next_back() {
+                (None, true) => format!("[:r {key} {:?}]", read_values.collect::<Vec<_>>()),
+                (None, false) => match read_values.next_back() {
                     Some(value) => format!("[:r {key} {value}]"),
                     None => format!("[:r {key} nil]"),
                 },
             }
         });
-        printed.collect()
+        formatted_ops.collect()
     }
 }
 
-fn checked(history: &str, level: &str, question: &Question) -> Report {
+fn check_history(history: &str, level: &str, question: &Question) -> Report {
     let level = level.parse().expect("a known level");
     check(history.as_bytes(), question, Some(level), |_| {}).expect("a well-formed history")
 }
@@ -132,17 +132,17 @@ fn checked(history: &str, level: &str, question: &Question) -> Report {
 fn assert_verdicts(database: Database, verdicts: &[(&str, Holds)]) {
     let history = database.history(1);
     for (level, expected) in verdicts {
-        let report = checked(&history, level, &Question::default());
+        let report = check_history(&history, level, &Question::default());
         assert_eq!(report.judged.holds(), *expected, "{level}: {database:?}");
     }
 }
 
 /// Lists and registers, with high and low contention.
-fn shapes() -> [Database; 4] {
+fn database_variants() -> [Database; 4] {
     [(false, 10), (false, 300), (true, 3), (true, 30)].map(|(is_list, keys)| Database {
         is_list,
         keys,
-        ..REGISTERS
+        ..REGISTER_DATABASE
     })
 }
 
@@ -150,25 +150,25 @@ fn shapes() -> [Database; 4] {
 #[ignore = "slow: cargo xtask test"]
 fn a_strictly_serializable_database_passes() {
     let levels = ["strict-serializable", "serializable", "snapshot-isolation"];
-    for database in shapes() {
+    for database in database_variants() {
         assert_verdicts(database, &levels.map(|level| (level, Holds::Yes)));
     }
 }
 
 #[test]
 fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
-    let crowded = Database {
+    let database = Database {
         processes: 50,
-        ..REGISTERS
+        ..REGISTER_DATABASE
     };
-    assert_verdicts(crowded, &[("serializable", Holds::Yes)]);
+    assert_verdicts(database, &[("serializable", Holds::Yes)]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn stale_reads_are_serializable_but_not_strictly() {
-    for database in shapes() {
-        let stale = Database {
+    for database in database_variants() {
+        let stale_database = Database {
             staleness: 50,
             ..database
         };
@@ -177,7 +177,7 @@ fn stale_reads_are_serializable_but_not_strictly() {
             ("strong-session-serializable", Holds::No),
             ("strict-serializable", Holds::No),
         ];
-        assert_verdicts(stale, &verdicts);
+        assert_verdicts(stale_database, &verdicts);
     }
 }
 
@@ -189,7 +189,7 @@ fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
             is_list,
             keys,
             uses_snapshots: true,
-            ..REGISTERS
+            ..REGISTER_DATABASE
         };
         let verdicts = [
             ("strong-snapshot-isolation", Holds::Yes),
@@ -200,8 +200,8 @@ fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
     }
 }
 
-/// Successful transactions of one process.
-fn sequential(transactions: impl Iterator<Item = String>) -> String {
+/// Builds a history in which one process runs `transactions` in sequence, all successfully.
+fn sequential_history(transactions: impl Iterator<Item = String>) -> String {
     let events = transactions.flat_map(|operations| {
         let event = |kind| format!("{{:process 99, :type :{kind}, :value [{operations}]}}\n");
         ["invoke", "ok"].map(event)
@@ -215,18 +215,19 @@ fn evidence_size(report: &Report) -> usize {
         panic!("transactions are a workload");
     };
     let evidence = judged.judgement.evidence.iter();
-    evidence.map(|fault| fault.says.len()).sum()
+    evidence.map(|anomaly| anomaly.says.len()).sum()
 }
 
 #[test]
 fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
-    let fractured = [
+    let fractured_read = [
         "[:w a 1] [:w b 1]",
         "[:w a 2] [:w b 2]",
         "[:r a 1] [:r b 2]",
     ];
-    let history = REGISTERS.history(1) + &sequential(fractured.map(String::from).into_iter());
-    let report = checked(&history, "serializable", &Question::default());
+    let history = REGISTER_DATABASE.history(1)
+        + &sequential_history(fractured_read.map(String::from).into_iter());
+    let report = check_history(&history, "serializable", &Question::default());
     assert_eq!(report.anomalies, ["G-single"]);
 }
 
@@ -234,7 +235,7 @@ fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
 fn an_exhausted_budget_is_inconclusive() {
     let mut question = Question::default();
     question.options.steps = 100;
-    let report = checked(&REGISTERS.history(1), "serializable", &question);
+    let report = check_history(&REGISTER_DATABASE.history(1), "serializable", &question);
     assert_eq!(report.judged.holds(), Holds::Undecided);
 }
 
@@ -243,7 +244,11 @@ fn an_exhausted_budget_is_inconclusive() {
 fn lost_updates_have_bounded_evidence() {
     for write in ["w", "append"] {
         let updates = (0..10_000).map(|value| format!("[:r 1 nil] [:{write} 1 {value}]"));
-        let report = checked(&sequential(updates), "serializable", &Question::default());
+        let report = check_history(
+            &sequential_history(updates),
+            "serializable",
+            &Question::default(),
+        );
         assert_eq!(report.anomalies, ["lost-update"]);
         assert!(evidence_size(&report) < 1_000);
     }
@@ -252,8 +257,12 @@ fn lost_updates_have_bounded_evidence() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_long_cycle_has_bounded_evidence() {
-    let ring = (0..10_000).map(|key| format!("[:r {key} nil] [:w {} 1]", (key + 1) % 10_000));
-    let report = checked(&sequential(ring), "serializable", &Question::default());
+    let cycle = (0..10_000).map(|key| format!("[:r {key} nil] [:w {} 1]", (key + 1) % 10_000));
+    let report = check_history(
+        &sequential_history(cycle),
+        "serializable",
+        &Question::default(),
+    );
     assert_eq!(report.anomalies, ["G2-item"]);
     assert!(evidence_size(&report) < 1_000);
 }

@@ -24,7 +24,7 @@ impl Timing {
         self.outcome == Outcome::Ok
     }
 
-    /// Real-time order. An `info` operation precedes nothing: it may take effect at any later time.
+    /// Whether this operation precedes `other` in real time. An `info` operation precedes nothing, because it may take effect at any later time.
     pub(super) fn precedes(self, other: Self) -> bool {
         self.is_ok() && self.completed < other.invoked
     }
@@ -35,37 +35,37 @@ impl Timing {
     }
 
     /// Decides whether the operation takes effect in a correct system.
-    pub(super) fn takes_effect(self, dice: &mut Dice) -> bool {
-        self.is_ok() || self.outcome == Outcome::Info && dice.chance(0.6)
+    pub(super) fn takes_effect(self, rng: &mut Dice) -> bool {
+        self.is_ok() || self.outcome == Outcome::Info && rng.chance(0.6)
     }
 
-    /// A linearization point.
-    pub(super) fn point(self, dice: &mut Dice) -> u32 {
-        dice.between(self.invoked, self.completed)
+    /// Picks a random linearization point between invocation and completion.
+    pub(super) fn point(self, rng: &mut Dice) -> u32 {
+        rng.between(self.invoked, self.completed)
     }
 }
 
 /// Schedules operations on up to four clients. As in Jepsen, a client gets a new process after `info`.
-pub(super) fn random(dice: &mut Dice, count: u32) -> Vec<Timing> {
-    const CLIENTS: u32 = 4;
-    let clients = dice.pick(&[1, 2, 2, 3, 3, CLIENTS]);
-    let mut free: Vec<(u32, u32)> = (0..clients).map(|process| (process, 0)).collect();
+pub(super) fn random(rng: &mut Dice, count: u32) -> Vec<Timing> {
+    const MAX_CLIENTS: u32 = 4;
+    let clients = rng.pick(&[1, 2, 2, 3, 3, MAX_CLIENTS]);
+    let mut client_states: Vec<(u32, u32)> = (0..clients).map(|process| (process, 0)).collect();
     let schedule = |index| {
-        let (process, tick) = &mut free[dice.between(0, clients - 1) as usize];
-        let start = *tick + dice.between(1, 6);
-        *tick = start + dice.between(1, 6);
+        let (process, tick) = &mut client_states[rng.between(0, clients - 1) as usize];
+        let start = *tick + rng.between(1, 6);
+        *tick = start + rng.between(1, 6);
         let timing = Timing {
             process: *process,
             invoked: start * count + index,
             completed: *tick * count + index,
-            outcome: match dice.between(0, 9) {
+            outcome: match rng.between(0, 9) {
                 0 => Outcome::Fail,
                 1 => Outcome::Info,
                 _ => Outcome::Ok,
             },
         };
         if timing.outcome == Outcome::Info {
-            *process += CLIENTS;
+            *process += MAX_CLIENTS;
         }
         timing
     };
@@ -77,11 +77,11 @@ pub(super) struct Entry {
     pub(super) timing: Timing,
     pub(super) function: &'static str,
     pub(super) argument: String,
-    /// Printed only if the operation is `ok`; other completions repeat the argument.
+    /// The result, printed only if the operation is `ok`. Other completions repeat the argument.
     pub(super) result: String,
 }
 
-/// Prints a history, one event a line.
+/// Formats a history as EDN, with one event per line.
 pub(super) fn to_edn(entries: impl IntoIterator<Item = Entry>) -> String {
     let mut events = Vec::new();
     for entry in entries {

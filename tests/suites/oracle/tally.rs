@@ -1,11 +1,11 @@
-//! Submits histories to the checker and counts its verdicts against the oracle's.
+//! Runs the checker on histories and counts how often its verdicts agree with the oracle.
 
 use std::fmt;
 
 use netsplit_core::summary::Holds;
 use netsplit_core::verdicts::judge::{ConsistencyModel, Judged, Question, check};
 
-/// The number of histories of each model.
+/// Returns the number of histories to generate per model.
 pub(super) fn histories() -> u64 {
     std::env::var("NETSPLIT_HISTORIES").map_or(2_000, |count| {
         count.parse().expect("NETSPLIT_HISTORIES is a number")
@@ -43,7 +43,7 @@ impl Cases {
         if self
             .shortest
             .as_ref()
-            .is_none_or(|known| case.len() < known.len())
+            .is_none_or(|shortest| case.len() < shortest.len())
         {
             self.shortest = Some(case);
         }
@@ -70,7 +70,7 @@ pub(super) struct Tally {
 }
 
 impl Tally {
-    /// Takes the names that `netsplit check` takes.
+    /// Creates an empty tally. `model` and `level` use the same names as `netsplit check`.
     pub(super) fn new(model: &str, level: Option<&str>, initial: Option<u32>) -> Self {
         let mut name = level.map_or(model.to_owned(), |level| format!("{model} {level}"));
         let mut question = Question {
@@ -89,18 +89,19 @@ impl Tally {
         }
     }
 
-    /// Checks a history. Without `has_evidence`, a valid history may be inconclusive: it has too few reads to fail.
+    /// Checks a history and records the result. If `has_evidence` is false, the history has too few reads to fail, so a valid one may be inconclusive.
     pub(super) fn check(&mut self, seed: u64, text: &str, expected: Expected, has_evidence: bool) {
         self.total += 1;
         self.valid += u64::from(expected == Expected::Valid);
         self.invalid += u64::from(expected == Expected::Invalid);
         self.disputed += u64::from(expected == Expected::Disputed);
-        let report = check(text.as_bytes(), &self.question, self.consistency, |_| {});
-        let (holds, message) = match report.map(|report| report.judged) {
-            Ok(Judged::Workload(judged)) => (judged.judgement.holds, judged.judgement.says),
-            Ok(Judged::Keys(judged)) => (judged.finding.holds, judged.finding.says),
-            Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
-        };
+        let assert_no_problems = check(text.as_bytes(), &self.question, self.consistency, |_| {});
+        let (holds, message) =
+            match assert_no_problems.map(|assert_no_problems| assert_no_problems.judged) {
+                Ok(Judged::Workload(judged)) => (judged.judgement.holds, judged.judgement.says),
+                Ok(Judged::Keys(judged)) => (judged.finding.holds, judged.finding.says),
+                Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
+            };
         let cases = match (expected, holds) {
             (Expected::Valid | Expected::Disputed, Holds::Yes)
             | (Expected::Invalid | Expected::Disputed, Holds::No) => return,
@@ -117,14 +118,18 @@ impl Tally {
     }
 
     fn problems(&self, must_decide: bool) -> Vec<String> {
-        let is_often = |count: u64| count * 100 >= self.total;
-        let is_undecided = must_decide && is_often(self.inconclusive.count);
+        let reaches_one_percent = |count: u64| count * 100 >= self.total;
+        let too_many_undecided = must_decide && reaches_one_percent(self.inconclusive.count);
         let kinds = [
             ("false pass", &self.false_passes, true),
             ("false alarm", &self.false_alarms, true),
             ("pass with nothing to check", &self.empty_passes, true),
             ("refused", &self.refused, must_decide),
-            ("1 % or more inconclusive", &self.inconclusive, is_undecided),
+            (
+                "1 % or more inconclusive",
+                &self.inconclusive,
+                too_many_undecided,
+            ),
         ];
         let mut problems = Vec::new();
         for (kind, cases, is_problem) in kinds {
@@ -132,7 +137,7 @@ impl Tally {
                 problems.push(format!("{}: {kind}, {case}", self.name));
             }
         }
-        if !is_often(self.valid) || !is_often(self.invalid) {
+        if !reaches_one_percent(self.valid) || !reaches_one_percent(self.invalid) {
             problems.push(format!(
                 "{}: under 1 % valid or invalid histories",
                 self.name
@@ -165,15 +170,15 @@ impl fmt::Display for Tally {
 
 /// Asserts no false pass, no false alarm, no refusal and under 1 % inconclusive.
 pub(super) fn assert_agreement(tallies: &[Tally]) {
-    report(tallies, true);
+    assert_no_problems(tallies, true);
 }
 
 /// Asserts no false pass and no false alarm.
 pub(super) fn assert_soundness(tallies: &[Tally]) {
-    report(tallies, false);
+    assert_no_problems(tallies, false);
 }
 
-fn report(tallies: &[Tally], must_decide: bool) {
+fn assert_no_problems(tallies: &[Tally], must_decide: bool) {
     let mut problems = Vec::new();
     for tally in tallies {
         println!("{tally}");

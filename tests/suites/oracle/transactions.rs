@@ -107,7 +107,7 @@ pub(super) struct Read<'a> {
 }
 
 impl Transaction {
-    /// Only an `ok` transaction has known reads.
+    /// Returns the reads with known results. Only an `ok` transaction has any.
     pub(super) fn reads(&self) -> impl Iterator<Item = Read<'_>> {
         let ops = self.ops.iter().enumerate();
         ops.filter_map(|(index, op)| match op {
@@ -149,7 +149,7 @@ impl History {
 
     pub(super) fn to_edn(&self) -> String {
         schedule::to_edn(self.transactions.iter().map(|transaction| {
-            let value = |has_result| {
+            let format_ops = |has_result| {
                 let ops = transaction.ops.iter();
                 format!(
                     "[{}]",
@@ -159,8 +159,8 @@ impl History {
             Entry {
                 timing: transaction.timing,
                 function: "txn",
-                argument: value(false),
-                result: value(true),
+                argument: format_ops(false),
+                result: format_ops(true),
             }
         }))
     }

@@ -17,16 +17,16 @@ fn compare(model: &str, generate: fn(&mut Dice) -> Case) {
     tally::assert_agreement(&[tally]);
 }
 
-/// 2 to 6 operations in the order of their linearization points.
-fn linearized(dice: &mut Dice) -> Vec<Timing> {
-    let count = dice.between(2, 6);
-    let mut timings = schedule::random(dice, count);
-    timings.sort_by_cached_key(|timing| timing.point(dice));
+/// Generates timings for 2 to 6 operations, sorted by linearization point.
+fn linearized_timings(rng: &mut Dice) -> Vec<Timing> {
+    let count = rng.between(2, 6);
+    let mut timings = schedule::random(rng, count);
+    timings.sort_by_cached_key(|timing| timing.point(rng));
     timings
 }
 
-/// A successful operation after all others.
-const FINAL: Timing = Timing {
+/// The timing of a successful operation that runs after all others.
+const FINAL_TIMING: Timing = Timing {
     process: 100,
     invoked: 10_000,
     completed: 10_001,
@@ -52,19 +52,19 @@ fn query(timing: Timing, function: &'static str, result: String) -> Entry {
 }
 
 /// Sometimes loses an element, or adds one that may be invented, aborted or from the future.
-fn damaged(dice: &mut Dice, mut elements: Vec<u32>) -> Vec<u32> {
-    match dice.between(0, 9) {
+fn maybe_corrupt(rng: &mut Dice, mut elements: Vec<u32>) -> Vec<u32> {
+    match rng.between(0, 9) {
         0 if !elements.is_empty() => {
-            let lost = dice.pick(&elements);
-            elements.retain(|element| *element != lost);
+            let lost_element = rng.pick(&elements);
+            elements.retain(|element| *element != lost_element);
         }
-        1 => elements.push(dice.between(0, 5)),
+        1 => elements.push(rng.between(0, 5)),
         _ => {}
     }
     elements
 }
 
-/// True if every element that a read returned has an insertion that can have reached it.
+/// Whether every element returned by a read was inserted by an operation that the read could have observed.
 fn are_inserted(inserts: &[(Timing, u32)], reads: &[(Timing, Vec<u32>)]) -> bool {
     reads.iter().all(|(read, elements)| {
         elements.iter().all(|element| {
@@ -74,17 +74,17 @@ fn are_inserted(inserts: &[(Timing, u32)], reads: &[(Timing, Vec<u32>)]) -> bool
     })
 }
 
-/// A read lies between the smallest and the largest sum of the additions that it can have seen.
-fn counter(dice: &mut Dice) -> Case {
+/// Generates a counter history. It is valid if each read lies between the smallest and largest sum of the additions it could have observed.
+fn counter_case(rng: &mut Dice) -> Case {
     let (mut entries, mut adds, mut reads, mut sum) = (Vec::new(), Vec::new(), Vec::new(), 0);
-    for timing in linearized(dice) {
-        if dice.chance(0.55) {
-            let delta: i64 = dice.pick(&[1, 1, 2, 5, -1, -3]);
-            sum += delta * i64::from(timing.takes_effect(dice));
+    for timing in linearized_timings(rng) {
+        if rng.chance(0.55) {
+            let delta: i64 = rng.pick(&[1, 1, 2, 5, -1, -3]);
+            sum += delta * i64::from(timing.takes_effect(rng));
             adds.push((timing, delta));
             entries.push(update(timing, "add", delta.to_string()));
         } else {
-            let value = sum + dice.pick(&[0, 0, 0, 0, 0, 0, 1, -1, 2]);
+            let value = sum + rng.pick(&[0, 0, 0, 0, 0, 0, 1, -1, 2]);
             reads.extend(timing.is_ok().then_some((timing, value)));
             entries.push(query(timing, "read", value.to_string()));
         }
@@ -106,30 +106,39 @@ fn counter(dice: &mut Dice) -> Case {
     (entries, expected, adds.iter().any(|(add, _)| add.is_ok()))
 }
 
-/// The final read has every acknowledged or observed element. Earlier reads may be stale.
-fn set(dice: &mut Dice) -> Case {
+/// Generates a set history. The final read must contain every acknowledged or observed element; earlier reads may be stale.
+fn set_case(rng: &mut Dice) -> Case {
     let (mut entries, mut adds, mut reads) = (Vec::new(), Vec::new(), Vec::new());
     let mut state = Vec::new();
-    for (timing, element) in linearized(dice).into_iter().chain([FINAL]).zip(0..) {
-        if timing.process != FINAL.process && dice.chance(0.65) {
-            state.extend(timing.takes_effect(dice).then_some(element));
+    for (timing, element) in linearized_timings(rng)
+        .into_iter()
+        .chain([FINAL_TIMING])
+        .zip(0..)
+    {
+        if timing.process != FINAL_TIMING.process && rng.chance(0.65) {
+            state.extend(timing.takes_effect(rng).then_some(element));
             adds.push((timing, element));
             entries.push(update(timing, "add", element.to_string()));
         } else {
-            let mut seen = damaged(dice, state.clone());
-            seen.sort_unstable();
-            seen.dedup();
-            entries.push(query(timing, "read", format!("#{{{}}}", spaced(&seen))));
-            reads.extend(timing.is_ok().then_some((timing, seen)));
+            let mut read_result = maybe_corrupt(rng, state.clone());
+            read_result.sort_unstable();
+            read_result.dedup();
+            entries.push(query(
+                timing,
+                "read",
+                format!("#{{{}}}", spaced(&read_result)),
+            ));
+            reads.extend(timing.is_ok().then_some((timing, read_result)));
         }
     }
-    let (_, last) = reads.last().expect("the final read");
+    let (_, final_read) = reads.last().expect("the final read");
     let acknowledged = adds
         .iter()
         .filter(|(add, _)| add.is_ok())
         .map(|(_, element)| element);
-    let mut durable = acknowledged.chain(reads.iter().flat_map(|(_, seen)| seen));
-    let is_valid = are_inserted(&adds, &reads) && durable.all(|element| last.contains(element));
+    let mut required_elements = acknowledged.chain(reads.iter().flat_map(|(_, seen)| seen));
+    let is_valid = are_inserted(&adds, &reads)
+        && required_elements.all(|element| final_read.contains(element));
     (
         entries,
         Expected::valid_if(is_valid),
@@ -137,40 +146,44 @@ fn set(dice: &mut Dice) -> Case {
     )
 }
 
-/// Every acknowledged element is delivered at least once, in any order, by the end of the final drain.
-fn queue(dice: &mut Dice) -> Case {
+/// Generates a queue history. Every acknowledged element must be delivered at least once, in any order, by the end of the final drain.
+fn queue_case(rng: &mut Dice) -> Case {
     let (mut entries, mut enqueues, mut deliveries) = (Vec::new(), Vec::new(), Vec::new());
     let (mut state, mut unknown_dequeues) = (Vec::new(), 0);
-    for (timing, element) in linearized(dice).into_iter().zip(0..) {
-        if state.is_empty() || dice.chance(0.5) {
-            state.extend(timing.takes_effect(dice).then_some(element));
+    for (timing, element) in linearized_timings(rng).into_iter().zip(0..) {
+        if state.is_empty() || rng.chance(0.5) {
+            state.extend(timing.takes_effect(rng).then_some(element));
             enqueues.push((timing, element));
             entries.push(update(timing, "enqueue", element.to_string()));
         } else {
-            let taken = if dice.chance(0.15) {
-                dice.between(0, 5)
+            let dequeued_element = if rng.chance(0.15) {
+                rng.between(0, 5)
             } else {
                 state[0]
             };
-            if timing.takes_effect(dice) {
-                state.retain(|element| *element != taken);
+            if timing.takes_effect(rng) {
+                state.retain(|element| *element != dequeued_element);
             }
             unknown_dequeues += usize::from(timing.outcome == Outcome::Info);
-            deliveries.extend(timing.is_ok().then_some((timing, vec![taken])));
-            entries.push(query(timing, "dequeue", taken.to_string()));
+            deliveries.extend(timing.is_ok().then_some((timing, vec![dequeued_element])));
+            entries.push(query(timing, "dequeue", dequeued_element.to_string()));
         }
     }
-    let rest = damaged(dice, state);
-    entries.push(query(FINAL, "drain", format!("[{}]", spaced(&rest))));
-    deliveries.push((FINAL, rest));
+    let drained_elements = maybe_corrupt(rng, state);
+    entries.push(query(
+        FINAL_TIMING,
+        "drain",
+        format!("[{}]", spaced(&drained_elements)),
+    ));
+    deliveries.push((FINAL_TIMING, drained_elements));
     let is_delivered = |element| deliveries.iter().any(|(_, taken)| taken.contains(element));
     let acknowledged = || enqueues.iter().filter(|(enqueue, _)| enqueue.is_ok());
-    let lost = acknowledged()
+    let lost_count = acknowledged()
         .filter(|(_, element)| !is_delivered(element))
         .count();
-    let expected = if !are_inserted(&enqueues, &deliveries) || lost > unknown_dequeues {
+    let expected = if !are_inserted(&enqueues, &deliveries) || lost_count > unknown_dequeues {
         Expected::Invalid
-    } else if lost > 0 {
+    } else if lost_count > 0 {
         // An `info` dequeue may have taken the element; Jepsen's `total-queue` counts it as lost.
         Expected::Disputed
     } else {
@@ -180,15 +193,15 @@ fn queue(dice: &mut Dice) -> Case {
     (entries, expected, has_evidence)
 }
 
-/// All reads have the same total and no negative balance.
-fn bank(dice: &mut Dice) -> Case {
+/// Generates a bank history. It is valid if all reads have the same total and no negative balance.
+fn bank_case(rng: &mut Dice) -> Case {
     let (mut entries, mut reads, mut balances) = (Vec::new(), Vec::new(), [2_i64; 3]);
     let mut has_transfer = false;
-    for timing in linearized(dice) {
-        let from = dice.between(0, 2) as usize;
-        if dice.chance(0.4) {
-            let (to, amount) = ((from + 1) % 3, dice.pick(&[1, 1, 2, 3]));
-            if timing.takes_effect(dice) {
+    for timing in linearized_timings(rng) {
+        let from = rng.between(0, 2) as usize;
+        if rng.chance(0.4) {
+            let (to, amount) = ((from + 1) % 3, rng.pick(&[1, 1, 2, 3]));
+            if timing.takes_effect(rng) {
                 balances[from] -= amount;
                 balances[to] += amount;
             }
@@ -196,42 +209,42 @@ fn bank(dice: &mut Dice) -> Case {
             let value = format!("{{:from {from}, :to {to}, :amount {amount}}}");
             entries.push(update(timing, "transfer", value));
         } else {
-            let mut seen = balances;
-            seen[from] += dice.pick(&[0, 0, 0, 0, 0, 0, 1, -1]);
-            let accounts = (0..3).map(|account| format!("{account} {}", seen[account]));
+            let mut read_balances = balances;
+            read_balances[from] += rng.pick(&[0, 0, 0, 0, 0, 0, 1, -1]);
+            let accounts = (0..3).map(|account| format!("{account} {}", read_balances[account]));
             entries.push(query(timing, "read", format!("{{{}}}", spaced(accounts))));
-            reads.extend(timing.is_ok().then_some(seen));
+            reads.extend(timing.is_ok().then_some(read_balances));
         }
     }
     let total = |read: &[i64; 3]| read.iter().sum::<i64>();
-    let is_sound = |read: &[i64; 3]| {
+    let is_valid_read = |read: &[i64; 3]| {
         read.iter().all(|balance| *balance >= 0) && total(read) == total(&reads[0])
     };
     let expected = if reads.is_empty() {
         Expected::NothingToCheck
     } else {
-        Expected::valid_if(reads.iter().all(is_sound))
+        Expected::valid_if(reads.iter().all(is_valid_read))
     };
     (entries, expected, reads.len() > 1 && has_transfer)
 }
 
-/// Some order of the writes, one for each key, has a prefix for every read.
-fn long_fork(dice: &mut Dice) -> Case {
-    let mut keys: Vec<u32> = (0..dice.between(2, 3)).collect();
+/// Generates a long-fork history with one write per key. It is valid if the writes can be ordered so that every read observes a prefix.
+fn long_fork_case(rng: &mut Dice) -> Case {
+    let mut keys: Vec<u32> = (0..rng.between(2, 3)).collect();
     let (mut entries, mut reads) = (Vec::new(), Vec::new());
     for key in &keys {
         // The writes overlap all reads, so a read may see any of them.
         let timing = Timing {
-            process: FINAL.process + key,
+            process: FINAL_TIMING.process + key,
             invoked: 0,
-            completed: FINAL.completed + key,
+            completed: FINAL_TIMING.completed + key,
             outcome: Outcome::Ok,
         };
         entries.push(update(timing, "write", format!("[[:w {key} 1]]")));
     }
-    for timing in linearized(dice) {
-        keys.sort_by_cached_key(|_| dice.between(0, 100));
-        let seen: Vec<u32> = keys.iter().copied().filter(|_| dice.chance(0.5)).collect();
+    for timing in linearized_timings(rng) {
+        keys.sort_by_cached_key(|_| rng.between(0, 100));
+        let visible_keys: Vec<u32> = keys.iter().copied().filter(|_| rng.chance(0.5)).collect();
         let print = |seen: &[u32]| {
             let value = |key| if seen.contains(key) { "1" } else { "nil" };
             let ops = keys.iter().map(|key| format!("[:r {key} {}]", value(key)));
@@ -241,13 +254,13 @@ fn long_fork(dice: &mut Dice) -> Case {
             timing,
             function: "read",
             argument: print(&[]),
-            result: print(&seen),
+            result: print(&visible_keys),
         });
-        reads.extend(timing.is_ok().then_some(seen));
+        reads.extend(timing.is_ok().then_some(visible_keys));
     }
     let has_order = any_order(&keys, &|prefix, _| {
-        let mut as_long = reads.iter().filter(|seen| seen.len() == prefix.len());
-        as_long.all(|seen| seen.iter().all(|key| prefix.contains(key)))
+        let mut same_length_reads = reads.iter().filter(|seen| seen.len() == prefix.len());
+        same_length_reads.all(|seen| seen.iter().all(|key| prefix.contains(key)))
     });
     let expected = if reads.is_empty() {
         Expected::NothingToCheck
@@ -259,25 +272,25 @@ fn long_fork(dice: &mut Dice) -> Case {
 
 #[test]
 fn counter_checker_agrees_with_the_oracle() {
-    compare("counter", counter);
+    compare("counter", counter_case);
 }
 
 #[test]
 fn set_checker_agrees_with_the_oracle() {
-    compare("set", set);
+    compare("set", set_case);
 }
 
 #[test]
 fn queue_checker_agrees_with_the_oracle() {
-    compare("queue", queue);
+    compare("queue", queue_case);
 }
 
 #[test]
 fn bank_checker_agrees_with_the_oracle() {
-    compare("bank", bank);
+    compare("bank", bank_case);
 }
 
 #[test]
 fn long_fork_checker_agrees_with_the_oracle() {
-    compare("long-fork", long_fork);
+    compare("long-fork", long_fork_case);
 }

@@ -18,12 +18,12 @@ fn two_tiers(call: &Value) -> Value {
     })
 }
 
-fn assert_light(scenario: &Value, p99: f64) {
+fn assert_not_overloaded(scenario: &Value, max_p99: f64) {
     for seed in 1..=3 {
         let summary = summarise(scenario, seed);
         let measured = (metric(&summary, "availability"), metric(&summary, "p99"));
         assert!(
-            measured.0 >= 0.999 && measured.1 <= p99,
+            measured.0 >= 0.999 && measured.1 <= max_p99,
             "{measured:?}, seed {seed}: {scenario}"
         );
     }
@@ -39,7 +39,7 @@ fn callers_do_not_move_in_lockstep() {
         "random",
         "weighted",
     ] {
-        assert_light(&two_tiers(&json!({ "balance": policy })), 0.2);
+        assert_not_overloaded(&two_tiers(&json!({ "balance": policy })), 0.2);
     }
 }
 
@@ -47,7 +47,7 @@ fn callers_do_not_move_in_lockstep() {
 fn connection_pools_do_not_crowd_on_the_first_servers() {
     for min_idle in [0, 2] {
         let pool = json!({ "connections": { "size": 4, "least": min_idle } });
-        assert_light(&two_tiers(&pool), 0.3);
+        assert_not_overloaded(&two_tiers(&pool), 0.3);
     }
 }
 
@@ -62,7 +62,7 @@ fn separate_client_nodes_do_not_move_in_lockstep() {
         scenario["workload"][&name] =
             json!({ "loop": "open", "to": "api", "rate": "5/s", "arrivals": "constant" });
     }
-    assert_light(&scenario, 0.2);
+    assert_not_overloaded(&scenario, 0.2);
 }
 
 #[test]
@@ -84,17 +84,17 @@ fn a_process_registers_once_it_is_ready() {
     });
     assert_eq!(metric(&summarise(&scenario, 1), "availability"), 1.0);
     // The process does register eventually: it serves alone once the other process is gone.
-    let mut alone = scenario;
-    alone["warm_up"] = json!("22s");
-    alone["faults"] =
-        json!([alone["faults"][0], { "fault": "crash", "at": "20s", "target": "app/2" }]);
-    assert_eq!(metric(&summarise(&alone, 1), "availability"), 1.0);
+    let mut with_peer_crash = scenario;
+    with_peer_crash["warm_up"] = json!("22s");
+    with_peer_crash["faults"] =
+        json!([with_peer_crash["faults"][0], { "fault": "crash", "at": "20s", "target": "app/2" }]);
+    assert_eq!(metric(&summarise(&with_peer_crash, 1), "availability"), 1.0);
 }
 
 #[test]
 fn a_fan_out_cancels_the_calls_that_it_no_longer_needs() {
     for within in [Value::Null, json!("1ms")] {
-        let busy = |cancel: bool| {
+        let mirror_utilisation = |cancel: bool| {
             let scenario = json!({
                 "v": 1, "duration": "20s",
                 "nodes": {
@@ -110,9 +110,9 @@ fn a_fan_out_cancels_the_calls_that_it_no_longer_needs() {
             assert_eq!(metric(&summary, "availability"), 1.0);
             utilisation(&summary, "mirror")
         };
-        // Three calls of 10 ms each, or three that all stop after the fastest, a third of that.
-        let (kept, cancelled) = (busy(false), busy(true));
-        assert!((kept - 0.6).abs() < 0.03, "{kept}");
-        assert!((cancelled - 0.2).abs() < 0.03, "{cancelled}");
+        // Without cancellation, each of the three calls takes 10 ms on average. With it, all stop with the fastest, after a third of that time.
+        let (without_cancel, with_cancel) = (mirror_utilisation(false), mirror_utilisation(true));
+        assert!((without_cancel - 0.6).abs() < 0.03, "{without_cancel}");
+        assert!((with_cancel - 0.2).abs() < 0.03, "{with_cancel}");
     }
 }

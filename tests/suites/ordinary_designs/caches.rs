@@ -1,4 +1,4 @@
-//! A cache is as stale in front of any backend as it is in front of a store.
+//! Tests that cache staleness is the same for every kind of backend.
 
 use serde_json::{Value, json};
 
@@ -35,7 +35,7 @@ fn backend(name: &str) -> (Value, Value, Value) {
     }
 }
 
-fn cached(name: &str, on_write: &str, cache: Value) -> Value {
+fn cached_scenario(name: &str, on_write: &str, cache: Value) -> Value {
     let (mut nodes, read, write) = backend(name);
     let step = |load| json!([{ "cached": "cache", "load": [load], "on_write": on_write }]);
     nodes["users"] = json!({ "kind": "client" });
@@ -47,7 +47,7 @@ fn cached(name: &str, on_write: &str, cache: Value) -> Value {
     })
 }
 
-fn stale(scenario: &Value) -> f64 {
+fn measure_staleness(scenario: &Value) -> f64 {
     metric(&summarise(scenario, 1), "stale_answers")
 }
 
@@ -60,7 +60,7 @@ fn invalidation_and_updates_keep_a_cache_fresh() {
             ("invalidate", true),
             ("update", false),
         ] {
-            let stale_ratio = stale(&cached(
+            let stale_ratio = measure_staleness(&cached_scenario(
                 name,
                 on_write,
                 json!({ "kind": "cache", "coalesce": coalesce }),
@@ -73,7 +73,7 @@ fn invalidation_and_updates_keep_a_cache_fresh() {
 #[test]
 fn a_ttl_alone_is_equally_stale_for_every_backend() {
     let staleness = |name| {
-        stale(&cached(
+        measure_staleness(&cached_scenario(
             name,
             "nothing",
             json!({ "kind": "cache", "ttl": "2s" }),
@@ -93,10 +93,10 @@ fn a_ttl_alone_is_equally_stale_for_every_backend() {
 #[test]
 fn a_slow_load_from_a_database_may_overwrite_an_invalidation() {
     let staleness = |isolation: &str| {
-        let mut scenario = cached("database", "invalidate", json!({ "kind": "cache" }));
+        let mut scenario = cached_scenario("database", "invalidate", json!({ "kind": "cache" }));
         scenario["nodes"]["db"]["transactions"]["get"][1]["work"] = json!("300ms");
         scenario["nodes"]["db"]["isolation"] = json!(isolation);
-        stale(&scenario)
+        measure_staleness(&scenario)
     };
     let stale_ratio = staleness("read-committed");
     assert!(stale_ratio > 0.03, "{stale_ratio}");
@@ -109,8 +109,8 @@ fn a_slow_load_from_a_database_may_overwrite_an_invalidation() {
 
 #[test]
 fn writes_to_another_backend_make_no_answer_stale() {
-    let mut scenario = cached("store", "invalidate", json!({ "kind": "cache" }));
+    let mut scenario = cached_scenario("store", "invalidate", json!({ "kind": "cache" }));
     scenario["nodes"]["audit"] = json!({ "kind": "store" });
     scenario["nodes"]["app"]["handlers"]["write"] = json!([{ "call": "audit" }]);
-    assert_eq!(stale(&scenario), 0.0);
+    assert_eq!(measure_staleness(&scenario), 0.0);
 }

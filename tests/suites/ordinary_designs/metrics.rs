@@ -1,10 +1,10 @@
-//! Utilisation counts slots, and dead letters count what the broker gave up.
+//! Tests that utilisation counts busy threads, and that dead letters count the events that the broker stopped redelivering.
 
 use serde_json::{Value, json};
 
 use super::{metric, summarise, utilisation};
 
-fn queue(work: &str) -> Value {
+fn queue_scenario(work: &str) -> Value {
     let topic = json!({ "to": ["worker"], "delivery": "queue", "parallel": 1000, "pause": "1ms", "deliveries": 5 });
     json!({
         "v": 1, "duration": "80s",
@@ -21,8 +21,8 @@ fn queue(work: &str) -> Value {
 
 #[test]
 fn an_event_that_is_never_acknowledged_in_time_is_a_dead_letter() {
-    let dead = |work| metric(&summarise(&queue(work), 1), "dead_letters");
-    assert_eq!((dead("8s"), dead("4s")), (40.0, 0.0));
+    let dead_letters = |work| metric(&summarise(&queue_scenario(work), 1), "dead_letters");
+    assert_eq!((dead_letters("8s"), dead_letters("4s")), (40.0, 0.0));
 }
 
 #[test]
@@ -36,10 +36,10 @@ fn readers_that_wait_for_a_coalesced_load_hold_no_slot() {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "mix": { "reads": "100%", "keys": 1 } } }
     });
-    let measured = utilisation(&summarise(&scenario, 1), "cache");
+    let cache_utilisation = utilisation(&summarise(&scenario, 1), "cache");
     assert!(
-        (measured - 0.1).abs() < 0.01,
-        "100 lookups of 1 ms a second: {measured}"
+        (cache_utilisation - 0.1).abs() < 0.01,
+        "100 lookups of 1 ms a second: {cache_utilisation}"
     );
 }
 
@@ -54,10 +54,10 @@ fn lock_waiters_hold_no_slot() {
         },
         "workload": { "jobs": { "loop": "open", "to": "worker", "rate": "40/s", "mix": { "keys": 2 } } }
     });
-    let measured = utilisation(&summarise(&scenario, 1), "keeper");
+    let lock_utilisation = utilisation(&summarise(&scenario, 1), "keeper");
     assert!(
-        (measured - 0.053).abs() < 0.006,
-        "40 locks and 13 unlocks of 1 ms a second: {measured}"
+        (lock_utilisation - 0.053).abs() < 0.006,
+        "40 locks and 13 unlocks of 1 ms a second: {lock_utilisation}"
     );
 }
 
@@ -72,6 +72,9 @@ fn utilisation_follows_a_concurrency_limit_that_changes() {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant" } },
         "faults": [{ "fault": "set", "at": "5s", "path": "nodes.app.concurrency", "value": 40 }]
     });
-    let measured = utilisation(&summarise(&scenario, 1), "app");
-    assert!((measured - 0.25).abs() < 0.01, "10 of 40 slots: {measured}");
+    let app_utilisation = utilisation(&summarise(&scenario, 1), "app");
+    assert!(
+        (app_utilisation - 0.25).abs() < 0.01,
+        "10 of 40 slots: {app_utilisation}"
+    );
 }

@@ -12,7 +12,7 @@ use super::{metric, summarise};
 use crate::sample::{Sample, property_test};
 
 /// Ratios that may exceed 1 by definition: an error budget can be overspent.
-const UNBOUNDED: [&str; 1] = ["error_budget"];
+const UNBOUNDED_RATIOS: [&str; 1] = ["error_budget"];
 
 /// Every ratio of a run with its name: metrics, utilisations, charts and curves.
 fn ratios(summary: &Summary) -> Vec<(String, f64)> {
@@ -55,13 +55,15 @@ fn ratios(summary: &Summary) -> Vec<(String, f64)> {
                 .map(|(_, value)| (format!("curve {}", curve.id), *value)),
         );
     }
-    ratios.retain(|(name, _)| !UNBOUNDED.contains(&name.as_str()));
+    ratios.retain(|(name, _)| !UNBOUNDED_RATIOS.contains(&name.as_str()));
     ratios
 }
 
-/// Fails with the findings of a check on each of the first designs.
-fn for_designs(sample: Sample, few: u32, check: impl Fn(u64) -> Option<String> + Sync) {
-    let numbers = sample.of(0..u64::from(seeds(few))).into_par_iter();
+/// Runs `check` on each sampled design number, and fails with all the problems it reports.
+fn for_designs(sample: Sample, default_count: u32, check: impl Fn(u64) -> Option<String> + Sync) {
+    let numbers = sample
+        .of(0..u64::from(seeds(default_count)))
+        .into_par_iter();
     let problems: Vec<_> = numbers
         .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
         .collect();
@@ -72,10 +74,10 @@ fn ratios_stay_between_zero_and_one(sample: Sample) {
     for_designs(sample, 60, |number| {
         let ratios = ratios(&summarise(architecture(number).value(), 1));
         assert!(!ratios.is_empty());
-        let outside = ratios
+        let out_of_range = ratios
             .into_iter()
             .find(|(_, value)| !(0.0..=1.0).contains(value));
-        outside.map(|(name, value)| format!("{name} is {value}"))
+        out_of_range.map(|(name, value)| format!("{name} is {value}"))
     });
 }
 property_test!(ratios_stay_between_zero_and_one);
@@ -91,7 +93,7 @@ fn a_lightly_loaded_design_without_faults_serves_everything(sample: Sample) {
 }
 property_test!(a_lightly_loaded_design_without_faults_serves_everything);
 
-/// Seeds over which two variants of a design are compared.
+/// The number of seeds used to compare two variants of a design.
 const RUNS: u32 = 6;
 
 /// Mean and squared standard error of availability and median latency.
@@ -101,13 +103,13 @@ fn estimates(scenario: &Value) -> [(f64, f64); 2] {
     ["availability", "p50"].map(|id| {
         let values = runs.iter().map(|summary| metric(summary, id));
         let mean = values.clone().sum::<f64>() / count;
-        let squares: f64 = values.map(|value| (value - mean) * (value - mean)).sum();
-        (mean, squares / (count - 1.0) / count)
+        let sum_of_squares: f64 = values.map(|value| (value - mean) * (value - mean)).sum();
+        (mean, sum_of_squares / (count - 1.0) / count)
     })
 }
 
 /// Describes a difference of more than five standard errors and more than 2 %.
-fn difference(left: &Value, right: &Value) -> Option<String> {
+fn significant_difference(left: &Value, right: &Value) -> Option<String> {
     let mut pairs = estimates(left).into_iter().zip(estimates(right));
     let mismatch = pairs.find(|((left, left_variance), (right, right_variance))| {
         (left - right).abs() > (5.0 * (left_variance + right_variance).sqrt()).max(0.02 * left)
@@ -118,15 +120,15 @@ fn difference(left: &Value, right: &Value) -> Option<String> {
 fn renaming_nodes_changes_nothing_beyond_chance(sample: Sample) {
     for_designs(sample, 8, |number| {
         let design = LightDesign::new(number);
-        difference(&design.scenario(), &design.renamed().scenario())
+        significant_difference(&design.scenario(), &design.renamed().scenario())
     });
 }
 property_test!(renaming_nodes_changes_nothing_beyond_chance);
 
 /// Crashes a zone early in the warm-up.
 ///
-/// The order of zones decides whether a leader is lost. Errors during its failover would eject healthy instances upstream until long
-/// after the run, so only refused connections count. `behaviour/proxies.json` tests that effect.
+/// The order of zones decides whether a leader is lost. Errors during the failover would make outlier detection eject healthy upstream instances for
+/// the rest of the run, so only refused connections trigger ejection here. `behaviour/proxies.json` tests ejection on such errors.
 fn lose_zone(scenario: &mut Value) {
     scenario["faults"] = json!([{ "fault": "crash", "at": "500ms", "target": "zone:eu/a" }]);
     for call in scenario["calls"]
@@ -138,15 +140,15 @@ fn lose_zone(scenario: &mut Value) {
     }
 }
 
-/// Also with the loss of a zone, after which the design has time to fail over.
+/// Compares the designs twice: without faults, and after failing over from the loss of a zone.
 fn reordering_zones_changes_nothing_beyond_chance(sample: Sample) {
     for_designs(sample, 24, |number| {
         let design = LightDesign::new(number);
         let [mut left, mut right] = [design.scenario(), design.with_rotated_zones().scenario()];
-        let without_faults = difference(&left, &right);
+        let without_faults = significant_difference(&left, &right);
         lose_zone(&mut left);
         lose_zone(&mut right);
-        without_faults.or_else(|| difference(&left, &right))
+        without_faults.or_else(|| significant_difference(&left, &right))
     });
 }
 property_test!(reordering_zones_changes_nothing_beyond_chance);

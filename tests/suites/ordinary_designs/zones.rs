@@ -1,4 +1,4 @@
-//! Replicas in three zones survive the loss of any one, and so do the templates.
+//! Tests that three-zone deployments and the design templates survive the loss of any one zone.
 
 use netsplit_core::guidance::design;
 use netsplit_core::guidance::guide::guide;
@@ -10,7 +10,7 @@ use super::{metric, summarise};
 const ZONES: [&str; 3] = ["eu/a", "eu/b", "eu/c"];
 
 /// An application outside the zones of its backend, measured after the failover.
-fn in_front_of(backend: Value, step: &Value) -> Value {
+fn app_with_backend(backend: Value, step: &Value) -> Value {
     let mut scenario = json!({
         "v": 1, "duration": "20s", "warm_up": "10s",
         "nodes": {
@@ -28,13 +28,13 @@ fn store(zones: &[&str], fencing: bool) -> Value {
     let replication =
         json!({ "mode": "leader-follower", "acknowledge": "semi-sync", "fencing": fencing });
     let store = json!({ "kind": "store", "zones": zones, "replication": replication });
-    in_front_of(store, &json!({ "call": "backend" }))
+    app_with_backend(store, &json!({ "call": "backend" }))
 }
 
 fn broker(zones: &[&str]) -> Value {
     let replicated = json!({ "zones": zones, "lag": "2s", "timeout": "2s" });
     let broker = json!({ "kind": "broker", "replicated": replicated, "topics": { "jobs": { "to": ["worker"] } } });
-    let mut scenario = in_front_of(broker, &json!({ "publish": "jobs", "to": "backend" }));
+    let mut scenario = app_with_backend(broker, &json!({ "publish": "jobs", "to": "backend" }));
     scenario["nodes"]["worker"] = json!({ "kind": "service", "zones": ["eu/d"] });
     scenario
 }
@@ -52,13 +52,18 @@ fn availability(mut scenario: Value, faults: &[Value]) -> f64 {
 fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
     for scenario in [store(&ZONES, false), store(&ZONES, true), broker(&ZONES)] {
         for zone in ZONES {
-            let lost = format!("zone:{zone}");
-            let others = ["eu/a", "eu/b", "eu/c", "eu/d"]
+            let lost_zone = format!("zone:{zone}");
+            let other_zones = ["eu/a", "eu/b", "eu/c", "eu/d"]
                 .iter()
                 .filter(|other| **other != zone);
-            let others: Vec<_> = others.map(|other| format!("zone:{other}")).collect();
-            let cut = |to: Value| json!({ "fault": "cut", "at": "2s", "from": [lost], "to": to });
-            for fault in [crash(&lost), cut(Value::Null), cut(json!(others))] {
+            let other_zones: Vec<_> = other_zones.map(|other| format!("zone:{other}")).collect();
+            let partition =
+                |to: Value| json!({ "fault": "cut", "at": "2s", "from": [lost_zone], "to": to });
+            for fault in [
+                crash(&lost_zone),
+                partition(Value::Null),
+                partition(json!(other_zones)),
+            ] {
                 let measured = availability(scenario.clone(), std::slice::from_ref(&fault));
                 assert_eq!(measured, 1.0, "{fault}: {}", scenario["nodes"]["backend"]);
             }
@@ -103,7 +108,7 @@ fn failing_request_types(mut template: Value, zone: &Value, scope: &str) -> Vec<
         .as_object()
         .expect("request types")
         .keys();
-    let surprising = types.filter_map(|name| {
+    let failures = types.filter_map(|name| {
         let availability = metric(&summary, &format!("availability of {name}"));
         (availability < 0.99).then(|| {
             format!(
@@ -112,7 +117,7 @@ fn failing_request_types(mut template: Value, zone: &Value, scope: &str) -> Vec<
             )
         })
     });
-    surprising.collect()
+    failures.collect()
 }
 
 #[test]

@@ -1,10 +1,10 @@
 //! Searches the schema for settings that are silently ignored.
 //!
-//! For each key, it finds labs and behaviour cases in which another value changes the results. It then removes the settings beside the
-//! key, one at a time. If the key stops changing the results in all of those scenarios, the run must have a notice, or `reviewed.txt`
-//! must say in which other run the key still matters. A key that changes the results must never have the notice.
+//! For each key, the search finds labs and behaviour cases whose results depend on the key's value. It then removes the key's sibling settings one at
+//! a time. If a removal makes the key irrelevant in all those scenarios, the run must have a "no effect" notice, or `reviewed.txt` must name a run in
+//! which the key still matters. A key that changes the results must never get that notice.
 //!
-//! It takes minutes, so without `NETSPLIT_FULL` it searches only the keys of a cache, or those that contain a word of `NETSPLIT_KEYS`.
+//! The full search takes minutes and needs `NETSPLIT_FULL`. By default, it covers only cache keys, or the keys that contain a word in `NETSPLIT_KEYS`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,34 +16,34 @@ use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
-/// The scenarios that are tried for a key, and the number of them in which it should matter.
-const CANDIDATES: usize = 8;
-const WITNESSES: usize = 2;
+/// For each key, the maximum number of scenarios to try, and to keep as witnesses that the key affects the results.
+const MAX_CANDIDATES: usize = 8;
+const MAX_WITNESSES: usize = 2;
 
-/// Larger scenarios are left out.
+/// Scenarios with more expected events than this are skipped.
 const MAX_EVENTS: f64 = 150_000.0;
 
-/// The sections that affect a run, and the keys in them that do not, or that name a part of the scenario.
-const SECTIONS: [&str; 7] = [
+/// The top-level sections that affect a run. Within them, the search skips `IGNORED_KEYS`.
+const SIMULATED_SECTIONS: [&str; 7] = [
     "nodes", "calls", "network", "requests", "workload", "global", "faults",
 ];
-const NAMES: [&str; 4] = ["label", "place", "name", "enabled"];
+const IGNORED_KEYS: [&str; 4] = ["label", "place", "name", "enabled"];
 
-/// A key in one scenario.
-struct Site<'a> {
+/// One occurrence of a key in a scenario.
+struct KeySite<'a> {
     document: &'a Document,
     path: String,
     param: Param,
     value: Value,
 }
 
-/// The labs, their tries and the behaviour cases without their controls, the cheapest first.
+/// Returns the labs, their suggested experiments and the behaviour cases, with controls removed, sorted by expected event count.
 fn scenarios() -> Vec<Document> {
     let mut documents = Vec::new();
     for lab in presets::all().iter().map(presets::Preset::document) {
-        let tries = lab.scenario().expect("a lab").story.tries.0.clone();
+        let experiments = lab.scenario().expect("a lab").story.tries.0.clone();
         documents.extend(
-            tries
+            experiments
                 .iter()
                 .filter_map(|step| scenario::changed(&lab, &step.set).ok()),
         );
@@ -58,26 +58,29 @@ fn scenarios() -> Vec<Document> {
             documents.extend(Document::from_value(case["scenario"].take()));
         }
     }
-    let costed = documents.into_iter().filter_map(|mut document| {
+    let keyed_by_cost = documents.into_iter().filter_map(|mut document| {
         for key in ["controls", "claims", "story"] {
             document.set(key, Value::Null).ok()?;
         }
         let events = experiment::plan(&document).ok()?.expected.events;
         (events <= MAX_EVENTS).then(|| ((events as u64, document.text()), document))
     });
-    costed.collect::<BTreeMap<_, _>>().into_values().collect()
+    keyed_by_cost
+        .collect::<BTreeMap<_, _>>()
+        .into_values()
+        .collect()
 }
 
-/// A path with the kind of a node or fault, and the mode of a store, in place of names.
-fn key_of(full: &Document, path: &str) -> String {
+/// Generalises a path by replacing names with the node kind, fault kind or store mode.
+fn key_of(with_defaults: &Document, path: &str) -> String {
     let parts: Vec<_> = path.split('.').collect();
     let tag = |depth: usize| {
-        let owner = full.get(&parts[..=depth].join("."));
+        let owner = with_defaults.get(&parts[..=depth].join("."));
         ["kind", "fault", "mode", "by", "loop"]
             .iter()
             .find_map(|tag| owner?.get(tag)?.as_str())
     };
-    let word = |(depth, part): (usize, &&str)| {
+    let generalise_segment = |(depth, part): (usize, &&str)| {
         let is_name = depth == 1 && !["network", "global"].contains(&parts[0])
             || depth > 0
                 && ["handlers", "topics", "links", "transactions"].contains(&parts[depth - 1])
@@ -86,39 +89,44 @@ fn key_of(full: &Document, path: &str) -> String {
             .or((!is_name).then_some(*part))
             .map(str::to_owned)
     };
-    let start = parts
+    let step_index = parts
         .iter()
         .rposition(|part| part.parse::<u32>().is_ok())
         .filter(|_| parts.contains(&"handlers"));
-    match start {
+    match step_index {
         Some(index) => format!("step.{}", parts[index + 1..].join(".")),
         None => parts
             .iter()
             .enumerate()
-            .filter_map(word)
+            .filter_map(generalise_segment)
             .collect::<Vec<_>>()
             .join("."),
     }
 }
 
-/// The sites of each key. Those that set the key come first, because they were probably written to test it.
-fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<Site<'_>>> {
-    let mut by_key = BTreeMap::<_, Vec<Site<'_>>>::new();
+/// Returns the occurrences of each key. Scenarios that override the default come first, because they were probably written to test the key.
+fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
+    let mut by_key = BTreeMap::<_, Vec<KeySite<'_>>>::new();
     for document in scenarios {
         let (scenario, mut params) = (document.scenario().expect("it was planned"), Vec::new());
         scenario.list("", &mut params);
-        let full = labs::document(scenario.write());
+        let with_defaults = labs::document(scenario.write());
         for (path, param) in params {
-            let is_simulated = SECTIONS.iter().any(|section| path.starts_with(section))
-                && !path.split('.').any(|key| NAMES.contains(&key));
-            let value = full.get(&path).cloned().unwrap_or_default();
+            let is_simulated = SIMULATED_SECTIONS
+                .iter()
+                .any(|section| path.starts_with(section))
+                && !path.split('.').any(|key| IGNORED_KEYS.contains(&key));
+            let value = with_defaults.get(&path).cloned().unwrap_or_default();
             if is_simulated && !param.tag && !other_values(&param, &value).is_empty() {
-                by_key.entry(key_of(&full, &path)).or_default().push(Site {
-                    document,
-                    path,
-                    param,
-                    value,
-                });
+                by_key
+                    .entry(key_of(&with_defaults, &path))
+                    .or_default()
+                    .push(KeySite {
+                        document,
+                        path,
+                        param,
+                        value,
+                    });
             }
         }
     }
@@ -128,19 +136,19 @@ fn sites(scenarios: &[Document]) -> BTreeMap<String, Vec<Site<'_>>> {
             left.document.get("title") == right.document.get("title")
                 && left.document.get("nodes") == right.document.get("nodes")
         });
-        sites.truncate(CANDIDATES);
+        sites.truncate(MAX_CANDIDATES);
     }
     by_key
 }
 
-/// Values that differ much from the current one. Names and whole groups with required keys have none.
-fn other_values(param: &Param, now: &Value) -> Vec<Value> {
+/// Returns values that differ widely from `current`. Returns none for names, or for groups with required keys.
+fn other_values(param: &Param, current: &Value) -> Vec<Value> {
     let mut values = match param.kind {
         Kind::Flag => vec![json!(true), json!(false)],
         Kind::Choice(words) => words.iter().rev().take(3).map(|word| json!(word)).collect(),
         Kind::Several(words) => vec![json!(words[..1]), json!(words)],
         Kind::Distribution => vec![json!("70ms")],
-        Kind::Group if param.optional && !param.bare.is_null() => vec![if now.is_null() {
+        Kind::Group if param.optional && !param.bare.is_null() => vec![if current.is_null() {
             param.bare.clone()
         } else {
             Value::Null
@@ -148,7 +156,7 @@ fn other_values(param: &Param, now: &Value) -> Vec<Value> {
         Kind::Text | Kind::Names | Kind::Group | Kind::Any => Vec::new(),
         kind => {
             let size = kind
-                .magnitude(now)
+                .magnitude(current)
                 .filter(|size| *size > 0.0)
                 .unwrap_or(0.5);
             [size / 20.0, size * 4.0]
@@ -156,7 +164,7 @@ fn other_values(param: &Param, now: &Value) -> Vec<Value> {
                 .into()
         }
     };
-    values.retain(|value| value != now);
+    values.retain(|value| value != current);
     values
 }
 
@@ -176,8 +184,8 @@ fn outcome(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bo
     ))
 }
 
-/// Whether another value of a key changes the results, and whether a run has the notice; `None` if no other value is valid.
-fn effect(document: &Document, site: &Site<'_>) -> Option<(bool, bool)> {
+/// Returns whether changing the key affects the results, and whether it gets a "no effect" notice. Returns `None` if no other value is valid.
+fn effect(document: &Document, site: &KeySite<'_>) -> Option<(bool, bool)> {
     let (before, mut is_reported) = outcome(document, &site.path)?;
     let mut is_valid = false;
     for value in other_values(&site.param, &site.value) {
@@ -197,38 +205,43 @@ fn effect(document: &Document, site: &Site<'_>) -> Option<(bool, bool)> {
     is_valid.then_some((false, is_reported))
 }
 
-/// The findings for one key; `None` if it changes no run.
-fn search(key: &str, sites: &[Site<'_>]) -> Option<Vec<String>> {
+/// Returns the missing or wrong notices for one key, or `None` if the key affects no run.
+fn search(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
     let (mut findings, mut is_silent) = (Vec::new(), BTreeMap::new());
     let effects = sites
         .iter()
         .filter_map(|site| Some((site, effect(site.document, site)?)));
     let witnesses: Vec<_> = effects
         .filter(|(_, (matters, _))| *matters)
-        .take(WITNESSES)
+        .take(MAX_WITNESSES)
         .collect();
     for (site, (_, is_reported)) in &witnesses {
         findings.extend(is_reported.then(|| format!("{key} despite its notice")));
         let (owner, field) = site.path.rsplit_once('.')?;
-        for other in site
+        for sibling in site
             .document
             .get(owner)
             .and_then(Value::as_object)
             .into_iter()
             .flat_map(|object| object.keys())
         {
-            let mut without = site.document.clone();
-            without.set(&format!("{owner}.{other}"), Value::Null).ok()?;
-            let is_new = other != field
-                && !NAMES.contains(&other.as_str())
-                && is_silent.get(other) != Some(&false)
-                && without.scenario() != site.document.scenario();
-            if let Some((matters, is_reported)) = is_new.then(|| effect(&without, site)).flatten() {
+            let mut without_sibling = site.document.clone();
+            without_sibling
+                .set(&format!("{owner}.{sibling}"), Value::Null)
+                .ok()?;
+            let needs_check = sibling != field
+                && !IGNORED_KEYS.contains(&sibling.as_str())
+                && is_silent.get(sibling) != Some(&false)
+                && without_sibling.scenario() != site.document.scenario();
+            if let Some((matters, is_reported)) = needs_check
+                .then(|| effect(&without_sibling, site))
+                .flatten()
+            {
                 findings.extend(
                     (matters && is_reported)
-                        .then(|| format!("{key} despite its notice without {other}")),
+                        .then(|| format!("{key} despite its notice without {sibling}")),
                 );
-                is_silent.insert(other, !matters && !is_reported);
+                is_silent.insert(sibling, !matters && !is_reported);
             }
         }
     }
@@ -247,23 +260,26 @@ fn a_key_that_can_no_longer_matter_has_a_notice() {
     let is_full = std::env::var_os("NETSPLIT_FULL").is_some();
     let scenarios = scenarios();
     let mut keys = sites(&scenarios);
-    let wanted = std::env::var("NETSPLIT_KEYS").unwrap_or_else(|_| "nodes.cache.".to_owned());
-    keys.retain(|key, _| is_full || wanted.split(' ').any(|word| key.contains(word)));
+    let key_filter = std::env::var("NETSPLIT_KEYS").unwrap_or_else(|_| "nodes.cache.".to_owned());
+    keys.retain(|key, _| is_full || key_filter.split(' ').any(|word| key.contains(word)));
     let results: Vec<_> = keys
         .par_iter()
         .map(|(key, sites)| (key, search(key, sites)))
         .collect();
-    let idle: Vec<_> = results
+    let ineffective_keys: Vec<_> = results
         .iter()
         .filter(|(_, findings)| findings.is_none())
         .map(|(key, _)| key)
         .collect();
     println!(
-        "{} of {} keys change a run. The others: {idle:?}",
-        keys.len() - idle.len(),
+        "{} of {} keys change a run. The others: {ineffective_keys:?}",
+        keys.len() - ineffective_keys.len(),
         keys.len()
     );
-    assert!(idle.len() * 2 < keys.len(), "{idle:?}");
+    assert!(
+        ineffective_keys.len() * 2 < keys.len(),
+        "{ineffective_keys:?}"
+    );
     let is_reviewed = |finding: &String| {
         let (key, other) = finding.split_once(" without ").unwrap_or((finding, ""));
         let lines = include_str!("reviewed.txt").lines();

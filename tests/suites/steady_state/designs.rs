@@ -12,7 +12,7 @@ use crate::sample::Sample;
 pub(super) struct Design {
     pub(super) name: String,
     pub(super) document: Document,
-    /// The path of the part that the design is about.
+    /// The path of the node or call under test.
     pub(super) focus: String,
 }
 
@@ -71,14 +71,14 @@ impl Design {
         design
     }
 
-    /// The node in focus, or the callee of the call in focus.
+    /// Returns the node under test, or the callee of the call under test.
     pub(super) fn node(&self) -> &str {
         let part = self.focus.split('.').nth(1);
         part.and_then(|part| part.rsplit("->").next())
             .unwrap_or("front")
     }
 
-    /// The scenario with errors and a lost host in the measurement window. Retry budgets, breakers and failovers act only then.
+    /// Adds errors and a host loss to the measurement window, because retry budgets, circuit breakers and failovers act only under faults.
     pub(super) fn under_faults(&self) -> Document {
         let (mut document, node) = (self.document.clone(), self.node());
         let crash = |target| json!({ "fault": "crash", "scope": "host", "at": "35s", "lasts": "2s", "target": target });
@@ -106,7 +106,7 @@ impl Design {
             .collect()
     }
 
-    /// `None` if the call refuses these keys.
+    /// Adds the keys of `policy` to a call. Returns `None` if the resulting scenario is invalid.
     fn with_keys(&self, route: &str, policy: &Value) -> Option<Document> {
         let mut scenario = self.document.value().clone();
         for (key, value) in entries(policy) {
@@ -147,7 +147,7 @@ pub(super) fn policies() -> Vec<(String, Value)> {
         .collect()
 }
 
-/// Every node kind and variant, and then every policy on a call to a service.
+/// Returns a design for each node kind and variant, followed by one for each call policy.
 pub(super) fn all(sample: Sample) -> Vec<Design> {
     let (composition, data) = (read("composition.json"), read("steady_state/designs.json"));
     let kinds = entries(&composition["kinds"]).map(|(name, kind)| {

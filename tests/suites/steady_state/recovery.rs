@@ -78,48 +78,50 @@ fn faults(target: &str, duration: &str) -> [(&'static str, Value); FAULT_KINDS] 
     faults
 }
 
-/// Hits a random node, instance or leader. Half of the designs of nodes also get a random policy on a random call.
+/// Builds a case with a fault on a random node, instance or leader. Half the designs that test a node also get a random policy on a random call.
 fn case(design: &Design, policies: &[(String, Value)], kind: usize, seed: u32) -> Option<Case> {
-    let mut dice = Dice::new(u64::from(seed));
-    let combined = (design.focus.starts_with("nodes") && dice.chance(0.5))
-        .then(|| design.with_policy(&dice.pick(&design.routes()), &dice.pick(policies)));
-    let design = combined.flatten().unwrap_or_else(|| design.clone());
+    let mut rng = Dice::new(u64::from(seed));
+    let with_random_policy = (design.focus.starts_with("nodes") && rng.chance(0.5))
+        .then(|| design.with_policy(&rng.pick(&design.routes()), &rng.pick(policies)));
+    let design = with_random_policy
+        .flatten()
+        .unwrap_or_else(|| design.clone());
     let plan = labs::plan(&design.document).expect("a valid scenario");
-    // A leaked permit or a lost replica shows only in the next fault, whose effect varies with the phases of timers.
-    let (reference, seeds) = if dice.chance(0.4) {
+    // A leaked permit or lost replica shows up only during a later fault. That fault's effect depends on timer phases, so such cases use five seeds.
+    let (reference, seed_count) = if rng.chance(0.4) {
         (design.under_faults(), 5)
     } else {
         (design.document.clone(), 1)
     };
     let nodes = &plan.shape.topology.nodes;
-    let in_focus = nodes
+    let node_under_test = nodes
         .iter()
         .find(|node| node.name == design.node())
         .expect("a node");
-    // Not every target takes every fault.
+    // Try up to ten targets, because some faults are invalid for some targets.
     (0..10).find_map(|_| {
-        let node = if dice.chance(0.4) {
-            in_focus.clone()
+        let node = if rng.chance(0.4) {
+            node_under_test.clone()
         } else {
-            dice.pick(nodes)
+            rng.pick(nodes)
         };
         let process = &plan.shape.topology.processes
-            [dice.pick(&node.processes().collect::<Vec<_>>()) as usize];
-        let target = dice.pick(&[
+            [rng.pick(&node.processes().collect::<Vec<_>>()) as usize];
+        let target = rng.pick(&[
             node.name.clone(),
             process.name.clone(),
             format!("leader:{}", node.name),
         ]);
         let (name, mut fault) =
-            faults(&target, &format!("{}ms", dice.between(200, 3000)))[kind].clone();
-        fault["at"] = json!(format!("{}ms", dice.between(0, 4000)));
+            faults(&target, &format!("{}ms", rng.between(200, 3000)))[kind].clone();
+        fault["at"] = json!(format!("{}ms", rng.between(0, 4000)));
         let mut disturbed = reference.clone();
         disturbed.intervene(fault);
         labs::plan(&disturbed).is_ok().then(|| Case {
             name: format!(
                 "{}: {name} at {target}{}",
                 design.name,
-                if seeds > 1 {
+                if seed_count > 1 {
                     " before further faults"
                 } else {
                     ""
@@ -128,7 +130,7 @@ fn case(design: &Design, policies: &[(String, Value)], kind: usize, seed: u32) -
             disturbed,
             reference: reference.clone(),
             unchanged: None,
-            seeds: seed..seed + seeds,
+            seeds: seed..seed + seed_count,
         })
     })
 }

@@ -1,4 +1,4 @@
-//! Long after a `set`, a system behaves as one that started with the new value.
+//! Tests that, long after a `set` fault, a system behaves as if it had started with the new value.
 //!
 //! Most settings matter only under faults, so both runs get the same faults in the measurement window.
 
@@ -13,8 +13,8 @@ use super::designs::{self, Design, inject};
 use super::{Case, check};
 use crate::sample::{Sample, property_test};
 
-/// A value other than the present one: a number triples, or falls to a third or far less.
-fn other_value(parameter: &ControlState, dice: &mut Dice) -> Option<String> {
+/// Picks a different value for a parameter. A number is either tripled or divided by three or more.
+fn other_value(parameter: &ControlState, rng: &mut Dice) -> Option<String> {
     let mut values = match &parameter.editor {
         &Editor::Slider {
             kind,
@@ -23,38 +23,40 @@ fn other_value(parameter: &ControlState, dice: &mut Dice) -> Option<String> {
             magnitude,
             ..
         } => {
-            let usual = if matches!(kind, Kind::Time | Kind::Share) {
+            let typical_value = if matches!(kind, Kind::Time | Kind::Share) {
                 0.15
             } else {
                 3.0
             };
-            let present = magnitude.filter(|value| *value > 0.0).unwrap_or(usual);
-            let is_whole = matches!(kind, Kind::Count | Kind::Bytes);
+            let current = magnitude
+                .filter(|value| *value > 0.0)
+                .unwrap_or(typical_value);
+            let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
             let print = |value: f64| {
-                kind.print(if is_whole { value.ceil() } else { value }.clamp(min, max))
+                kind.print(if is_integer { value.ceil() } else { value }.clamp(min, max))
             };
             vec![
-                print(present / 3.0),
-                print(present * 3.0),
-                print(present / if is_whole { 1000.0 } else { 10.0 }),
+                print(current / 3.0),
+                print(current * 3.0),
+                print(current / if is_integer { 1000.0 } else { 10.0 }),
             ]
         }
         Editor::Choice { options } => options.clone(),
         _ => intervention::another(parameter).into_iter().collect(),
     };
     values.retain(|value| *value != parameter.text);
-    (!values.is_empty()).then(|| dice.pick(&values))
+    (!values.is_empty()).then(|| rng.pick(&values))
 }
 
-/// A higher load may reach the design's limits, and an early fault may be active at the time of the `set`.
-fn stressed(design: &Design, dice: &mut Dice) -> Document {
+/// Returns the design under faults. Randomly adds load to reach the design's limits, and an early fault that may overlap the `set`.
+fn stressed_scenario(design: &Design, rng: &mut Dice) -> Document {
     let (mut document, node) = (design.under_faults(), design.node());
-    if design.focus.starts_with("calls") && dice.chance(0.5) {
+    if design.focus.starts_with("calls") && rng.chance(0.5) {
         document
             .set("workload.users.rate", json!("50/s"))
             .expect("a valid path");
     }
-    if let Some(kind) = dice.pick(&[None, None, Some("crash"), Some("pause")]) {
+    if let Some(kind) = rng.pick(&[None, None, Some("crash"), Some("pause")]) {
         inject(
             &mut document,
             &[json!({ "fault": kind, "at": "3s", "lasts": "1500ms", "target": node })],
@@ -65,24 +67,24 @@ fn stressed(design: &Design, dice: &mut Dice) -> Document {
 
 /// Changes a parameter to another value, or back from it. `None` if that value contradicts another setting.
 fn case(design: &Design, parameter: &ControlState, seed: u32) -> Option<Case> {
-    let mut dice = Dice::new(u64::from(seed));
-    let (path, original) = (&parameter.name, stressed(design, &mut dice));
-    let mut texts = [parameter.text.clone(), other_value(parameter, &mut dice)?];
+    let mut rng = Dice::new(u64::from(seed));
+    let (path, original) = (&parameter.name, stressed_scenario(design, &mut rng));
+    let mut texts = [parameter.text.clone(), other_value(parameter, &mut rng)?];
     let mut documents = [original.clone(), original];
     apply(&mut documents[1], path, &texts[1]).ok()?;
-    if dice.chance(0.4) {
+    if rng.chance(0.4) {
         texts.reverse();
         documents.reverse();
     }
     let [mut disturbed, reference] = documents;
-    // Only an early change leaves no past that could explain a difference from the reference.
-    let unchanged = dice.chance(0.4).then(|| disturbed.clone());
+    // Check for an ignored `set` only if it comes early. After a late `set`, the earlier history could explain a difference from the reference.
+    let unchanged = rng.chance(0.4).then(|| disturbed.clone());
     let at = format!(
         "{}ms",
         if unchanged.is_some() {
             200
         } else {
-            dice.between(3000, 6000)
+            rng.between(3000, 6000)
         }
     );
     disturbed
@@ -98,12 +100,13 @@ fn case(design: &Design, parameter: &ControlState, seed: u32) -> Option<Case> {
             disturbed,
             reference,
             unchanged,
-            // The phases of timers differ between the two runs, and with them the effect of a fault.
+            // Use several seeds, because a fault's effect depends on timer phases, which differ between the two runs.
             seeds: seed..seed + 5,
         })
 }
 
-/// The live parameters of a design's focus. Those that all calls have are tested on the designs that set them.
+/// Returns the parameters of the node or call under test that can change during a run. Call policies other than `balance` count only if the design
+/// sets them.
 fn live_parameters(design: &Design) -> Vec<ControlState> {
     let mut states = parameters(&design.document, &design.document, &design.focus);
     let is_tested = |path: &str| {

@@ -1,7 +1,7 @@
-//! Raft elections: the basis of the rows of the table, and the order of the curves of figure 16.
+//! Tests the Raft election setup of the validation table, and the order of the curves in figure 16 of the Raft paper.
 //!
-//! The paper prints figures for few of its curves, but shows their order: the less timeouts differ, the longer an election
-//! takes, and the shorter they are, the faster it is (Ongaro and Ousterhout 2014, section 9.3).
+//! The paper gives numbers for only a few curves, but shows their order: elections are faster when timeouts are more random, and when they are shorter
+//! (Ongaro and Ousterhout 2014, section 9.3).
 
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
@@ -14,26 +14,29 @@ use super::metric;
 
 const RUNS: u32 = 60;
 
-/// Run `run` of an election with timeouts in milliseconds, in the scenario of the table.
-fn election(low: u32, high: u32, run: u32) -> Document {
+/// Builds the validation table's election scenario for run number `run`, with election timeouts from `min_ms` to `max_ms`.
+fn election(min_ms: u32, max_ms: u32, run: u32) -> Document {
     let source = TOPICS.iter().find(|source| source.id == "elections");
     let topic = Topic::parse(source.expect("there is such a topic").text);
     let topic = topic.expect("a test reads every topic");
     let mut document = topic
         .document(&topic.references[0], run)
         .expect("a test runs every reference");
-    let shift = f64::from(low) / 2.0 * (f64::from(run) - 0.5) / f64::from(RUNS);
+    let shift = f64::from(min_ms) / 2.0 * (f64::from(run) - 0.5) / f64::from(RUNS);
     for (path, value) in [
         ("duration", "12s".to_owned()),
         ("faults.0.lasts", format!("{:.3}ms", 10.0 + shift)),
-        ("nodes.db.replication.election_timeout", format!("{low}ms")),
+        (
+            "nodes.db.replication.election_timeout",
+            format!("{min_ms}ms"),
+        ),
         (
             "nodes.db.replication.election_spread",
-            format!("{}ms", high - low),
+            format!("{}ms", max_ms - min_ms),
         ),
         (
             "nodes.db.replication.heartbeat",
-            format!("{}ms", f64::from(low) / 2.0),
+            format!("{}ms", f64::from(min_ms) / 2.0),
         ),
     ] {
         document.set(path, json!(value)).expect("it is there");
@@ -41,14 +44,19 @@ fn election(low: u32, high: u32, run: u32) -> Document {
     document
 }
 
-fn median(low: u32, high: u32) -> f64 {
-    let time = |run| metric(&labs::run(&election(low, high, run), run), "first_leader");
-    let mut times: Vec<_> = (1..=RUNS).map(time).collect();
+fn median(min_ms: u32, max_ms: u32) -> f64 {
+    let election_time = |run| {
+        metric(
+            &labs::run(&election(min_ms, max_ms, run), run),
+            "first_leader",
+        )
+    };
+    let mut times: Vec<_> = (1..=RUNS).map(election_time).collect();
     times.sort_by(f64::total_cmp);
     times[times.len() / 2]
 }
 
-/// Checks that the median falls from one pair of timeouts to the next.
+/// Asserts that the median election time decreases from each timeout range to the next.
 fn assert_median_falls(timeouts: &[(u32, u32)]) {
     let medians: Vec<_> = timeouts
         .iter()
@@ -81,7 +89,7 @@ fn followers_have_distinct_log_lengths_when_the_leader_crashes() {
             let run = labs::run(&election(low, high, run), run);
             let replay = Replay::new(run.plan.clone(), run.recording.clone());
             let frame = replay.frame(Instant::from_secs(0.699));
-            let length = |process: usize| -> u64 {
+            let log_length = |process: usize| -> u64 {
                 let rows = frame.processes[process].rows.iter();
                 let row = rows.clone().find(|row| row.label == "log");
                 let text = &row.expect("a replica shows it").value;
@@ -90,7 +98,7 @@ fn followers_have_distinct_log_lengths_when_the_leader_crashes() {
                     .and_then(|text| text.parse().ok())
                     .expect(text)
             };
-            let lengths = [0, 1, 2, 3, 4].map(length);
+            let lengths = [0, 1, 2, 3, 4].map(log_length);
             let [leader, rest @ ..] = lengths;
             assert_eq!(leader, rest[0]);
             assert!(

@@ -1,12 +1,12 @@
-//! Closed forms behind the table of references: its expected values are those of the formulas.
+//! Tests that the expected values in the validation table match their closed-form formulas.
 //!
-//! The table itself compares them with the engine, see [`crate::validation`].
+//! [`crate::validation`] compares the same values with the simulation.
 
 use std::collections::BTreeMap;
 
 use netsplit_core::validation::{TOPICS, Topic};
 
-/// Relative precision of the figures: they have six digits, or four where they are published so.
+/// The relative precision of the table's values. They have six digits, or four if the source publishes only four.
 const RELATIVE_PRECISION: f64 = 1e-5;
 
 /// Expected values of a topic, by reference and figure.
@@ -22,7 +22,7 @@ fn expected(id: &str) -> BTreeMap<(String, String), f64> {
     figures.collect()
 }
 
-/// Checks figures of a topic: reference, figure, and value of the formula.
+/// Asserts that a topic's expected values match formulas. Each entry has a reference name, a figure name and the formula's value.
 fn check(id: &str, figures: &[(&str, &str, f64)]) {
     let table = expected(id);
     for (reference, figure, formula) in figures {
@@ -35,8 +35,8 @@ fn check(id: &str, figures: &[(&str, &str, f64)]) {
     }
 }
 
-const MEAN: &str = "mean time in system / service time";
-const WAIT: &str = "requests in the queue";
+const MEAN_TIME: &str = "mean time in system / service time";
+const QUEUE_LENGTH: &str = "requests in the queue";
 
 #[test]
 fn mm1_references_match_their_formulas() {
@@ -45,12 +45,12 @@ fn mm1_references_match_their_formulas() {
         let quantile = |p: f64| mean * libm::log(1.0 / (1.0 - p));
         let name = format!("M/M/1 at {load}");
         let figures = [
-            (MEAN, mean),
+            (MEAN_TIME, mean),
             ("median", quantile(0.5)),
             ("p90", quantile(0.9)),
             ("p99", quantile(0.99)),
             ("utilisation", load),
-            (WAIT, load * load / (1.0 - load)),
+            (QUEUE_LENGTH, load * load / (1.0 - load)),
         ];
         check(
             "queues",
@@ -62,72 +62,76 @@ fn mm1_references_match_their_formulas() {
 /// The Pollaczek-Khinchine formula: the wait depends on the second moment of the service time.
 #[test]
 fn mg1_references_match_pollaczek_khinchine() {
-    let wait = |load: f64, square: f64| load * square / (2.0 * (1.0 - load));
-    let uneven = "M/G/1 at 0.6, service time 5 ms, or 55 ms for one request in ten";
+    let wait = |load: f64, second_moment: f64| load * second_moment / (2.0 * (1.0 - load));
+    let bimodal_name = "M/G/1 at 0.6, service time 5 ms, or 55 ms for one request in ten";
     let figures = [
-        ("M/D/1 at 0.5", MEAN, 1.0 + wait(0.5, 1.0)),
-        ("M/D/1 at 0.5", WAIT, 0.5 * wait(0.5, 1.0)),
-        ("M/D/1 at 0.9", MEAN, 1.0 + wait(0.9, 1.0)),
-        ("M/D/1 at 0.9", WAIT, 0.9 * wait(0.9, 1.0)),
-        (uneven, MEAN, 1.0 + wait(0.6, 0.9 * 0.25 + 0.1 * 30.25)),
+        ("M/D/1 at 0.5", MEAN_TIME, 1.0 + wait(0.5, 1.0)),
+        ("M/D/1 at 0.5", QUEUE_LENGTH, 0.5 * wait(0.5, 1.0)),
+        ("M/D/1 at 0.9", MEAN_TIME, 1.0 + wait(0.9, 1.0)),
+        ("M/D/1 at 0.9", QUEUE_LENGTH, 0.9 * wait(0.9, 1.0)),
+        (
+            bimodal_name,
+            MEAN_TIME,
+            1.0 + wait(0.6, 0.9 * 0.25 + 0.1 * 30.25),
+        ),
     ];
     check("queues", &figures);
 }
 
 /// Erlang B: the probability that an arrival is blocked, B(c, a), by its recursion.
-fn erlang_b(slots: u32, load: f64) -> f64 {
-    (1..=slots).fold(1.0, |blocking, slots| {
-        load * blocking / (f64::from(slots) + load * blocking)
+fn erlang_b(servers: u32, load: f64) -> f64 {
+    (1..=servers).fold(1.0, |blocking, servers| {
+        load * blocking / (f64::from(servers) + load * blocking)
     })
 }
 
 /// Erlang C: the probability that an arrival has to wait, C(c, a).
-fn erlang_c(slots: u32, load: f64) -> f64 {
-    let blocking = erlang_b(slots, load);
-    let idle = 1.0 - load / f64::from(slots);
-    blocking / (idle + blocking * (1.0 - idle))
+fn erlang_c(servers: u32, load: f64) -> f64 {
+    let blocking = erlang_b(servers, load);
+    let idle_ratio = 1.0 - load / f64::from(servers);
+    blocking / (idle_ratio + blocking * (1.0 - idle_ratio))
 }
 
 #[test]
 fn erlang_formulas_match_published_values() {
-    let near = |actual: f64, published: f64| {
+    let assert_near = |actual: f64, published: f64| {
         assert!((actual - published).abs() < 5e-7, "{actual} {published}");
     };
-    near(erlang_c(2, 1.6), 0.711_111);
-    near(erlang_c(4, 3.2), 0.596_432);
-    near(erlang_c(10, 9.0), 0.668_732);
-    near(erlang_c(20, 18.0), 0.550_769);
-    near(erlang_b(2, 1.6), 0.329_897);
-    near(erlang_b(10, 9.0), 0.167_963);
-    near(erlang_b(20, 18.0), 0.109_213);
+    assert_near(erlang_c(2, 1.6), 0.711_111);
+    assert_near(erlang_c(4, 3.2), 0.596_432);
+    assert_near(erlang_c(10, 9.0), 0.668_732);
+    assert_near(erlang_c(20, 18.0), 0.550_769);
+    assert_near(erlang_b(2, 1.6), 0.329_897);
+    assert_near(erlang_b(10, 9.0), 0.167_963);
+    assert_near(erlang_b(20, 18.0), 0.109_213);
 }
 
 /// Probability that a request takes longer than three times the mean service time.
-fn tail_probability(slots: u32, load: f64) -> f64 {
-    let free = f64::from(slots) - 1.0 - load;
-    let alone = libm::exp(-3.0);
-    let waiting = if free == 0.0 {
+fn tail_probability(servers: u32, load: f64) -> f64 {
+    let rate_difference = f64::from(servers) - 1.0 - load;
+    let service_tail = libm::exp(-3.0);
+    let wait_factor = if rate_difference == 0.0 {
         3.0
     } else {
-        (1.0 - libm::exp(-3.0 * free)) / free
+        (1.0 - libm::exp(-3.0 * rate_difference)) / rate_difference
     };
-    alone * (1.0 + erlang_c(slots, load) * waiting)
+    service_tail * (1.0 + erlang_c(servers, load) * wait_factor)
 }
 
 #[test]
 fn mmc_references_match_erlang_c() {
-    for (slots, load) in [(2, 1.6), (4, 3.2), (10, 9.0), (20, 18.0)] {
-        let free = f64::from(slots) - load;
-        let waits = erlang_c(slots, load);
-        let name = format!("M/M/{slots} at {load} erlang");
+    for (servers, load) in [(2, 1.6), (4, 3.2), (10, 9.0), (20, 18.0)] {
+        let spare_capacity = f64::from(servers) - load;
+        let wait_probability = erlang_c(servers, load);
+        let name = format!("M/M/{servers} at {load} erlang");
         let figures = [
-            (MEAN, 1.0 + waits / free),
+            (MEAN_TIME, 1.0 + wait_probability / spare_capacity),
             (
                 "requests slower than three service times",
-                tail_probability(slots, load),
+                tail_probability(servers, load),
             ),
-            (WAIT, waits * load / free),
-            ("utilisation", load / f64::from(slots)),
+            (QUEUE_LENGTH, wait_probability * load / spare_capacity),
+            ("utilisation", load / f64::from(servers)),
         ];
         check(
             "queues",
@@ -141,13 +145,16 @@ fn finite_queue_references_match_their_formulas() {
     let load: f64 = 0.9;
     let powers =
         |from: u32| (from..11).map(|power| (0..power).fold(1.0, |product, _| product * load));
-    let short = powers(10).sum::<f64>() / powers(0).sum::<f64>();
-    check("queues", &[("M/M/1/10 at 0.9", "blocked", short)]);
-    for (slots, load) in [(2, 1.6), (10, 9.0), (20, 18.0)] {
+    let blocking_probability = powers(10).sum::<f64>() / powers(0).sum::<f64>();
+    check(
+        "queues",
+        &[("M/M/1/10 at 0.9", "blocked", blocking_probability)],
+    );
+    for (servers, load) in [(2, 1.6), (10, 9.0), (20, 18.0)] {
         for work in ["exponential", "constant"] {
             let name =
-                format!("{slots} threads without a queue at {load} erlang, {work} service time");
-            check("queues", &[(&name, "blocked", erlang_b(slots, load))]);
+                format!("{servers} threads without a queue at {load} erlang, {work} service time");
+            check("queues", &[(&name, "blocked", erlang_b(servers, load))]);
         }
     }
 }
@@ -155,9 +162,12 @@ fn finite_queue_references_match_their_formulas() {
 /// Server utilisation with users that think for 90 ms and are served in 10 ms.
 fn closed_loop_utilisation(users: u32) -> f64 {
     let ratio = 10.0 / 90.0;
-    let ways =
-        |inside: u32| (0..inside).fold(1.0, |ways, gone| ways * f64::from(users - gone) * ratio);
-    1.0 - 1.0 / (0..=users).map(ways).sum::<f64>()
+    let state_weight = |busy_users: u32| {
+        (0..busy_users).fold(1.0, |weight, index| {
+            weight * f64::from(users - index) * ratio
+        })
+    };
+    1.0 - 1.0 / (0..=users).map(state_weight).sum::<f64>()
 }
 
 #[test]
@@ -183,13 +193,13 @@ fn power(base: f64, exponent: u32) -> f64 {
 
 #[test]
 fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
-    for (fails, attempts) in [(0.5, 3), (0.3, 2), (0.9, 10)] {
+    for (failure_rate, attempts) in [(0.5, 3), (0.3, 2), (0.9, 10)] {
         let name = format!(
             "{attempts} attempts, each with a {} % failure rate",
-            fails * 100.0
+            failure_rate * 100.0
         );
-        let all_fail = power(fails, attempts);
-        let mean_attempts = (1.0 - all_fail) / (1.0 - fails);
+        let all_fail = power(failure_rate, attempts);
+        let mean_attempts = (1.0 - all_fail) / (1.0 - failure_rate);
         let figures = [
             ("attempts per request", mean_attempts),
             ("success rate", 1.0 - all_fail),
@@ -199,48 +209,52 @@ fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
             &figures.map(|(figure, formula)| (name.as_str(), figure, formula)),
         );
     }
-    let available = "success rate";
-    let slow = "slow requests";
+    let success_label = "success rate";
+    let slow_label = "slow requests";
     let fan_out = |servers: u32| {
         format!("fan-out to {servers} servers, each slow for one request in a hundred")
     };
     let figures = [
         (
             "five services in series, each 99 % available",
-            available,
+            success_label,
             power(0.99, 5),
         ),
         (
             "2 replicas tried in turn, each 90 % available",
-            available,
+            success_label,
             1.0 - power(0.1, 2),
         ),
         (
             "3 replicas tried in turn, each 90 % available",
-            available,
+            success_label,
             1.0 - power(0.1, 3),
         ),
-        (&fan_out(100), slow, 1.0 - power(0.99, 100)),
-        (&fan_out(10), slow, 1.0 - power(0.99, 10)),
+        (&fan_out(100), slow_label, 1.0 - power(0.99, 100)),
+        (&fan_out(10), slow_label, 1.0 - power(0.99, 10)),
     ];
     check("calls", &figures);
 }
 
-/// With W = R = 1 a read misses the last write if it asks another replica and that write is still in flight.
+/// With W = R = 1, a read misses the latest write if it reaches another replica while that write is still replicating.
 #[test]
 fn minimal_quorum_staleness_matches_its_formula() {
-    let (writes, delays) = (20.0, 1.0 / 0.02);
-    let misses = "stale reads";
+    let (write_rate, propagation_rate) = (20.0, 1.0 / 0.02);
+    let stale_label = "stale reads";
     for replicas in [2, 3, 5] {
-        let others = f64::from(replicas - 1) / f64::from(replicas);
+        let other_replica_ratio = f64::from(replicas - 1) / f64::from(replicas);
         let name = format!("N = {replicas}, W = R = 1, exponential delays");
         check(
             "staleness",
-            &[(&name, misses, others * writes / (writes + delays))],
+            &[(
+                &name,
+                stale_label,
+                other_replica_ratio * write_rate / (write_rate + propagation_rate),
+            )],
         );
         if replicas > 2 {
             let name = format!("N = {replicas}, W = R = 1, writes that never propagate");
-            check("staleness", &[(&name, misses, others)]);
+            check("staleness", &[(&name, stale_label, other_replica_ratio)]);
         }
     }
 }
@@ -249,17 +263,17 @@ fn minimal_quorum_staleness_matches_its_formula() {
 #[test]
 fn two_leader_conflicts_match_their_formula() {
     for lag in [0.01, 0.025, 0.03] {
-        let meet = 10.0 * lag;
-        let conflict = 1.0 - libm::exp(-2.0 * meet);
-        let lost = libm::exp(-meet) * conflict / 2.0;
+        let writes_per_lag = 10.0 * lag;
+        let conflict_ratio = 1.0 - libm::exp(-2.0 * writes_per_lag);
+        let lost_ratio = libm::exp(-writes_per_lag) * conflict_ratio / 2.0;
         let millis = lag * 1000.0;
         let name = format!("2 leaders, 10 writes per second each, lag of {millis:.0} ms");
         let figures = [
-            (name.as_str(), "conflicting writes", conflict),
+            (name.as_str(), "conflicting writes", conflict_ratio),
             (
                 &name,
                 "lost writes per 100 under last write wins",
-                100.0 * lost,
+                100.0 * lost_ratio,
             ),
         ];
         check("replication", &figures);

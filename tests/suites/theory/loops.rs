@@ -1,4 +1,4 @@
-//! Open and closed loops.
+//! Tests open-loop and closed-loop workloads against theory.
 
 use netsplit_core::experiment::Run;
 use netsplit_core::scenario::Document;
@@ -22,13 +22,13 @@ fn system(workload: &Value, duration: &str) -> Document {
     }))
 }
 
-/// An open loop beyond capacity builds up a queue; the users of a closed loop wait, so it cannot.
+/// An open loop above capacity builds an unbounded queue. A closed loop cannot, because its users wait for their responses.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
-    let open = json!({ "loop": "open", "to": "server", "rate": "150/s" });
-    let runs = runs(&system(&open, "100s"));
-    // Arrivals by t are 1.5 t / S and departures t / S: a third of the arrivals is still inside.
+    let open_loop = json!({ "loop": "open", "to": "server", "rate": "150/s" });
+    let runs = runs(&system(&open_loop, "100s"));
+    // Requests arrive at 150/s and leave at 100/s, so a third of all arrivals are still in flight at the end.
     check(
         "open loop at 1.5",
         &runs,
@@ -42,8 +42,8 @@ fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
             }),
         ],
     );
-    let closed = json!({ "loop": "closed", "to": "server", "users": 30, "think": "0s" });
-    let runs = super::runs(&system(&closed, "100s"));
+    let closed_loop = json!({ "loop": "closed", "to": "server", "users": 30, "think": "0s" });
+    let runs = super::runs(&system(&closed_loop, "100s"));
     let mean = |run: &Run| metric(run, "mean");
     check(
         "closed loop without a pause",
@@ -53,7 +53,7 @@ fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
     assert!(runs.iter().all(|run| run.recording.in_flight == 30));
 }
 
-/// Evenly spaced requests to an idle system: each takes exactly the sum of its parts.
+/// In an idle system with evenly spaced requests, each latency is exactly the sum of the configured delays.
 #[test]
 fn an_idle_system_adds_up_to_the_nanosecond() {
     let document = labs::document(json!({
@@ -72,7 +72,7 @@ fn an_idle_system_adds_up_to_the_nanosecond() {
         "workload": { "users": { "loop": "open", "to": "lb", "rate": "10/s", "arrivals": "constant", "mix": { "reads": "100%" } } },
     }));
     let run = labs::run(&document, 1);
-    // Two hops there and back at half a millisecond, the work, and the slower of the two reads.
+    // The latency is four messages of 0.5 ms, plus 7 ms of work, plus the slower of the two parallel reads.
     let expected = 4 * 500_000 + 7_000_000 + (2 * 4_000_000 + 3_000_000);
     let operations = run
         .recording

@@ -1,7 +1,7 @@
-//! Random outages: frequency of failures and share of downtime.
+//! Tests the failure frequency and downtime ratio of random outages.
 //!
-//! Uptime and downtime are exponential with the means MTTF and MTTR, so in the long run a process fails once per
-//! MTTF + MTTR and is up for MTTF of that; the share of time with two processes down is the product of their shares.
+//! Uptime and downtime are exponentially distributed with means MTTF and MTTR. In the long run, a process fails once every MTTF + MTTR, and its
+//! availability is MTTF / (MTTF + MTTR). The probability that two processes are both down is the product of their downtime ratios.
 
 use netsplit_core::experiment::Run;
 use netsplit_core::recording::What;
@@ -13,16 +13,16 @@ use serde_json::json;
 
 use super::{check, metric, runs};
 
-const SECONDS: f64 = 1000.0;
+const DURATION_SECS: f64 = 1000.0;
 
-/// Processes of the service, by index.
-const APP: [u32; 2] = [0, 1];
+/// The process indices of the service's two replicas.
+const APP_PROCESSES: [u32; 2] = [0, 1];
 
 /// Two processes, each up for 90 % of the time. A request that finds one down tries the other.
-fn failing(scope: &str) -> Document {
+fn outage_scenario(scope: &str) -> Document {
     labs::document(json!({
         "v": 1,
-        "duration": format!("{SECONDS}s"),
+        "duration": format!("{DURATION_SECS}s"),
         "warm_up": "5s",
         "nodes": {
             "users": { "kind": "client" },
@@ -35,57 +35,57 @@ fn failing(scope: &str) -> Document {
     }))
 }
 
-/// Moments at which a process went down and came back.
-fn changes(run: &Run, process: u32) -> Vec<(f64, Status)> {
+/// Returns the time and new status of each status change of `process`.
+fn status_changes(run: &Run, process: u32) -> Vec<(f64, Status)> {
     let entries = run.recording.entries.iter();
-    let of_process = entries.filter_map(|entry| match entry.what {
+    let transitions = entries.filter_map(|entry| match entry.what {
         What::Status {
             process: subject,
             status,
         } if subject == process => Some((entry.at.as_secs(), status)),
         _ => None,
     });
-    of_process.collect()
+    transitions.collect()
 }
 
-fn failures(run: &Run, process: u32) -> f64 {
-    let changes = changes(run, process);
-    changes
+fn failure_count(run: &Run, process: u32) -> f64 {
+    let status_changes = status_changes(run, process);
+    status_changes
         .iter()
         .filter(|(_, status)| *status != Status::Up)
         .count() as f64
 }
 
 fn uptime_ratio(run: &Run, process: u32) -> f64 {
-    let (mut up, mut since) = (0.0, 0.0);
-    for (at, status) in changes(run, process) {
-        up += if status == Status::Up {
+    let (mut uptime, mut last_change) = (0.0, 0.0);
+    for (at, status) in status_changes(run, process) {
+        uptime += if status == Status::Up {
             0.0
         } else {
-            at - since
+            at - last_change
         };
-        since = at;
+        last_change = at;
     }
-    up / SECONDS
+    uptime / DURATION_SECS
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn independent_outages_match_mttf_and_mttr() {
     for scope in ["process", "host"] {
-        let runs = runs(&failing(scope));
+        let runs = runs(&outage_scenario(scope));
         check(
             &format!("two at 0.9, {scope}"),
             &runs,
             &[
-                ("failures of the first", SECONDS, &|run| {
-                    failures(run, APP[0])
+                ("failures of the first", DURATION_SECS, &|run| {
+                    failure_count(run, APP_PROCESSES[0])
                 }),
-                ("failures of the second", SECONDS, &|run| {
-                    failures(run, APP[1])
+                ("failures of the second", DURATION_SECS, &|run| {
+                    failure_count(run, APP_PROCESSES[1])
                 }),
                 ("share up of the first", 0.9, &|run| {
-                    uptime_ratio(run, APP[0])
+                    uptime_ratio(run, APP_PROCESSES[0])
                 }),
                 ("both down", 0.01, &|run| 1.0 - metric(run, "availability")),
             ],
@@ -95,20 +95,27 @@ fn independent_outages_match_mttf_and_mttr() {
 
 #[test]
 fn outages_stop_with_their_fault_and_vary_by_seed() {
-    let mut document = failing("process");
+    let mut document = outage_scenario("process");
     document.set("faults.0.lasts", json!("10s")).unwrap();
     document.set("duration", json!("30s")).unwrap();
     let runs = runs(&document);
     for run in &runs {
-        let last = |process| changes(run, process).last().copied().unwrap_or_default();
-        for (at, status) in APP.map(last) {
+        let last_change = |process| {
+            status_changes(run, process)
+                .last()
+                .copied()
+                .unwrap_or_default()
+        };
+        for (at, status) in APP_PROCESSES.map(last_change) {
             assert_eq!(status, Status::Up);
             assert!(at <= 10.0, "{at}");
         }
     }
-    let firsts: std::collections::BTreeSet<_> = runs
+    let first_failure_times: std::collections::BTreeSet<_> = runs
         .iter()
-        .flat_map(|run| APP.map(|process| Span::from_secs(changes(run, process)[0].0)))
+        .flat_map(|run| {
+            APP_PROCESSES.map(|process| Span::from_secs(status_changes(run, process)[0].0))
+        })
         .collect();
-    assert_eq!(firsts.len(), 2 * runs.len());
+    assert_eq!(first_failure_times.len(), 2 * runs.len());
 }
