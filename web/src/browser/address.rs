@@ -19,8 +19,8 @@ pub fn parts() -> (String, String) {
         return parts;
     }
     let location = window().location();
-    let query = part(&location, Location::search);
-    let fragment = part(&location, Location::hash);
+    let query = location_part(&location, Location::search);
+    let fragment = location_part(&location, Location::hash);
     let page_lab = browser::root().get_attribute("data-lab");
     match page_lab.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
         Some(id) => (
@@ -31,14 +31,14 @@ pub fn parts() -> (String, String) {
     }
 }
 
-/// True if the address names nothing, not even a lab.
+/// Whether the URL is the site's home page, with no lab or other parameters.
 pub fn is_home() -> bool {
     current().trim_end_matches("index.html") == base()
 }
 
 /// True if the site is served from a loopback address, so that its links open on no other machine.
 pub fn is_local() -> bool {
-    let host = part(&window().location(), Location::hostname);
+    let host = location_part(&window().location(), Location::hostname);
     let is_loopback =
         host.starts_with("127.") && host.ends_with(|last: char| last.is_ascii_digit());
     is_loopback
@@ -47,8 +47,11 @@ pub fn is_local() -> bool {
         || host == "0.0.0.0"
 }
 
-fn part(location: &Location, read: impl Fn(&Location) -> Result<String, JsValue>) -> String {
-    // A sandboxed frame may hide its address: then the first lab is opened.
+fn location_part(
+    location: &Location,
+    read: impl Fn(&Location) -> Result<String, JsValue>,
+) -> String {
+    // A sandboxed frame may hide its URL, in which case the page opens the first lab.
     read(location).unwrap_or_default()
 }
 
@@ -64,8 +67,8 @@ pub fn base() -> String {
         .map_or_else(String::new, |(folder, _)| format!("{folder}/"))
 }
 
-/// The URL of a link such as `?lab=quorum&w=1`. It leads to the lab's own page, because a static host cannot vary the title and
-/// picture of a link preview by query. The site generator writes those pages, and the `base` element that shows that they exist.
+/// Converts a link such as `?lab=quorum&w=1` to an absolute URL. The URL points to the lab's own page, because a static host cannot vary a link
+/// preview by query string. The site generator writes the lab pages, and adds a `base` element to signal that they exist.
 pub fn absolute(link: &str) -> String {
     let (query, fragment) = Link::parts(link);
     let has_pages = matches!(browser::document().query_selector("base"), Ok(Some(_)));
@@ -76,9 +79,9 @@ pub fn absolute(link: &str) -> String {
     }
 }
 
-/// The URL for the address bar. A page that was opened by its file name keeps it, because its host may not serve folders.
-fn in_address_bar(link: &str) -> String {
-    if part(&window().location(), Location::pathname).ends_with('/') {
+/// Returns the URL for the address bar. It keeps `index.html` if the page was opened by file name, because the host may not serve directory indexes.
+fn address_bar_url(link: &str) -> String {
+    if location_part(&window().location(), Location::pathname).ends_with('/') {
         return absolute(link);
     }
     format!("{}index.html{link}", base())
@@ -92,24 +95,26 @@ pub fn current() -> String {
 /// The current URL with one query parameter set.
 pub fn current_with(name: &str, value: &str) -> String {
     let url = current();
-    let (before, fragment) = url.split_once('#').unwrap_or((&url, ""));
-    let (path, query) = before.split_once('?').unwrap_or((before, ""));
+    let (path_and_query, fragment) = url.split_once('#').unwrap_or((&url, ""));
+    let (path, query) = path_and_query
+        .split_once('?')
+        .unwrap_or((path_and_query, ""));
     let prefix = format!("{name}=");
-    let others = query
+    let other_parameters = query
         .split('&')
         .filter(|parameter| !parameter.is_empty() && !parameter.starts_with(&prefix));
-    let settings: Vec<&str> = others.collect();
-    let sign = if fragment.is_empty() { "" } else { "#" };
-    let between = if settings.is_empty() { "" } else { "&" };
+    let settings: Vec<&str> = other_parameters.collect();
+    let hash_sign = if fragment.is_empty() { "" } else { "#" };
+    let separator = if settings.is_empty() { "" } else { "&" };
     format!(
-        "{path}?{}{between}{prefix}{value}{sign}{fragment}",
+        "{path}?{}{separator}{prefix}{value}{hash_sign}{fragment}",
         settings.join("&")
     )
 }
 
 /// Adds a browser history entry.
 pub fn push(address: &str) {
-    let address = &in_address_bar(address);
+    let address = &address_bar_url(address);
     let history = window().history();
     let _ =
         history.and_then(|history| history.push_state_with_url(&JsValue::NULL, "", Some(address)));
@@ -117,7 +122,7 @@ pub fn push(address: &str) {
 
 /// Replaces the URL of the current history entry. Does nothing in a frame that forbids it.
 pub fn replace(address: &str) {
-    let address = &in_address_bar(address);
+    let address = &address_bar_url(address);
     let history = window().history();
     let _ = history
         .and_then(|history| history.replace_state_with_url(&history.state()?, "", Some(address)));

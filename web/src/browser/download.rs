@@ -1,4 +1,4 @@
-//! Downloads, and the reasons why they fail.
+//! Fetches files and explains failed downloads.
 
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
@@ -12,14 +12,14 @@ use super::address;
 /// The reason why it could not be fetched.
 pub(crate) async fn read(address: &str) -> Result<Option<String>, String> {
     const NOT_FOUND: u16 = 404;
-    let failed = |cause: JsValue| {
+    let error_message = |cause: JsValue| {
         let cause = cause.dyn_into::<js_sys::Error>();
         cause.map_or_else(
             |_| "the server did not respond".to_owned(),
             |cause| String::from(cause.message()),
         )
     };
-    let response = fetch(address).await.map_err(failed)?;
+    let response = fetch(address).await.map_err(error_message)?;
     if response.status() == NOT_FOUND {
         return Ok(None);
     }
@@ -29,7 +29,11 @@ pub(crate) async fn read(address: &str) -> Result<Option<String>, String> {
             response.status()
         ));
     }
-    let text = response.text().map_err(failed)?.await.map_err(failed)?;
+    let text = response
+        .text()
+        .map_err(error_message)?
+        .await
+        .map_err(error_message)?;
     Ok(text.as_string())
 }
 
@@ -44,7 +48,7 @@ async fn fetch(address: &str) -> Result<Response, JsValue> {
     promise.await?.dyn_into()
 }
 
-/// Says why a feature that needs the tools binary is unavailable, without a full stop.
+/// Explains why a feature that needs the tools binary is unavailable. The message has no trailing period.
 pub(crate) async fn explain_failure(feature: &str) -> String {
     // `cargo xtask serve` builds the tools binary after the page.
     if super::root().has_attribute("data-building") {
@@ -55,7 +59,7 @@ pub(crate) async fn explain_failure(feature: &str) -> String {
     explain_missing(feature).await
 }
 
-/// Says why a file that was built with the page is unavailable, without a full stop.
+/// Explains why one of the page's own files could not be loaded. The message has no trailing period.
 pub(crate) async fn explain_missing(feature: &str) -> String {
     let reason = if is_redeployed().await == Some(true) {
         "cannot load, because Netsplit was updated after this tab was opened. Reload the page, which keeps your design and settings"
@@ -65,7 +69,7 @@ pub(crate) async fn explain_missing(feature: &str) -> String {
     format!("{feature} {reason}")
 }
 
-/// True if the site's first page names another binary than this page does. `None` if that is unknown.
+/// Whether the site was redeployed since this page loaded: the current `index.html` references a different binary. Returns `None` if unknown.
 async fn is_redeployed() -> Option<bool> {
     let script = super::find("script[data-page-js]")?;
     // The query string bypasses HTTP caches.

@@ -1,4 +1,4 @@
-//! The script that hosts an embed in `<netsplit-lab>` or in a downloaded file: `web/element/frame/engine.js`.
+//! The interface to `web/element/frame/engine.js`, the script that hosts an embed in `<netsplit-lab>` or in a downloaded file.
 //!
 //! A hosted embed takes its link and its workers from the host, and may grow to the height of its content.
 

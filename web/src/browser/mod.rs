@@ -30,7 +30,7 @@ pub fn document() -> Document {
     window().document().expect("a window has a document")
 }
 
-/// The root element, on which state and theme are written.
+/// The `<html>` element, whose attributes hold the page state and theme.
 ///
 /// # Panics
 /// In an empty document, which browsers do not make.
@@ -78,34 +78,34 @@ pub fn scroll_into_view(element: &Element) {
 /// Returns a random seed.
 pub fn new_seed() -> u32 {
     // Six digits are easy to read aloud. The clock is the fallback source of randomness.
-    let drawn = getrandom::u32().unwrap_or_else(|_| now() as u32);
-    drawn % 1_000_000
+    let random = getrandom::u32().unwrap_or_else(|_| now() as u32);
+    random % 1_000_000
 }
 
-/// Copies text to the clipboard, then calls `done` with true on success.
-pub fn copy(text: &str, done: impl FnOnce(bool) + 'static) {
+/// Copies text to the clipboard, then calls `on_done` with true on success.
+pub fn copy(text: &str, on_done: impl FnOnce(bool) + 'static) {
     let navigator = window().navigator();
     let clipboard_api = Reflect::get(&navigator, &"clipboard".into());
     if clipboard_api.is_ok_and(|clipboard| clipboard.is_undefined()) {
         // The Clipboard API requires a secure context.
-        return done(false);
+        return on_done(false);
     }
-    let written = navigator.clipboard().write_text(text);
-    spawn_local(async move { done(written.await.is_ok()) });
+    let write_promise = navigator.clipboard().write_text(text);
+    spawn_local(async move { on_done(write_promise.await.is_ok()) });
 }
 
 /// Yields to the browser's event loop.
 pub async fn yield_now() {
-    let wait = |done: js_sys::Function, _| {
+    let wait = |resolve: js_sys::Function, _| {
         // Cannot fail with a function as the callback.
-        let _ = window().set_timeout_with_callback(&done);
+        let _ = window().set_timeout_with_callback(&resolve);
     };
     let _ = js_sys::Promise::new(&mut { wait }).await;
 }
 
 /// Downloads text as a file.
-pub fn save(name: &str, kind: &str, text: &str) {
-    if let Some(blob) = blob(text, kind) {
+pub fn save(name: &str, mime_type: &str, text: &str) {
+    if let Some(blob) = blob(text, mime_type) {
         download(name, &blob);
     }
 }
@@ -124,22 +124,22 @@ pub fn download(name: &str, data: &Blob) {
 /// Calls `work` with an object URL for `text`, then revokes the URL.
 pub fn with_object_url<T>(
     text: &str,
-    kind: &str,
+    mime_type: &str,
     work: impl FnOnce(&str) -> Option<T>,
 ) -> Option<T> {
-    with_blob_url(&blob(text, kind)?, work)
+    with_blob_url(&blob(text, mime_type)?, work)
 }
 
-fn blob(text: &str, kind: &str) -> Option<Blob> {
+fn blob(text: &str, mime_type: &str) -> Option<Blob> {
     let options = BlobPropertyBag::new();
-    options.set_type(kind);
+    options.set_type(mime_type);
     let parts = js_sys::Array::of1(&text.into());
     Blob::new_with_str_sequence_and_options(&parts, &options).ok()
 }
 
 fn with_blob_url<T>(data: &Blob, work: impl FnOnce(&str) -> Option<T>) -> Option<T> {
     let address = Url::create_object_url_with_blob(data).ok()?;
-    let done = work(&address);
+    let result = work(&address);
     let _ = Url::revoke_object_url(&address);
-    done
+    result
 }

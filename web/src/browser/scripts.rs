@@ -6,23 +6,24 @@ use js_sys::{Array, Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 thread_local! {
-    /// Loads a script by its name.
-    static IMPORT: RefCell<Option<Function>> = const { RefCell::new(None) };
+    /// The JavaScript function that imports a script by name.
+    static SCRIPT_LOADER: RefCell<Option<Function>> = const { RefCell::new(None) };
 }
 
 /// Sets the function that imports scripts.
 pub fn set_loader(import: Option<Function>) {
-    IMPORT.set(import);
+    SCRIPT_LOADER.set(import);
 }
 
 /// Loads a script and returns its module; `None` if that fails.
 pub(crate) async fn import(script: &str) -> Option<JsValue> {
-    let import = IMPORT.with_borrow(Clone::clone)?;
+    let import = SCRIPT_LOADER.with_borrow(Clone::clone)?;
     let module = import.call1(&JsValue::NULL, &script.into()).ok()?;
     module.dyn_into::<Promise>().ok()?.await.ok()
 }
 
-/// Calls an asynchronous function of `static/products.js`, which loads the tools binary. Returns its text, if it has one.
+/// Calls an async function in `static/products.js`, which loads the tools binary. Returns the function's result, or an empty string if the result is
+/// not a string.
 ///
 /// # Errors
 /// The sentence that it rejects with, or else a failed download.
@@ -49,7 +50,7 @@ pub(crate) async fn call(script: &str, name: &str, argument: &JsValue) -> Result
     }
 }
 
-/// The settings that an element of `static/products.js` reports with a `change` event: paths and values.
+/// Returns the `(path, value)` settings that a custom element from `static/products.js` reports with its `change` event.
 pub(crate) fn settings_of(event: &web_sys::Event) -> Vec<(String, String)> {
     let texts = texts_of(event, "settings");
     let pairs = texts.chunks_exact(2);
@@ -60,10 +61,10 @@ pub(crate) fn settings_of(event: &web_sys::Event) -> Vec<(String, String)> {
 
 /// Reads an array of strings from a property of the event's target.
 pub fn texts_of(event: &web_sys::Event, property: &str) -> Vec<String> {
-    let found = event
+    let property_value = event
         .target()
         .and_then(|element| Reflect::get(&element, &property.into()).ok());
-    let list = found.and_then(|found| found.dyn_into::<Array>().ok());
+    let list = property_value.and_then(|value| value.dyn_into::<Array>().ok());
     let texts = list.as_ref().map(Array::to_vec).unwrap_or_default();
     texts.iter().filter_map(JsValue::as_string).collect()
 }

@@ -15,7 +15,7 @@ pub enum Theme {
 }
 
 /// The local storage key.
-const KEY: &str = "netsplit.theme";
+const STORAGE_KEY: &str = "netsplit.theme";
 
 impl Theme {
     /// The theme's name in links and attributes.
@@ -46,14 +46,14 @@ impl Theme {
 
     /// The stored theme, or the default.
     pub fn stored() -> Self {
-        let name = browser::storage().and_then(|storage| storage.get_item(KEY).ok()?);
+        let name = browser::storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok()?);
         name.and_then(|name| Self::named(&name)).unwrap_or_default()
     }
 
     /// Stores the theme, if local storage is available.
     pub fn store(self) {
         if let Some(storage) = browser::storage() {
-            let _ = storage.set_item(KEY, self.name());
+            let _ = storage.set_item(STORAGE_KEY, self.name());
         }
     }
 
@@ -67,7 +67,7 @@ impl Theme {
     }
 }
 
-/// The fragment that gives a lab's picture the theme of the page.
+/// Returns the URL fragment that makes a lab's image match the page's theme.
 pub(crate) fn image_fragment() -> &'static str {
     let is_dark = match browser::root().get_attribute("data-theme") {
         Some(name) => name == Theme::Dark.name(),

@@ -16,16 +16,16 @@ pub(crate) struct AnalysisProps {
 }
 
 /// The label and action of a menu item.
-type Item = (&'static str, fn() -> Action);
+type MenuItem = (&'static str, fn() -> Action);
 
-const PIN: [Item; 1] = [("Pin this run as baseline A", || Action::Pin)];
+const PIN_ITEMS: [MenuItem; 1] = [("Pin this run as baseline A", || Action::Pin)];
 
-const COMPARISON: [Item; 2] = [
+const COMPARISON_ITEMS: [MenuItem; 2] = [
     ("Swap A and B", || Action::Swap),
     ("Stop comparing", || Action::Unpin),
 ];
 
-const STUDIES: [Item; 6] = [
+const STUDY_ITEMS: [MenuItem; 6] = [
     ("Advice", || Action::ShowDialog(Some(Dialog::Advice))),
     ("What breaks it?", || {
         Action::ShowDialog(Some(Dialog::Stress))
@@ -49,7 +49,7 @@ pub(crate) fn Analysis(props: &AnalysisProps) -> Html {
         let is_open = is_open.setter();
         Callback::from(move |open| {
             is_open.set(open);
-            // The focused item is about to disappear, and a dialog returns the focus to its opener.
+            // Focus the menu button: the focused item is about to disappear, and a dialog needs an element to return focus to.
             if let Some(button) = crate::browser::find(".analysis > button") {
                 let _ = button.unchecked_into::<HtmlElement>().focus();
             }
@@ -82,14 +82,14 @@ fn items(props: &AnalysisProps, set_open: Callback<bool>) -> Html {
         dispatch.dispatch(action);
     });
     let item = |label: &'static str, onclick: Callback<MouseEvent>| html! { <li><button type="button" class="quiet" {onclick}>{ label }</button></li> };
-    let first: &[Item] = if props.has_baseline {
-        &COMPARISON
+    let baseline_items: &[MenuItem] = if props.has_baseline {
+        &COMPARISON_ITEMS
     } else {
-        &PIN
+        &PIN_ITEMS
     };
     html! {
         <ul>
-            { for first.iter().chain(&STUDIES).map(|&(label, action)| item(label, choose.reform(move |_| action()))) }
+            { for baseline_items.iter().chain(&STUDY_ITEMS).map(|&(label, action)| item(label, choose.reform(move |_| action()))) }
             if let Some(want) = props.violated.clone() {
                 { item("When was failure inevitable?", choose.reform(move |_| Action::Study(Some(Topic::Inevitable(want.clone()))))) }
             }

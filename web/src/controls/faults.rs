@@ -24,16 +24,16 @@ pub(crate) struct FaultsProps {
 pub(crate) fn Faults(props: &FaultsProps) -> Html {
     let count = props.design.faults;
     let list = use_memo(props.design.clone(), |design| FaultList::of(design));
-    let open = use_state(|| None::<u32>);
-    let before = use_mut_ref(|| count);
+    let expanded_index = use_state(|| None::<u32>);
+    let previous_count = use_mut_ref(|| count);
     {
-        let open = open.clone();
+        let expanded_index = expanded_index.clone();
         let is_from_slider = list.ends_with_slider();
         use_effect_with(count, move |count| {
-            let before = before.replace(*count);
+            let previous_count = previous_count.replace(*count);
             // Expand a new fault. Collapse after a removal, which shifts the indices.
-            if *count != before {
-                open.set((*count > before && !is_from_slider).then(|| count - 1));
+            if *count != previous_count {
+                expanded_index.set((*count > previous_count && !is_from_slider).then(|| count - 1));
             }
         });
     }
@@ -43,7 +43,7 @@ pub(crate) fn Faults(props: &FaultsProps) -> Html {
     html! {
         <section class="faults">
             <h2>{ "Faults" }</h2>
-            <ul>{ for (0..count).map(|index| entry(props, &list, index, &open)) }</ul>
+            <ul>{ for (0..count).map(|index| entry(props, &list, index, &expanded_index)) }</ul>
         </section>
     }
 }
@@ -53,7 +53,7 @@ fn entry(
     props: &FaultsProps,
     list: &FaultList,
     index: u32,
-    open: &UseStateHandle<Option<u32>>,
+    expanded_index: &UseStateHandle<Option<u32>>,
 ) -> Html {
     let position = index as usize;
     let path = format!("{}.enabled", list.path(position));
@@ -66,35 +66,35 @@ fn entry(
     // A fault that never starts is placed at the end of the run.
     let start = Some(span.from).filter(|from| is_enabled && *from < props.summary.duration);
     let label = &span.label;
-    let send = |action: Box<dyn Fn() -> Action>| {
+    let click_handler = |action: Box<dyn Fn() -> Action>| {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
-    let switch = send(Box::new(move || Action::Set {
+    let toggle_enabled = click_handler(Box::new(move || Action::Set {
         name: path.clone(),
         text: (!is_enabled).to_string(),
         dragging: false,
     }));
-    let is_open = **open == Some(index);
-    let toggle = {
-        let open = open.clone();
-        move |_: MouseEvent| open.set((!is_open).then_some(index))
+    let is_open = **expanded_index == Some(index);
+    let toggle_expanded = {
+        let expanded_index = expanded_index.clone();
+        move |_: MouseEvent| expanded_index.set((!is_open).then_some(index))
     };
     html! {
         <li key={index} data-fault={index.to_string()} class={classes!(start.is_none().then_some("off"))}>
             <div class="row">
                 <button type="button" class="switch" role="switch" aria-checked={is_enabled.to_string()} aria-label={format!("Enable fault: {label}")}
-                    onclick={switch}><span class="knob" /></button>
+                    onclick={toggle_enabled}><span class="knob" /></button>
                 if let Some(from) = start {
-                    <button type="button" class="link" onclick={send(Box::new(move || Action::Seek(from)))}>{ format!("{from:.2} s") }</button>
+                    <button type="button" class="link" onclick={click_handler(Box::new(move || Action::Seek(from)))}>{ format!("{from:.2} s") }</button>
                 }
-                <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle}>
+                <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle_expanded}>
                     { label }
                     if is_enabled && start.is_none() { { " (no effect)" } }
                 </button>
                 <span class="gap" />
                 <button type="button" class="remove" aria-label={format!("Remove {label}")}
-                    onclick={send(Box::new(move || Action::RemoveFault(index)))}>{ Icon::Close.draw() }</button>
+                    onclick={click_handler(Box::new(move || Action::RemoveFault(index)))}>{ Icon::Close.draw() }</button>
             </div>
             if let Some(problem) = problem {
                 <p class="refusal" role="status">{ problem }</p>

@@ -1,4 +1,4 @@
-//! One editor for every parameter: a slider beside a number, a choice, a switch, or text.
+//! The parameter editor: a slider with a number field, a choice, a switch, or a text field.
 
 use netsplit_base::params::Kind;
 use netsplit_model::scenario::{ControlState, Editor};
@@ -23,13 +23,13 @@ pub(crate) struct ControlProps {
     pub control: ControlState,
     /// The pending or rejected value, if any.
     pub entry: Option<FieldInput>,
-    /// True for the copy of a control in the step card.
+    /// Whether this control is shown in the card of a lesson step.
     #[prop_or_default]
     pub in_step: bool,
-    /// The value that the step asks for.
+    /// The value that the lesson step asks the user to set.
     #[prop_or_default]
     pub target: Option<String>,
-    /// The positions of a slider in the simple view, and its curve.
+    /// In the simple view, the slider's scale and the result curve drawn along it.
     #[prop_or_default]
     pub curve: Option<(Scale, Html)>,
     pub dispatch: Dispatch,
@@ -42,19 +42,19 @@ impl ControlProps {
 
     /// The pending value, or else the current one.
     fn text(&self) -> &str {
-        let waiting = self.entry.as_ref().filter(|entry| entry.problem.is_none());
-        waiting.map_or(&self.control.text, |entry| &entry.text)
+        let pending_input = self.entry.as_ref().filter(|entry| entry.problem.is_none());
+        pending_input.map_or(&self.control.text, |entry| &entry.text)
     }
 
     /// Converts a typed label to its value. Other text is treated as a value.
-    fn value_of(&self, typed: String) -> String {
-        let found = self
+    fn value_of(&self, input_text: String) -> String {
+        let matching_label = self
             .control
             .labels
             .iter()
-            .find(|(_, label)| label == typed.trim());
-        found.map_or_else(
-            || with_unit(&self.control, typed),
+            .find(|(_, label)| label == input_text.trim());
+        matching_label.map_or_else(
+            || with_unit(&self.control, input_text),
             |(value, _)| value.clone(),
         )
     }
@@ -81,14 +81,14 @@ impl ControlProps {
 
     /// An element id for ARIA references, with unsafe characters replaced.
     fn id(&self, part: &str) -> String {
-        let safe = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
-        let name: String = self.control.name.chars().map(safe).collect();
+        let sanitize = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
+        let name: String = self.control.name.chars().map(sanitize).collect();
         let prefix = if self.in_step { "step" } else { "c" };
         format!("{prefix}-{part}-{name}")
     }
 }
 
-/// Adds the percent sign to a bare number in a percentage field. Files and links read that number as a ratio.
+/// Appends `%` to a bare number typed in a percentage field. Without it, the number would be parsed as a ratio, as in files and links.
 pub(crate) fn with_unit(control: &ControlState, typed: String) -> String {
     let is_percentage = matches!(
         control.editor,
@@ -108,13 +108,13 @@ pub(crate) fn with_unit(control: &ControlState, typed: String) -> String {
 #[component]
 pub(crate) fn Control(props: &ControlProps) -> Html {
     let control = &props.control;
-    let (changed, original) = (control.is_changed(), control.label_of(&control.original));
+    let (is_changed, original) = (control.is_changed(), control.label_of(&control.original));
     let field = match &control.editor {
         Editor::Slider { .. } | Editor::Text => html! { <ValueField ..props.clone() /> },
         Editor::Flag => flag(props),
         Editor::Choice { .. } | Editor::Several { .. } | Editor::Part => Html::default(),
     };
-    let below = match &control.editor {
+    let lower_editor = match &control.editor {
         Editor::Slider {
             kind,
             min,
@@ -123,11 +123,11 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
             logarithmic,
             step,
         } => {
-            let fine = || Scale::new(*kind, (*min, *max), *logarithmic, *step);
+            let fine_scale = || Scale::new(*kind, (*min, *max), *logarithmic, *step);
             let scale = props
                 .curve
                 .as_ref()
-                .map_or_else(fine, |(scale, _)| scale.clone());
+                .map_or_else(fine_scale, |(scale, _)| scale.clone());
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
         Editor::Choice { options } => choice(props, options),
@@ -135,18 +135,18 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         Editor::Flag | Editor::Text | Editor::Part => Html::default(),
     };
     html! {
-        <div class={classes!("field", changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
+        <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
             data-step-control={props.in_step.then(|| control.name.clone())}>
             <div class="row">
                 <span class="label" id={props.id("label")} title={control.help.clone()}>{ &control.label }</span>
-                if changed {
+                if is_changed {
                     <button type="button" class="reset" onclick={props.setter(control.original.clone())}
                         title={format!("Reset to {original}")} aria-label={format!("Reset {} to {original}", control.label)} />
                 }
                 <span class="gap" />
                 { field }
             </div>
-            { below }
+            { lower_editor }
             <p class="help">{ &control.help }</p>
             if let Some(problem) = props.problem() {
                 <p class="refusal" id={props.id("problem")} role="status">{ problem }</p>
@@ -180,19 +180,19 @@ fn ValueField(props: &ControlProps) -> Html {
             }
         })
     };
-    let escape = Callback::from(move |event: KeyboardEvent| {
+    let discard_on_escape = Callback::from(move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             draft.set(None);
         }
     });
-    let wide = matches!(props.control.editor, Editor::Text);
-    let wrong = props.problem().is_some();
+    let is_wide = matches!(props.control.editor, Editor::Text);
+    let is_invalid = props.problem().is_some();
     html! {
-        <input type="text" class={classes!("num", wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={escape}
+        <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}
             spellcheck="false" autocomplete="off" size={size.unwrap_or(8).to_string()}
             aria-labelledby={props.id("label")}
-            aria-invalid={wrong.then_some("true")}
-            aria-describedby={wrong.then(|| props.id("problem"))} />
+            aria-invalid={is_invalid.then_some("true")}
+            aria-describedby={is_invalid.then(|| props.id("problem"))} />
     }
 }
 
@@ -215,15 +215,15 @@ fn Slider(props: &SliderProps) -> Html {
         magnitude,
         control,
     } = props;
-    let last = scale.last();
+    let last_position = scale.last();
     // An unset value means no limit, so the thumb goes to the end.
-    let position = magnitude.map_or(last, |magnitude| scale.position(magnitude));
+    let position = magnitude.map_or(last_position, |magnitude| scale.position(magnitude));
     // Keep the thumb at the dragged position until the worker responds.
-    let dragged_position = use_mut_ref(|| None::<u32>);
-    let waits = |dragged_position: &u32| {
-        control.entry.is_some() && kind.print(scale.value(*dragged_position)) == control.text()
+    let dragged_to = use_mut_ref(|| None::<u32>);
+    let is_pending = |dragged_to: &u32| {
+        control.entry.is_some() && kind.print(scale.value(*dragged_to)) == control.text()
     };
-    let position = dragged_position.borrow().filter(waits).unwrap_or(position);
+    let position = dragged_to.borrow().filter(is_pending).unwrap_or(position);
     let enter = {
         let (scale, kind, control) = (scale.clone(), *kind, control.clone());
         move |to: u32| {
@@ -239,7 +239,7 @@ fn Slider(props: &SliderProps) -> Html {
     let slide = {
         let (scale, kind, control, enter) = (scale.clone(), *kind, control.clone(), enter.clone());
         move |position: u32, dragging| {
-            dragged_position.replace(Some(position));
+            dragged_to.replace(Some(position));
             control.set(kind.print(scale.value(position)), dragging);
             enter(position);
         }
@@ -253,7 +253,7 @@ fn Slider(props: &SliderProps) -> Html {
     let onkeydown = Callback::from(move |event: KeyboardEvent| {
         if let Some(step) = step_of(&event.key()) {
             event.prevent_default();
-            let next = (i64::from(position) + step).clamp(0, i64::from(last));
+            let next = (i64::from(position) + step).clamp(0, i64::from(last_position));
             slide(next as u32, false);
         }
     });
@@ -266,7 +266,7 @@ fn Slider(props: &SliderProps) -> Html {
           <div class="rail">
             { control.curve.as_ref().map(|(_, curve)| curve.clone()).unwrap_or_default() }
             { target_mark(control, *kind, scale) }
-            <input type="range" min="0" max={last.to_string()} step="1" value={position.to_string()}
+            <input type="range" min="0" max={last_position.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
                 onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
                 {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.setter(control.control.original.clone())}
@@ -279,7 +279,7 @@ fn Slider(props: &SliderProps) -> Html {
     }
 }
 
-/// The mark on a slider at the value that a step asks for.
+/// Marks the slider position that the lesson step asks the user to select.
 fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     let Some((text, value)) = control
         .target
@@ -288,12 +288,12 @@ fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     else {
         return Html::default();
     };
-    let at = f64::from(scale.position(value)) / f64::from(scale.last().max(1));
-    html! { <span class="goal" style={format!("--at:{at:.4}")} aria-hidden="true"><b>{ control.control.label_of(text) }</b></span> }
+    let fraction = f64::from(scale.position(value)) / f64::from(scale.last().max(1));
+    html! { <span class="goal" style={format!("--at:{fraction:.4}")} aria-hidden="true"><b>{ control.control.label_of(text) }</b></span> }
 }
 
-/// A callback that ends the use of a slider, unless it gets `true` because the slider is still hovered or focused. Removing the slider
-/// ends its use too.
+/// Returns a callback that deactivates the slider, unless its argument says that the slider is still hovered or focused. Unmounting also deactivates
+/// the slider.
 #[hook]
 fn use_leave(control: &ControlProps) -> Callback<bool> {
     let (name, dispatch) = (control.control.name.clone(), control.dispatch.clone());
@@ -315,7 +315,7 @@ fn target_matches(event: &Event, selector: &str) -> bool {
     target.is_some_and(|target| target.matches(selector).unwrap_or(false))
 }
 
-/// Steps that a key moves a slider.
+/// Returns the number of steps by which a key press moves a slider.
 fn step_of(key: &str) -> Option<i64> {
     match key {
         "ArrowRight" | "ArrowUp" => Some(1),
@@ -326,53 +326,53 @@ fn step_of(key: &str) -> Option<i64> {
     }
 }
 
-/// The simple view offers to unset a value only if the scenario or its step does. A network link needs no such button, because its
-/// unset value is a number that the slider can select too.
+/// Whether to show a button that unsets the value. The simple view shows it only if the scenario or lesson step uses an unset value. Network links
+/// need none, because an unset link inherits a number that the slider can also select.
 fn has_none_button(props: &ControlProps) -> bool {
     let control = &props.control;
-    let is_used = control.original == "none"
+    let uses_none = control.original == "none"
         || control.text == "none"
         || props.target.as_deref() == Some("none");
     let is_inherited = control.standard.is_some() || control.name.starts_with("network.links.");
-    control.optional && !is_inherited && (is_used || props.curve.is_none())
+    control.optional && !is_inherited && (uses_none || props.curve.is_none())
 }
 
 /// A button that sets or clears an optional value.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let (none, label) = (props.text() == "none", props.control.label_of("none"));
-    let other = if none {
+    let (is_unset, label) = (props.text() == "none", props.control.label_of("none"));
+    let toggled_value = if is_unset {
         kind.print(scale.value(scale.last() / 2))
     } else {
         "none".to_owned()
     };
     html! {
-        <button type="button" class="none" aria-pressed={none.to_string()} onclick={props.setter(other)}
+        <button type="button" class="none" aria-pressed={is_unset.to_string()} onclick={props.setter(toggled_value)}
             aria-label={format!("{}: {label}", props.control.label)}>{ label }</button>
     }
 }
 
 fn flag(props: &ControlProps) -> Html {
-    let on = props.text() == "true";
+    let is_on = props.text() == "true";
     html! {
-        <button type="button" class="switch" role="switch" aria-checked={on.to_string()}
-            aria-labelledby={props.id("label")} onclick={props.setter((!on).to_string())}>
+        <button type="button" class="switch" role="switch" aria-checked={is_on.to_string()}
+            aria-labelledby={props.id("label")} onclick={props.setter((!is_on).to_string())}>
             <span class="knob" />
         </button>
     }
 }
 
 fn choice(props: &ControlProps, options: &[String]) -> Html {
-    let letters: usize = options
+    let label_length: usize = options
         .iter()
         .map(|option| props.control.label_of(option).len())
         .sum();
-    if options.len() > MAX_BUTTONS || letters > MAX_BUTTON_CHARS {
+    if options.len() > MAX_BUTTONS || label_length > MAX_BUTTON_CHARS {
         return select(props, options);
     }
     let button = |option: &String| {
-        let on = *option == props.text();
+        let is_selected = *option == props.text();
         html! {
-            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={on.to_string()} onclick={props.setter(option.clone())}>
+            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={is_selected.to_string()} onclick={props.setter(option.clone())}>
                 { props.control.label_of(option) }
             </button>
         }
@@ -384,13 +384,13 @@ fn choice(props: &ControlProps, options: &[String]) -> Html {
 
 /// One independent toggle button per option.
 fn multi_select(props: &ControlProps, options: &[String]) -> Html {
-    let chosen: Vec<&str> = props.text().split(", ").collect();
+    let selected_options: Vec<&str> = props.text().split(", ").collect();
     let button = |option: &String| {
-        let is_on = chosen.contains(&option.as_str());
-        let others = options.iter().map(String::as_str);
-        let others =
-            others.filter(|candidate| (*candidate == option) != chosen.contains(candidate));
-        let text = others.collect::<Vec<_>>().join(", ");
+        let is_on = selected_options.contains(&option.as_str());
+        let all_options = options.iter().map(String::as_str);
+        let toggled_selection = all_options
+            .filter(|candidate| (*candidate == option) != selected_options.contains(candidate));
+        let text = toggled_selection.collect::<Vec<_>>().join(", ");
         html! {
             <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.setter(text)}>{ props.control.label_of(option) }</button>
         }
@@ -401,16 +401,16 @@ fn multi_select(props: &ControlProps, options: &[String]) -> Html {
 }
 
 fn select(props: &ControlProps, options: &[String]) -> Html {
-    let chosen = {
+    let on_select = {
         let props = props.clone();
         Callback::from(move |event: Event| props.set(crate::ui::chosen(&event), false))
     };
     let text = &props.text().to_owned();
     // Editing the scenario directly can produce a value outside the options.
-    let custom = (!options.contains(text)).then(|| text.clone());
+    let custom_value = (!options.contains(text)).then(|| text.clone());
     html! {
-        <select aria-labelledby={props.id("label")} onchange={chosen}>
-            { for custom.iter().chain(options).map(|option| html! {
+        <select aria-labelledby={props.id("label")} onchange={on_select}>
+            { for custom_value.iter().chain(options).map(|option| html! {
                 <option key={option.clone()} value={option.clone()} selected={option == text}>{ props.control.label_of(option) }</option>
             }) }
         </select>
@@ -418,13 +418,13 @@ fn select(props: &ControlProps, options: &[String]) -> Html {
 }
 
 /// Focuses the control with this zero-based index.
-pub(crate) fn focus(number: u32) {
+pub(crate) fn focus(index: u32) {
     let fields = crate::browser::document().query_selector_all(".controls [data-control]");
-    let field = fields.ok().and_then(|fields| fields.item(number));
+    let field = fields.ok().and_then(|fields| fields.item(index));
     let field = field.and_then(|field| field.dyn_into::<web_sys::Element>().ok());
     // Prefer the slider to its text field, because arrow keys then change the value.
-    let first = |selector| field.as_ref()?.query_selector(selector).ok()?;
-    let input = first("[type=range]").or_else(|| first("input, button, select"));
+    let find_in_field = |selector| field.as_ref()?.query_selector(selector).ok()?;
+    let input = find_in_field("[type=range]").or_else(|| find_in_field("input, button, select"));
     if let Some(input) = input.and_then(|input| input.dyn_into::<web_sys::HtmlElement>().ok()) {
         // Cannot fail for a visible element.
         let _ = input.focus();

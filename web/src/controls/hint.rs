@@ -8,17 +8,17 @@ use netsplit_session::session::{Hint, Intention};
 use crate::store::target::Target;
 use crate::store::{ActiveSlider, State};
 
-/// The most positions that Explore prefetches.
+/// The maximum number of slider positions that the Explore view prefetches.
 const EXPLORE_POSITIONS: usize = 48;
 
-/// The most events that the curves of one change may cost.
-const CURVE_EVENTS: u64 = 3_000_000;
+/// The budget of simulated events for recomputing all slider curves after one change.
+const CURVE_EVENT_BUDGET: u64 = 3_000_000;
 
-/// A curve of fewer points would mislead.
+/// The minimum number of points in a curve. Fewer points would be misleading.
 const MIN_POINTS: usize = 5;
 
 impl ActiveSlider {
-    /// The slider of a control, at rest.
+    /// Creates a stationary slider for a control, or returns `None` if the control has no slider.
     fn of(control: &ControlState) -> Option<Self> {
         let Editor::Slider {
             kind,
@@ -41,7 +41,7 @@ impl ActiveSlider {
         })
     }
 
-    /// Changes to its neighbouring positions, the most likely first.
+    /// Returns up to `count` moves to nearby positions, most likely first.
     fn changes(&self, count: usize) -> Vec<Intention> {
         let positions = neighbours(self.position, self.scale.last(), self.last_move);
         let text = |position| self.kind.print(self.scale.value(position));
@@ -50,17 +50,18 @@ impl ActiveSlider {
     }
 }
 
-/// The other positions from 0 to `last`, the most likely first.
+/// Returns every position in `0..=last` except `position`, most likely next position first.
 ///
-/// At rest, both directions alternate. After a move, its repetition comes first, and then three positions ahead for each one behind.
+/// For a stationary slider, the two directions alternate. After a move, the same move comes first, followed by three positions ahead for each one
+/// behind.
 fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = u32> {
-    let (direction, ahead) = if last_move == 0 {
+    let (direction, steps_ahead) = if last_move == 0 {
         (1, 1)
     } else {
         (last_move.signum(), 3)
     };
     let rounds = (0..i64::from(last)).flat_map(move |round| {
-        let forwards = (1..=ahead).map(move |step| (round * ahead + step) * direction);
+        let forwards = (1..=steps_ahead).map(move |step| (round * steps_ahead + step) * direction);
         forwards.chain([-(round + 1) * direction])
     });
     let repetition = (last_move != 0).then_some(last_move);
@@ -72,8 +73,8 @@ fn neighbours(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = 
         .filter(move |neighbour| *neighbour <= last)
 }
 
-/// The hint for the worker, with at most `limit` positions. Nothing is prefetched for a page that is off screen or has a heavy
-/// scenario, nor while Explore plays.
+/// Builds the worker's prefetch hint, with at most `limit` positions. Prefetches nothing if the page is off screen, the scenario is expensive, or the
+/// Explore view is playing.
 pub(crate) fn hint(state: &State, is_visible: bool, limit: usize) -> Hint {
     let mut hint = Hint::default();
     hint.at = state.playback.result_time(&state.view);
@@ -96,8 +97,8 @@ pub(crate) fn hint(state: &State, is_visible: bool, limit: usize) -> Hint {
     hint
 }
 
-/// The runs that the simple view wants once the reader has acted: the next positions of the active slider, the step's target, the
-/// missing points of all curves from coarse to fine, and the rest of the active slider.
+/// Returns the changes to prefetch in the simple view after the user's first action. In order, these are the active slider's nearest positions, the
+/// lesson step's target, missing curve points from coarse to fine, and the active slider's remaining positions.
 fn curve_changes(state: &State) -> Vec<Intention> {
     let controls = state.shown_controls();
     let sliders = controls.iter().filter(|_| state.view.has_acted());
@@ -105,10 +106,19 @@ fn curve_changes(state: &State) -> Vec<Intention> {
         .filter_map(|control| Some((&control.name, coarse_scale(state.design(), control)?)))
         .collect();
     let metrics = state.shown_metrics();
-    let points = (CURVE_EVENTS / state.runs.full_events().max(1)) as usize / sliders.len().max(1);
-    let mut missing = Vec::new();
-    for (name, (kind, scale)) in sliders.into_iter().filter(|_| points >= MIN_POINTS) {
-        for (rank, position) in scale.coarse_first().into_iter().enumerate().take(points) {
+    let points_per_curve =
+        (CURVE_EVENT_BUDGET / state.runs.full_events().max(1)) as usize / sliders.len().max(1);
+    let mut missing_points = Vec::new();
+    for (name, (kind, scale)) in sliders
+        .into_iter()
+        .filter(|_| points_per_curve >= MIN_POINTS)
+    {
+        for (rank, position) in scale
+            .coarse_first()
+            .into_iter()
+            .enumerate()
+            .take(points_per_curve)
+        {
             let text = kind.print(scale.value(position));
             let point = state.sliders.point(name, &text);
             if !point.is_some_and(|point| {
@@ -116,32 +126,33 @@ fn curve_changes(state: &State) -> Vec<Intention> {
                     .iter()
                     .all(|metric| point.metric(&metric.id).is_some())
             }) {
-                missing.push((rank, Intention::Set(name.clone(), text)));
+                missing_points.push((rank, Intention::Set(name.clone(), text)));
             }
         }
     }
-    sort::by_key(&mut missing, |(rank, _)| *rank);
-    let mut near = state
+    sort::by_key(&mut missing_points, |(rank, _)| *rank);
+    let mut near_changes = state
         .sliders
         .active()
-        .map_or_else(Vec::new, |slider| slider.changes(points));
-    let far = near.split_off(near.len().min(3));
+        .map_or_else(Vec::new, |slider| slider.changes(points_per_curve));
+    let far_changes = near_changes.split_off(near_changes.len().min(3));
     if let Some(Target::Control(control)) = state.target().filter(|_| state.view.has_acted()) {
-        near.push(Intention::Set(control.name, control.text));
+        near_changes.push(Intention::Set(control.name, control.text));
     }
-    near.into_iter()
-        .chain(missing.into_iter().map(|(_, change)| change))
-        .chain(far)
+    near_changes
+        .into_iter()
+        .chain(missing_points.into_iter().map(|(_, change)| change))
+        .chain(far_changes)
         .collect()
 }
 
-/// The neighbours of the active slider. A lab that has just opened has none, so its own sliders take turns; these runs also make
-/// the browser optimise the WebAssembly code.
+/// Returns moves near the active slider. A newly opened lab has no active slider, so moves of all its sliders are interleaved instead. These early
+/// runs also make the browser optimise the WebAssembly code.
 fn likely_changes(state: &State, limit: usize) -> Vec<Intention> {
     if let Some(slider) = state.sliders.active() {
         return slider.changes(limit);
     }
-    // A link that compares opens with two runs.
+    // Stop after the initial runs. A comparison link starts with two runs instead of one.
     if state.runs.newest() > state.runs.first() + u32::from(state.comparison.baseline().is_some()) {
         return Vec::new();
     }
@@ -154,29 +165,30 @@ fn likely_changes(state: &State, limit: usize) -> Vec<Intention> {
     }
     let count = limit.div_ceil(sliders.len().max(1));
     let lists: Vec<_> = sliders.iter().map(|slider| slider.changes(count)).collect();
-    let ranks = (0..count).flat_map(|rank| lists.iter().filter_map(move |list| list.get(rank)));
-    ranks.take(limit).cloned().collect()
+    let interleaved_changes =
+        (0..count).flat_map(|rank| lists.iter().filter_map(move |list| list.get(rank)));
+    interleaved_changes.take(limit).cloned().collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn first(position: u32, last_move: i64) -> Vec<u32> {
+    fn first_neighbours(position: u32, last_move: i64) -> Vec<u32> {
         neighbours(position, 100, last_move).take(6).collect()
     }
 
     #[test]
     fn a_slider_at_rest_alternates_directions() {
-        assert_eq!(first(50, 0), [51, 49, 52, 48, 53, 47]);
-        assert_eq!(first(100, 0), [99, 98, 97, 96, 95, 94]);
+        assert_eq!(first_neighbours(50, 0), [51, 49, 52, 48, 53, 47]);
+        assert_eq!(first_neighbours(100, 0), [99, 98, 97, 96, 95, 94]);
     }
 
     #[test]
     fn a_moving_slider_prefers_its_direction() {
-        assert_eq!(first(50, 1), [51, 52, 53, 49, 54, 55]);
-        assert_eq!(first(50, -10), [40, 49, 48, 47, 51, 46]);
-        assert_eq!(first(1, -1), [0, 2, 3, 4, 5, 6]);
+        assert_eq!(first_neighbours(50, 1), [51, 52, 53, 49, 54, 55]);
+        assert_eq!(first_neighbours(50, -10), [40, 49, 48, 47, 51, 46]);
+        assert_eq!(first_neighbours(1, -1), [0, 2, 3, 4, 5, 6]);
     }
 
     #[test]

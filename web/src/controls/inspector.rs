@@ -1,4 +1,4 @@
-//! The inspector: the selected part at the cursor, actions on it, and all of its parameters.
+//! The inspector, which shows the selected node, process or call: its state at the playback cursor, fault actions and parameters.
 
 use gloo_timers::callback::Timeout;
 use js_sys::futures::spawn_local;
@@ -51,14 +51,16 @@ type Row = (String, String);
 pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     let duration = use_state(|| fault_buttons::DEFAULT_DURATION);
     let node_ref = use_node_ref();
-    let possible = use_fault_options(props);
+    let fault_options = use_fault_options(props);
     let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
-    let shown = (node_ref.clone(), props.selection.clone());
-    use_effect_with(shown, |(node_ref, ..)| scroll_to_top(node_ref));
+    let scroll_dependencies = (node_ref.clone(), props.selection.clone());
+    use_effect_with(scroll_dependencies, |(node_ref, ..)| {
+        scroll_to_top(node_ref)
+    });
     use_scroll_into_view(props);
     let (presets, load_defaults) = use_product_defaults(props);
     let is_challenge = props.original.locks().is_some();
-    let sliders = (!is_challenge).then(|| sliders(props, &possible.value, &faults));
+    let sliders = (!is_challenge).then(|| sliders(props, &fault_options.value, &faults));
     let name = props.selection.name();
     let close = {
         let dispatch = props.dispatch.clone();
@@ -79,11 +81,11 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
                 <span class="gap" />
                 { icon_button(Icon::Close, "Close the inspector", false, close) }
             </div>
-            // A lab is for breaking things, so there the failure sliders come first.
+            // Outside the workspace, users mostly inject failures, so the failure sliders come first.
             if !props.editing { { for sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
                 entries={props.entries.clone()} editing={props.editing && !is_challenge} {presets} calls={calls_of(props)} dispatch={props.dispatch.clone()}>
-                { fault_injection_buttons(props, &possible, &duration) }
+                { fault_injection_buttons(props, &fault_options, &duration) }
                 if props.editing { { for sliders } }
                 if rows.is_empty() {
                     <p class="nothing">{ "The selected node or call does not exist in the current scenario." }</p>
@@ -103,7 +105,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     }
 }
 
-/// The calls to the selected node, then those that it makes.
+/// Returns the name and label of the selected node's inbound calls, followed by its outbound calls.
 fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
     let (topology, name) = (&props.summary.topology, props.selection.node_or_call());
     let is_selected = |node: u32| topology.nodes[node as usize].name == name;
@@ -120,7 +122,7 @@ fn calls_of(props: &InspectorProps) -> Vec<(String, String)> {
         .collect()
 }
 
-/// Faults that can hit the selected part. They depend on the nodes, not on their parameters.
+/// Queries the faults that apply to the selection. The result depends only on the nodes, so parameter changes need no new query.
 #[hook]
 fn use_fault_options(props: &InspectorProps) -> Answer<Vec<FaultOption>> {
     let part = (props.selection.clone(), props.original.clone());
@@ -131,12 +133,12 @@ fn use_fault_options(props: &InspectorProps) -> Answer<Vec<FaultOption>> {
 }
 
 /// The latency slider of the selected part, and its error rate or packet loss slider.
-fn sliders(props: &InspectorProps, possible: &[FaultOption], faults: &FaultList) -> Html {
-    let is_possible = |kind: &str| possible.iter().any(|option| option.kind == kind);
-    let offered = PART_SLIDERS
+fn sliders(props: &InspectorProps, fault_options: &[FaultOption], faults: &FaultList) -> Html {
+    let is_possible = |kind: &str| fault_options.iter().any(|option| option.kind == kind);
+    let available_sliders = PART_SLIDERS
         .iter()
         .filter(|slider| is_possible(slider.fault));
-    let controls = offered.take(2).map(|slider| {
+    let controls = available_sliders.take(2).map(|slider| {
         let control = slider.control(props.selection.name(), faults);
         let (key, entry) = (
             control.name.clone(),
@@ -157,19 +159,19 @@ fn scroll_to_top(node_ref: &NodeRef) {
     }
 }
 
-/// Scrolls the selection into view, and again after the first paint, because a link selects it before the diagram
+/// Scrolls the selection into view when it changes. Scrolls again after the first paint, because a link can set the selection before the diagram
 /// exists.
 #[hook]
 fn use_scroll_into_view(props: &InspectorProps) {
-    use_effect_with(props.selection.clone(), |_| show_selected());
+    use_effect_with(props.selection.clone(), |_| scroll_to_selection());
     use_effect_with(props.drawn, |drawn| {
-        let later = drawn.then(|| Timeout::new(0, show_selected));
-        move || drop(later)
+        let timer = drawn.then(|| Timeout::new(0, scroll_to_selection));
+        move || drop(timer)
     });
 }
 
-/// Scrolls to the selected part in the diagram: on a phone the sheet below would cover it.
-fn show_selected() {
+/// Scrolls the diagram to the selected element, which the bottom sheet could otherwise cover on a phone.
+fn scroll_to_selection() {
     let Some(part) = browser::find(".stage [data-diagram] [aria-pressed=true]") else {
         return;
     };
@@ -178,10 +180,11 @@ fn show_selected() {
     let Ok(Some(stage)) = part.closest(".stage") else {
         return;
     };
-    let [inner, outer] = [&part, &stage].map(Element::get_bounding_client_rect);
-    let hidden = (inner.bottom() - outer.bottom()).min(inner.top() - outer.top());
-    if hidden > 1.0 {
-        stage.set_scroll_top(stage.scroll_top() + hidden.ceil() as i32);
+    let [part_rect, stage_rect] = [&part, &stage].map(Element::get_bounding_client_rect);
+    let hidden_height =
+        (part_rect.bottom() - stage_rect.bottom()).min(part_rect.top() - stage_rect.top());
+    if hidden_height > 1.0 {
+        stage.set_scroll_top(stage.scroll_top() + hidden_height.ceil() as i32);
     }
     let sheet = browser::find(".inspector").filter(|_| crate::ui::is_phone());
     let bottom = part.get_bounding_client_rect().bottom();
@@ -205,9 +208,9 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
         return (None, Vec::new());
     };
     let mut rows = vec![row(&node.kind, node.detail.clone())];
-    let first = node.first as usize;
+    let first_process = node.first as usize;
     let shapes = topology.processes.iter().zip(&frame.processes);
-    for (shape, process) in shapes.skip(first).take(node.replicas as usize) {
+    for (shape, process) in shapes.skip(first_process).take(node.replicas as usize) {
         let status = format!(
             "{}, {} busy, {} queued",
             process.status, process.busy, process.queued
@@ -219,19 +222,19 @@ fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
         .iter()
         .find(|summary| summary.node == node.name)
     {
-        let used = summary
+        let utilisation_row = summary
             .utilisation
             .map(|share| row("mean utilisation", Unit::Share.print(share)));
-        rows.extend(used);
+        rows.extend(utilisation_row);
         rows.push(row("throughput", Unit::PerSecond.print(summary.throughput)));
         rows.push(row(
             "queue length (mean, max)",
             format!("{:.1}, {}", summary.queue_mean, summary.queue_max),
         ));
-        let spent = summary
+        let time_row = summary
             .time_in_node
             .map(|time| row("mean time in node", Unit::Seconds.print(time)));
-        rows.extend(spent);
+        rows.extend(time_row);
     }
     (Some(node.label.clone()), rows)
 }
@@ -249,8 +252,8 @@ fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
         row("requests in progress", process.busy.to_string()),
         row("requests queued", process.queued.to_string()),
     ];
-    let reported = process.rows.iter();
-    rows.extend(reported.map(|row| (row.label.clone(), row.value.clone())));
+    let reported_rows = process.rows.iter();
+    rows.extend(reported_rows.map(|row| (row.label.clone(), row.value.clone())));
     (Some(shape.label.clone()), rows)
 }
 
@@ -262,24 +265,26 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let shapes = summary.topology.routes.iter().zip(&frame.routes);
     let counts = summary.routes.iter().find(|summary| summary.route == name);
     let messages = counts.and_then(|counts| counts.messages);
-    let sent = messages.map_or("attempts", |_| "messages");
+    let count_label = messages.map_or("attempts", |_| "messages");
     if let Some((shape, route)) = shapes.into_iter().find(|(shape, _)| shape.name == name) {
         label = Some(shape.label.replace("->", " \u{2192} "));
-        rows.push(row(sent, Unit::PerSecond.print(route.rate)));
+        rows.push(row(count_label, Unit::PerSecond.print(route.rate)));
         rows.push(row("failed", Unit::Share.print(route.failed)));
         rows.push(row("partitioned links", Unit::Share.print(route.cut)));
     }
     if let Some(summary) = counts {
         rows.push(row(
-            &format!("total {sent}"),
+            &format!("total {count_label}"),
             Unit::Count.print(messages.unwrap_or(summary.attempts) as f64),
         ));
-        let ends = Outcome::ALL.map(Outcome::word);
-        let counted = ends
+        let outcome_labels = Outcome::ALL.map(Outcome::word);
+        let outcome_counts = outcome_labels
             .iter()
             .zip(summary.outcomes.iter().copied())
             .filter(|(_, count)| *count > 0);
-        rows.extend(counted.map(|(end, count)| row(end, Unit::Count.print(count as f64))));
+        rows.extend(
+            outcome_counts.map(|(outcome, count)| row(outcome, Unit::Count.print(count as f64))),
+        );
     }
     (label, rows)
 }
@@ -287,39 +292,39 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
 /// The buttons that inject a fault into the selected part at the cursor.
 fn fault_injection_buttons(
     props: &InspectorProps,
-    possible: &Answer<Vec<FaultOption>>,
+    fault_options: &Answer<Vec<FaultOption>>,
     duration: &UseStateHandle<usize>,
 ) -> Html {
     let dispatch = props.dispatch.clone();
     let on_action = Callback::from(move |action| dispatch.dispatch(action));
-    let options: Vec<_> = possible.value.iter().collect();
+    let options: Vec<_> = fault_options.value.iter().collect();
     html! {
         <details class="break" open={!props.editing}>
             <summary id="break">{ "Inject a fault at the current time" }</summary>
-            { lock::guard(&props.original, "faults", fault_buttons::draw(&options, possible.is_current, duration, &on_action)) }
+            { lock::guard(&props.original, "faults", fault_buttons::draw(&options, fault_options.is_current, duration, &on_action)) }
         </details>
     }
 }
 
-/// Product defaults for the selected part, and the button that loads those of a node.
+/// Returns the defaults of real products for the selection, and a button that loads them for a node.
 ///
-/// They need the tools binary. A call loads it at once, because that also defines the configuration element.
+/// The defaults need the tools binary. Selecting a call loads it immediately, because loading also defines `<netsplit-configuration>`.
 #[hook]
 fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>, Html) {
     let defaults = use_state(|| None::<Shared<Vec<ProductDefault>>>);
     let empty = use_memo((), |()| Shared::<Vec<ProductDefault>>::default());
-    let requests = use_state(|| 0_u32);
+    let request_count = use_state(|| 0_u32);
     let is_call = matches!(props.selection, Selection::Call(_));
     let (setter, dispatch) = (defaults.setter(), props.dispatch.clone());
     let design = props.design.clone();
     use_effect_with(
-        (props.selection.clone(), *requests),
-        move |(selection, requests)| {
-            let (name, is_wanted) = (selection.node_or_call().to_owned(), *requests > 0);
+        (props.selection.clone(), *request_count),
+        move |(selection, request_count)| {
+            let (name, is_requested) = (selection.node_or_call().to_owned(), *request_count > 0);
             spawn_local(async move {
                 let loaded = if is_call {
                     product_defaults::load_defaults(&name).await
-                } else if is_wanted {
+                } else if is_requested {
                     product_defaults::load_node_defaults(&name, design.text()).await
                 } else {
                     return;
@@ -334,17 +339,17 @@ fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>,
             });
         },
     );
-    let is_loaded = *requests > 0 && defaults.is_some();
+    let is_loaded = *request_count > 0 && defaults.is_some();
     let presets = defaults.as_ref().unwrap_or(&empty).clone();
-    let onclick = move |_: MouseEvent| requests.set(*requests + 1);
-    let offer = html! {
+    let onclick = move |_: MouseEvent| request_count.set(*request_count + 1);
+    let load_prompt = html! {
         if !is_call && !is_loaded {
             <button type="button" class="tiny" {onclick}>{ "Show product defaults" }</button>
         } else if !is_call && presets.is_empty() {
             <p class="hint" role="status">{ "No presets based on real products are available for this kind of node." }</p>
         }
     };
-    (presets, html! { <div>{ offer }</div> })
+    (presets, html! { <div>{ load_prompt }</div> })
 }
 
 #[derive(Properties, PartialEq)]
@@ -354,7 +359,7 @@ struct ConfigurationProps {
     dispatch: Dispatch,
 }
 
-/// The policies of a call as configuration of products: an element of `static/products.js`.
+/// Shows a call's policies as configuration for real products, using a custom element from `static/products.js`.
 #[component]
 fn Configuration(props: &ConfigurationProps) -> Html {
     let policies = use_query(Some(queries::Policies {
@@ -365,8 +370,8 @@ fn Configuration(props: &ConfigurationProps) -> Html {
         return Html::default();
     }
     let dispatch = props.dispatch.clone();
-    let read = Callback::from(move |event: Event| {
+    let apply_settings = Callback::from(move |event: Event| {
         dispatch.dispatch(Action::Change(scripts::settings_of(&event)));
     });
-    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} scenario={props.design.text().to_owned()} onchange={read} /> }
+    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} scenario={props.design.text().to_owned()} onchange={apply_settings} /> }
 }

@@ -52,7 +52,7 @@ fn group(
     if controls.is_empty() {
         return Html::default();
     }
-    let changed = controls
+    let changed_count = controls
         .iter()
         .filter(|control| control.is_changed())
         .count();
@@ -61,8 +61,8 @@ fn group(
             <div class="row">
                 <h2>{ title }</h2>
                 <span class="gap" />
-                if changed > 0 {
-                    <span class="count">{ format!("{changed} changed") }</span>
+                if changed_count > 0 {
+                    <span class="count">{ format!("{changed_count} changed") }</span>
                 }
             </div>
             { for controls.iter().map(|control| html! {
@@ -70,15 +70,15 @@ fn group(
                     { lock::guard(state.settings.original(), &control.name, html! {
                         <Control control={(*control).clone()} entry={FieldInput::find(state.edits.entries(), &control.name)} dispatch={state.dispatcher()} />
                     }) }
-                    if state.workspace.is_open() && state.settings.original().locks().is_none() { { definition(state, &control.name) } }
+                    if state.workspace.is_open() && state.settings.original().locks().is_none() { { definition_editor(state, &control.name) } }
                 </div>
             }) }
         </section>
     }
 }
 
-/// The range, step and label of a control that the scenario defines.
-fn definition(state: &Handle, name: &str) -> Html {
+/// Renders the editor for the range, step and label of a control that the scenario defines.
+fn definition_editor(state: &Handle, name: &str) -> Html {
     let mut controls = state.design().controls.iter();
     let Some(index) = controls.position(|control| control.name == name) else {
         return Html::default();
@@ -92,7 +92,7 @@ fn definition(state: &Handle, name: &str) -> Html {
     }
 }
 
-/// Faults of the run that is shown.
+/// Renders the fault list of the displayed run.
 fn faults(state: &Handle) -> Html {
     let Some(summary) = state.runs.summary().cloned() else {
         return Html::default();

@@ -33,7 +33,7 @@ pub(crate) struct ParametersProps {
     /// The name and label of each call whose timeout is shown too.
     #[prop_or_default]
     pub calls: Vec<(String, String)>,
-    /// Defaults of products.
+    /// Default values from real products.
     #[prop_or_default]
     pub presets: Shared<Vec<ProductDefault>>,
     /// The content between the primary parameters and the others.
@@ -45,7 +45,7 @@ pub(crate) struct ParametersProps {
 /// The parameter form, with a toggle for help text.
 #[component]
 pub(crate) fn Parameters(props: &ParametersProps) -> Html {
-    let explained = use_state(|| false);
+    let shows_help = use_state(|| false);
     let listing = use_query(Some(queries::Parameters {
         paths: props.paths.clone(),
         calls: props.calls.clone(),
@@ -62,32 +62,32 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
     if props.original.locks().is_some() {
         return challenge_form(&form, &listing.value);
     }
-    let listed = &listing.value.groups;
+    let parameter_groups = &listing.value.groups;
     let toggle = {
-        let explained = explained.clone();
-        move |_: MouseEvent| explained.set(!*explained)
+        let shows_help = shows_help.clone();
+        move |_: MouseEvent| shows_help.set(!*shows_help)
     };
     html! {
         <>
-        <div class={classes!("primary-fields", explained.then_some("explained"))}>
+        <div class={classes!("primary-fields", shows_help.then_some("explained"))}>
             { for listing.value.primary.iter().map(|state| parameter(&form, state)) }
         </div>
         { props.children.clone() }
-        if !listed.is_empty() {
-        <div class={classes!("parameters", explained.then_some("explained"))}>
+        if !parameter_groups.is_empty() {
+        <div class={classes!("parameters", shows_help.then_some("explained"))}>
             <div class="row">
                 <h3>{ "Parameters" }</h3>
                 <span class="gap" />
-                <button type="button" class="tiny" aria-pressed={explained.to_string()} onclick={toggle}>{ "Show help" }</button>
+                <button type="button" class="tiny" aria-pressed={shows_help.to_string()} onclick={toggle}>{ "Show help" }</button>
             </div>
-            { for listed.iter().enumerate().map(|(index, states)| path_section(&form, index, states)) }
+            { for parameter_groups.iter().enumerate().map(|(index, states)| path_section(&form, index, states)) }
         </div>
         }
         </>
     }
 }
 
-/// The form in a challenge: the editable parameters, then the locked ones.
+/// Renders the form for a challenge: editable parameters first, then locked ones.
 fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
     let parameters = || {
         listing
@@ -97,9 +97,9 @@ fn challenge_form(form: &Form<'_>, listing: &queries::Listing) -> Html {
     };
     let is_locked = |state: &&ControlState| lock::is_locked(&form.props.original, &state.name);
     let has_editable = |state: &&ControlState| {
-        let below = format!("{}.", state.name);
+        let child_prefix = format!("{}.", state.name);
         !is_locked(state)
-            || parameters().any(|inner| inner.name.starts_with(&below) && !is_locked(&inner))
+            || parameters().any(|inner| inner.name.starts_with(&child_prefix) && !is_locked(&inner))
     };
     let editable: Vec<_> = parameters().filter(has_editable).cloned().collect();
     let locked: Vec<_> = parameters().filter(is_locked).cloned().collect();
@@ -129,25 +129,27 @@ struct Form<'a> {
 
 /// Retains accepted inputs until the listing is refreshed, so that a slider does not jump back.
 #[hook]
-fn use_entries(entries: &[FieldInput], is_listed: bool) -> Vec<FieldInput> {
-    let shown = use_mut_ref(Vec::<FieldInput>::new);
-    let mut shown = shown.borrow_mut();
-    shown.retain(|old| {
-        !is_listed && old.problem.is_none() && FieldInput::find(entries, &old.name).is_none()
+fn use_entries(entries: &[FieldInput], is_listing_current: bool) -> Vec<FieldInput> {
+    let retained_inputs = use_mut_ref(Vec::<FieldInput>::new);
+    let mut retained_inputs = retained_inputs.borrow_mut();
+    retained_inputs.retain(|old| {
+        !is_listing_current
+            && old.problem.is_none()
+            && FieldInput::find(entries, &old.name).is_none()
     });
-    shown.extend_from_slice(entries);
-    shown.clone()
+    retained_inputs.extend_from_slice(entries);
+    retained_inputs.clone()
 }
 
 /// The parameters under one path. Later sections use the path's first segment as a heading.
 fn path_section(form: &Form<'_>, index: usize, states: &[ControlState]) -> Html {
-    let first = states
+    let heading = states
         .first()
         .and_then(|state| state.name.split('.').next());
     html! {
         <div key={index}>
             if index > 0 {
-                <h4>{ first.unwrap_or_default() }</h4>
+                <h4>{ heading.unwrap_or_default() }</h4>
             }
             { group(form, states) }
         </div>
@@ -156,23 +158,23 @@ fn path_section(form: &Form<'_>, index: usize, states: &[ControlState]) -> Html 
 
 /// Renders parameters in order, followed by the optional groups.
 fn group(form: &Form<'_>, mut states: &[ControlState]) -> Html {
-    let (mut shown, mut optional) = (Vec::new(), Vec::new());
+    let (mut required_fields, mut optional_groups) = (Vec::new(), Vec::new());
     while let Some((first, rest)) = states.split_first() {
-        let below = format!("{}.", first.name);
-        let is_outside = |state: &ControlState| !state.name.starts_with(&below);
-        let end = rest.iter().position(is_outside).unwrap_or(rest.len());
-        states = &rest[end..];
+        let child_prefix = format!("{}.", first.name);
+        let is_outside = |state: &ControlState| !state.name.starts_with(&child_prefix);
+        let child_count = rest.iter().position(is_outside).unwrap_or(rest.len());
+        states = &rest[child_count..];
         if first.editor != Editor::Part {
-            shown.push(parameter(form, first));
+            required_fields.push(parameter(form, first));
         } else if first.text == "none" {
-            optional.push(add_group_button(form, first));
+            optional_groups.push(add_group_button(form, first));
         } else if first.optional {
-            optional.push(part(form, first, &rest[..end]));
-        } else if end > 0 {
-            shown.push(part(form, first, &rest[..end]));
+            optional_groups.push(part(form, first, &rest[..child_count]));
+        } else if child_count > 0 {
+            required_fields.push(part(form, first, &rest[..child_count]));
         }
     }
-    html! { <>{ for shown }{ for optional }</> }
+    html! { <>{ for required_fields }{ for optional_groups }</> }
 }
 
 fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
@@ -183,7 +185,7 @@ fn parameter(form: &Form<'_>, state: &ControlState) -> Html {
             if form.props.editing { { pin_button(form, state) } }
             <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
             { for inactive_reason }
-            <div class="usual">{ provenance(form, state) }{ presets(form, state) }{ about(form, state) }</div>
+            <div class="usual">{ provenance(form, state) }{ presets(form, state) }{ preset_descriptions(form, state) }</div>
             { latency_import(form, state) }
         </div>
     }
@@ -195,7 +197,7 @@ fn inactive_reason(form: &Form<'_>, state: &ControlState) -> Option<Html> {
     Some(html! { <p class="hint need">{ reason.replace('`', "") }</p> })
 }
 
-/// Says whether the value of an imported scenario is measured, declared or assumed.
+/// Renders a badge that says whether an imported value was measured, declared or assumed.
 fn provenance(form: &Form<'_>, state: &ControlState) -> Html {
     let Some((path, mark)) = form.provenance.iter().find(|(path, _)| *path == state.name) else {
         return Html::default();
@@ -203,7 +205,8 @@ fn provenance(form: &Form<'_>, state: &ControlState) -> Html {
     html! { <span class={classes!("provenance", mark.clone())} data-provenance={path.clone()}>{ mark }</span> }
 }
 
-/// Below a distribution, the import of measured latencies: an element of `static/products.js`, which loads when it is opened.
+/// Renders the importer of measured latencies below a distribution field. Its custom element, from `static/products.js`, loads when the user expands
+/// it.
 fn latency_import(form: &Form<'_>, state: &ControlState) -> Html {
     if state.editor != Editor::Text || state.text.parse::<Distribution>().is_err() {
         return Html::default();
@@ -230,19 +233,19 @@ fn latency_import(form: &Form<'_>, state: &ControlState) -> Html {
 
 /// A button that adds a parameter to the controls or removes it.
 fn pin_button(form: &Form<'_>, state: &ControlState) -> Html {
-    let is_there = form.controls.contains(&state.name);
+    let is_pinned = form.controls.contains(&state.name);
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
     html! {
-        <button type="button" class="tiny" aria-pressed={is_there.to_string()} aria-label={format!("Show {} as a control", state.label)}
+        <button type="button" class="tiny" aria-pressed={is_pinned.to_string()} aria-label={format!("Show {} as a control", state.label)}
             title="Show this parameter in the Controls panel" onclick={toggle}>{ Icon::Pin.draw() }</button>
     }
 }
 
 /// The product defaults for a parameter or group.
-fn rows(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefault> {
+fn available_defaults(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefault> {
     let has_path = |preset: &&ProductDefault| preset.path == state.name;
-    let applied = |preset: &ProductDefault| ProductDefault {
+    let with_applied_text = |preset: &ProductDefault| ProductDefault {
         text: preset.applied_to(&state.text),
         ..preset.clone()
     };
@@ -250,22 +253,24 @@ fn rows(form: &Form<'_>, state: &ControlState) -> Vec<ProductDefault> {
         .presets
         .iter()
         .filter(has_path)
-        .map(applied)
+        .map(with_applied_text)
         .collect()
 }
 
 /// A drop-down list of product defaults, if there are any.
 fn presets(form: &Form<'_>, state: &ControlState) -> Html {
-    let rows = rows(form, state);
-    if rows.is_empty() {
+    let available_defaults = available_defaults(form, state);
+    if available_defaults.is_empty() {
         return Html::default();
     }
-    let chosen = rows.iter().find(|preset| preset.text == state.text);
+    let current_preset = available_defaults
+        .iter()
+        .find(|preset| preset.text == state.text);
     let option = |preset: &ProductDefault| {
-        let is_chosen = chosen == Some(preset);
+        let is_chosen = current_preset == Some(preset);
         html! { <option key={preset.product.clone()} value={preset.text.clone()} selected={is_chosen}>{ &preset.product }</option> }
     };
-    let options: Html = rows.iter().map(option).collect();
+    let options: Html = available_defaults.iter().map(option).collect();
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let choose = move |event: Event| {
         dispatch.dispatch(Action::Change(vec![(
@@ -275,22 +280,22 @@ fn presets(form: &Form<'_>, state: &ControlState) -> Html {
     };
     html! {
         <select aria-label={format!("{}: use a product default", state.label)} onchange={choose}>
-            <option value={state.text.clone()} selected={chosen.is_none()}>{ "Product default\u{2026}" }</option>
+            <option value={state.text.clone()} selected={current_preset.is_none()}>{ "Product default\u{2026}" }</option>
             { options }
         </select>
     }
 }
 
 /// Describes the product defaults that match the current value.
-fn about(form: &Form<'_>, state: &ControlState) -> Html {
-    let rows = rows(form, state).into_iter();
-    let chosen = rows.filter(|preset| preset.text == state.text);
-    chosen
+fn preset_descriptions(form: &Form<'_>, state: &ControlState) -> Html {
+    let available_defaults = available_defaults(form, state).into_iter();
+    let matching_presets = available_defaults.filter(|preset| preset.text == state.text);
+    matching_presets
         .map(|preset| html! { <p key={preset.product}>{ preset.about }</p> })
         .collect()
 }
 
-/// Sets a whole group.
+/// Returns a click handler that sets a whole group to `text`.
 fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback<MouseEvent> {
     let (name, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     Callback::from(move |_| {
@@ -302,8 +307,8 @@ fn setter(form: &Form<'_>, state: &ControlState, text: &'static str) -> Callback
     })
 }
 
-/// An existing group. Required groups start collapsed, except those of a node in a challenge, which has few settings.
-fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html {
+/// Renders an existing group. Required groups start collapsed, except for node groups in a challenge, which have few settings.
+fn part(form: &Form<'_>, state: &ControlState, members: &[ControlState]) -> Html {
     html! {
         <details key={state.name.clone()} class="part" data-part={state.name.clone()} open={state.optional || form.props.original.locks().is_some() && state.name.starts_with("nodes.")}>
             <summary>{ &state.label }</summary>
@@ -315,11 +320,11 @@ fn part(form: &Form<'_>, state: &ControlState, inside: &[ControlState]) -> Html 
                         onclick={setter(form, state, "none")}>{ "Remove" }</button>
                 }
             </div>
-            <div class="usual">{ about(form, state) }</div>
+            <div class="usual">{ preset_descriptions(form, state) }</div>
             <p class="help">{ &state.help }</p>
             { for inactive_reason(form, state) }
-            { refusal(form, state) }
-            { group(form, inside) }
+            { error_message(form, state) }
+            { group(form, members) }
         </details>
     }
 }
@@ -336,12 +341,12 @@ fn add_group_button(form: &Form<'_>, state: &ControlState) -> Html {
                 { presets(form, state) }
             </div>
             <p>{ &state.help }</p>
-            { refusal(form, state) }
+            { error_message(form, state) }
         </div>
     }
 }
 
-fn refusal(form: &Form<'_>, state: &ControlState) -> Html {
+fn error_message(form: &Form<'_>, state: &ControlState) -> Html {
     let Some(problem) =
         FieldInput::find(&form.entries, &state.name).and_then(|entry| entry.problem)
     else {

@@ -7,20 +7,20 @@ use super::hint;
 use crate::store::Handle;
 use crate::workers::session::SessionClient;
 
-/// Positions that are prefetched while a slider moves. More would take the processor from the drawing.
+/// The number of positions to prefetch while a slider moves. More would compete with rendering for the CPU.
 const POSITIONS_WHILE_DRAGGING: usize = 3;
 
-/// Positions that are prefetched once the slider rests.
+/// The number of positions to prefetch once the slider stops.
 const MAX_POSITIONS: usize = 96;
 
 /// Milliseconds without a move after which the other positions are prefetched.
 const IDLE_MS: u32 = 200;
 
-/// Sends a hint whenever it may have changed.
+/// Sends the worker a new prefetch hint whenever the hint's inputs change.
 #[hook]
 pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool) {
-    // Cached pictures are for one time and figure. Scrubbing alone starts no prefetching.
-    // A move sends one hint, after its result, so the slider's position is no dependency.
+    // The time and figure are dependencies because cached frames are specific to both, but only while a slider is active, so scrubbing alone
+    // prefetches nothing. The slider's position is not a dependency: a move sends one hint, when its result arrives.
     let slider = state
         .sliders
         .active()
@@ -49,13 +49,13 @@ pub(crate) fn use_hint(state: &Handle, client: &SessionClient, is_visible: bool)
             curves,
         ),
         |_| {
-            let curves_of = state.view.is_simple().then_some(state.runs.newest());
+            let curve_run = state.view.is_simple().then_some(state.runs.newest());
             let mut hint = hint::hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
             hint.expects_move = !hint.changes.is_empty();
-            client.hint(&hint, curves_of);
+            client.hint(&hint, curve_run);
             let (state, client) = (state.clone(), client.clone());
             let send_all =
-                move || client.hint(&hint::hint(&state, is_visible, MAX_POSITIONS), curves_of);
+                move || client.hint(&hint::hint(&state, is_visible, MAX_POSITIONS), curve_run);
             hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },
     );

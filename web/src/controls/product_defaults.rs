@@ -1,4 +1,4 @@
-//! Default call policies and node settings of products. `static/products.js` gets them from the tools binary.
+//! The default call policies and node settings of real products. `static/products.js` loads them from the tools binary.
 
 use js_sys::Array;
 use serde::Deserialize;
@@ -16,27 +16,28 @@ pub(crate) struct ProductDefault {
     pub text: String,
     /// The product's version, its name for the policy, and the behaviour that is not modelled.
     pub about: String,
-    /// The text sets only some fields of a group.
+    /// Whether `text` sets only some of a group's fields.
     #[serde(default)]
     pub partial: bool,
 }
 
 impl ProductDefault {
-    /// The value of a parameter after choosing this default. A partial default keeps `replicas`, and in the same mode all other fields.
+    /// Returns the parameter's value after applying this default. A partial default always keeps `replicas`, and keeps the other unspecified fields if
+    /// the mode is unchanged.
     pub(crate) fn applied_to(&self, current: &str) -> String {
-        let fields = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
-        match fields(current).zip(fields(&self.text)) {
+        let parse_fields = |text: &str| serde_json::from_str::<Map<String, Value>>(text).ok();
+        match parse_fields(current).zip(parse_fields(&self.text)) {
             Some((before, overrides)) if self.partial => {
-                let mut after = before.clone();
-                after.retain(|key, _| {
+                let mut merged_fields = before.clone();
+                merged_fields.retain(|key, _| {
                     key == "replicas" || before.get("mode") == overrides.get("mode")
                 });
-                after.extend(overrides);
-                after.retain(|_, value| !value.is_null());
-                if after == before {
+                merged_fields.extend(overrides);
+                merged_fields.retain(|_, value| !value.is_null());
+                if merged_fields == before {
                     current.to_owned()
                 } else {
-                    Value::Object(after).to_string()
+                    Value::Object(merged_fields).to_string()
                 }
             }
             _ => self.text.clone(),
@@ -74,16 +75,16 @@ mod tests {
             about: String::new(),
             partial: true,
         };
-        let applied = |current| default.applied_to(current);
+        let apply_to = |current| default.applied_to(current);
         assert_eq!(
-            applied(r#"{"a":2,"b":5,"mode":"x"}"#),
+            apply_to(r#"{"a":2,"b":5,"mode":"x"}"#),
             r#"{"a":1,"b":5,"mode":"x"}"#
         );
-        assert_eq!(applied(r#"{"b":5,"mode":"y"}"#), default.text);
+        assert_eq!(apply_to(r#"{"b":5,"mode":"y"}"#), default.text);
         assert_eq!(
-            applied(r#"{"mode":"y","replicas":5}"#),
+            apply_to(r#"{"mode":"y","replicas":5}"#),
             r#"{"a":1,"mode":"x","replicas":5}"#
         );
-        assert_eq!(applied("none"), default.text);
+        assert_eq!(apply_to("none"), default.text);
     }
 }

@@ -1,10 +1,10 @@
-//! State tables: rows of cells that show what the processes of a node hold at the cursor.
+//! Tables that show the internal state of a node's processes at the playback cursor.
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use yew::prelude::*;
 
 /// Number of distinct group styles. Further groups reuse them.
-const GROUPS: u32 = 6;
+const GROUP_STYLE_COUNT: u32 = 6;
 
 /// Renders each state table with one row per process.
 pub(crate) fn draw(state_tables: &[StateTable]) -> Html {
@@ -42,7 +42,7 @@ fn cell(index: usize, cell: &Cell) -> Html {
         Tone::Busy => "busy",
         Tone::Bad => "bad",
     };
-    let class = classes!(format!("g{}", cell.group % GROUPS), tone);
+    let class = classes!(format!("g{}", cell.group % GROUP_STYLE_COUNT), tone);
     html! {
         <td key={index} {class} title={cell.says.clone()}>
             <span aria-hidden="true">{ &cell.text }</span><span class="unseen">{ &cell.says }</span>

@@ -1,4 +1,4 @@
-//! Connects an embed to `<netsplit-lab>`: attribute changes come in, and results go out.
+//! Connects an embed to its `<netsplit-lab>` element: applies the element's attribute changes and reports results to it.
 
 use netsplit_base::internal::slo_warnings;
 use netsplit_base::summary::Summary;
@@ -15,7 +15,7 @@ use crate::browser::host;
 use crate::browser::theme::Theme;
 use crate::store::{Action, Handle, State, Step};
 
-/// Does nothing without a host.
+/// Applies attribute changes from the host element and reports each final result to it. Does nothing without a host.
 #[hook]
 pub(super) fn use_element(state: &Handle) {
     let dispatch = state.dispatcher();
@@ -27,13 +27,13 @@ pub(super) fn use_element(state: &Handle) {
         let apply = Closure::<dyn Fn(String, String) -> bool>::new(apply);
         host::call("connect", &apply.into_js_value());
     });
-    let reported = use_mut_ref(|| 0);
+    let last_reported_run = use_mut_ref(|| 0);
     let is_final = state.runs.is_current()
         && !state.edits.is_busy()
         && !state.runs.is_preview()
         && !state.race.is_pending(&state.settings);
     if let Some(summary) = state.runs.summary().filter(|_| is_final)
-        && reported.replace(state.runs.shown()) != state.runs.shown()
+        && last_reported_run.replace(state.runs.shown()) != state.runs.shown()
         && host::is_present()
     {
         host::call("report", &detail(state, summary).to_string().into());
@@ -44,7 +44,8 @@ fn is_setting(name: &str) -> bool {
     !is_view_name(name) && !RESERVED_NAMES.contains(&name)
 }
 
-/// True if a step or a setting comes from an attribute. The step then replaces the settings, as it does when it is assigned later.
+/// Whether the element sets a lesson step or a setting by attribute. If so, the initial step replaces the settings, just as a step assigned later
+/// would.
 pub(crate) fn step_replaces_settings() -> bool {
     let names = host::text("attributes").unwrap_or_default();
     names
@@ -52,7 +53,7 @@ pub(crate) fn step_replaces_settings() -> bool {
         .any(|name| name == "step" || is_setting(name))
 }
 
-/// The action that changes a link parameter. `None` if the link must be opened again, which also reports an invalid value.
+/// Returns the action that changes a link parameter. Returns `None` if the link must be reopened instead; reopening also reports invalid values.
 fn action(name: String, text: String) -> Option<Action> {
     Some(match name.as_str() {
         "theme" => Action::Theme(Theme::named(&text)?),
@@ -69,17 +70,18 @@ fn action(name: String, text: String) -> Option<Action> {
     })
 }
 
-/// The `detail` of the `result` event. In a race, it describes the first design, and `designs` describes each.
+/// Builds the `detail` of the `result` event. If several designs are compared, the top level describes the first design and `designs` describes all of
+/// them.
 fn detail(state: &State, summary: &Summary) -> Value {
-    let (mut first, mut designs) = (None, serde_json::Map::new());
+    let (mut first_result, mut designs) = (None, serde_json::Map::new());
     for variant in state.race.variants() {
         let variant_result = variant
             .run()
             .map(|run| result(state, &run.design, &run.summary));
-        first.get_or_insert_with(|| variant_result.clone());
+        first_result.get_or_insert_with(|| variant_result.clone());
         designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
-    let mut detail = first
+    let mut detail = first_result
         .flatten()
         .unwrap_or_else(|| result(state, state.design(), summary));
     detail["designs"] = designs.into();
@@ -112,12 +114,12 @@ fn result(state: &State, design: &Design, summary: &Summary) -> Value {
     }
     result["seed"] = state.seed().into();
     result["truncated"] = summary.truncated.clone().into();
-    let missing = state.errors.missing().map(|missing| &missing.message);
+    let missing_message = state.errors.missing().map(|missing| &missing.message);
     result["problems"] = state
         .errors
         .problems()
         .iter()
-        .chain(missing)
+        .chain(missing_message)
         .cloned()
         .collect();
     result

@@ -5,7 +5,7 @@ use wasm_bindgen::JsValue;
 
 use crate::browser::window;
 
-/// The height that an embed asks for, in pixels, unless its content needs more. `embed.js` starts with the same.
+/// The height in pixels that an embed requests unless its content is taller. `embed.js` uses the same initial height.
 pub(crate) const DEFAULT_HEIGHT: f64 = 560.0;
 
 /// Posts the preferred height to the parent page, in Netsplit's and Embedly's formats.
@@ -20,8 +20,8 @@ pub(crate) fn post_height(height: f64) {
     let embedly = Object::new();
     let _ = Reflect::set(&embedly, &"context".into(), &"iframe.resize".into());
     let _ = Reflect::set(&embedly, &"height".into(), &height.into());
-    let words = js_sys::JSON::stringify(&embedly).map_or(JsValue::NULL, Into::into);
-    // Any page may embed this one, and a height is no secret.
+    let embedly_json = js_sys::JSON::stringify(&embedly).map_or(JsValue::NULL, Into::into);
+    // The target origin is `*` because any site may embed this page, and the height is not sensitive.
     let _ = parent.post_message(&resize_message, "*");
-    let _ = parent.post_message(&words, "*");
+    let _ = parent.post_message(&embedly_json, "*");
 }

@@ -1,4 +1,4 @@
-//! An embed: the simple view with a small header, and its connection to the page around it.
+//! The embedded view: the simple view with a small header, connected to the parent page.
 
 mod element;
 mod height;
@@ -14,7 +14,7 @@ use crate::ui::shared::Shared;
 pub(crate) use element::step_replaces_settings;
 pub(crate) use height::DEFAULT_HEIGHT;
 
-/// The title, and the step or the question.
+/// Renders the header, followed by the current lesson step or the lab's question.
 pub(crate) fn lead(state: &Handle) -> Html {
     let question = question(state.design());
     html! {
@@ -54,9 +54,9 @@ fn header(state: &Handle) -> Html {
 #[hook]
 pub(crate) fn use_embed(state: &Handle, height: f64) {
     element::use_element(state);
-    let is_due = state.view.is_embed() && height > 0.0;
-    use_effect_with((is_due, height.to_bits()), move |(is_due, _)| {
-        if *is_due {
+    let should_post = state.view.is_embed() && height > 0.0;
+    use_effect_with((should_post, height.to_bits()), move |(should_post, _)| {
+        if *should_post {
             height::post_height(if host::is_present() {
                 height
             } else {

@@ -1,4 +1,4 @@
-//! Keeps the address bar in step with the state.
+//! Keeps the address bar in sync with the application state.
 
 use gloo_timers::callback::Timeout;
 use netsplit_session::session::Request;
@@ -20,11 +20,11 @@ pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
     );
     use_memo(settings, |(.., is_dragging)| {
         let (state, client) = (state.clone(), client.clone());
-        let ask = move || client.request(Request::Read(state.links().request()));
+        let request_link = move || client.request(Request::Read(state.links().request()));
         if *is_dragging {
-            return Some(Timeout::new(DEBOUNCE_MS, ask));
+            return Some(Timeout::new(DEBOUNCE_MS, request_link));
         }
-        ask();
+        request_link();
         None
     });
 }
@@ -32,28 +32,32 @@ pub(crate) fn use_link(state: &Handle, client: &SessionClient) {
 /// Synchronizes the URL with the view, and handles Back and Forward.
 #[hook]
 pub(crate) fn use_address(state: &Handle) {
-    // During the render, so that the entry exists before autosave attaches its version to it.
+    // Push the history entry during rendering, so that it exists before autosave attaches a version to it.
     use_memo(state.address.visited().cloned(), |visited| {
         if let Some(visited) = visited {
             address::push(visited);
         }
     });
-    // An embed has no address bar, and the home page keeps its own until the reader acts.
+    // Leave the URL alone in an embed, which has no address bar, and on the home page until the user changes something.
     let is_home = state.settings.try_index().is_none()
         && state.settings.position().prepared.as_ref() == Some(state.design());
-    let follows =
+    let should_sync =
         !state.view.is_embed() && !is_home && state.runs.shown() > 0 && state.links().are_current();
-    let entry = use_mut_ref(|| None);
+    let recorded_step = use_mut_ref(|| None);
     let step = (state.settings.origin().number, state.settings.try_index());
-    if !state.edits.is_busy() && entry.borrow().is_none_or(|(opening, _)| opening != step.0) {
-        entry.replace(Some(step));
+    if !state.edits.is_busy()
+        && recorded_step
+            .borrow()
+            .is_none_or(|(opening, _)| opening != step.0)
+    {
+        recorded_step.replace(Some(step));
     }
-    // Each step gets an entry in the browser's history. A saved design keeps its entry, which names its version.
-    let write = {
+    // Each lesson step gets its own history entry. A user's saved design reuses the current entry, which identifies the saved version.
+    let update_url = {
         let state = state.clone();
         move || {
             let link = state.links().address_bar();
-            if entry.replace(Some(step)) == Some(step) || state.is_user_design() {
+            if recorded_step.replace(Some(step)) == Some(step) || state.is_user_design() {
                 address::replace(&link);
             } else {
                 address::push(&link);
@@ -64,11 +68,11 @@ pub(crate) fn use_address(state: &Handle) {
         state.address.clone(),
         state.comparison.names().clone(),
         step,
-        follows,
+        should_sync,
     );
-    let write_now = write.clone();
+    let write_now = update_url.clone();
     use_effect_with(settings.clone(), move |_| {
-        if follows {
+        if should_sync {
             write_now();
         }
     });
@@ -81,8 +85,8 @@ pub(crate) fn use_address(state: &Handle) {
         state.links().view_params(),
     );
     use_effect_with((settings, view), move |_| {
-        let later = follows.then(|| Timeout::new(DEBOUNCE_MS, write));
-        move || drop(later)
+        let debounce_timer = should_sync.then(|| Timeout::new(DEBOUNCE_MS, update_url));
+        move || drop(debounce_timer)
     });
     let dispatch = state.dispatcher();
     use_listener("popstate", move |_: &web_sys::Event| {

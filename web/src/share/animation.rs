@@ -1,4 +1,4 @@
-//! Exports a figure or the diagram from a run of its own: one instant as SVG or PNG, or a time range as a GIF.
+//! Exports a figure or the diagram, using a separate simulation run. A single frame is saved as SVG or PNG, and a time range as a GIF.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -24,7 +24,7 @@ use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
 /// The number of the dedicated worker's only run.
-const RUN: u32 = 1;
+const RUN_ID: u32 = 1;
 
 /// Width and height of an exported figure, in pixels before it is enlarged.
 const FIGURE_SIZE: (f64, f64) = (720.0, 380.0);
@@ -39,7 +39,7 @@ const FRAME_DELAY: u16 = 10;
 const LAST_FRAME_DELAY: u16 = 150;
 
 /// Target width in pixels, and the maximum scale used to reach it.
-const WIDTH: (f64, f64) = (960.0, 1.5);
+const WIDTH_AND_MAX_SCALE: (f64, f64) = (960.0, 1.5);
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct AnimationProps {
@@ -47,7 +47,7 @@ pub(crate) struct AnimationProps {
     pub seed: u32,
     /// The results of the run to export.
     pub summary: Shared<Summary>,
-    /// The slow motion around the cues of that run.
+    /// The playback speed, which slows down around the run's notable events.
     pub profile: SpeedProfile,
     /// The playback loop, which selects the event that figures show.
     pub clip: Shared<Clip>,
@@ -59,7 +59,7 @@ pub(crate) struct AnimationProps {
     pub title: String,
     /// Id of the figure; `None` for the architecture diagram.
     pub figure: Option<String>,
-    /// SVG and PNG show the first time only.
+    /// The file format. SVG and PNG show only the start of the time range.
     pub format: Format,
 }
 
@@ -69,14 +69,14 @@ enum ExportStatus {
     Pictures(usize),
     /// The size of the saved GIF in bytes.
     Saved(usize),
-    /// A single picture is saved.
+    /// An SVG or PNG file was saved.
     SavedStill,
     /// The error message.
     Failed(String),
 }
 
 /// An export in progress.
-struct Job {
+struct ExportJob {
     props: AnimationProps,
     client: SessionClient,
     instants: Vec<f64>,
@@ -92,10 +92,10 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
     let setter = status.setter();
     let job_props = props.clone();
     use_effect_with((), move |()| {
-        let job = Job::start(job_props, setter);
+        let job = ExportJob::start(job_props, setter);
         move || {
             job.cancelled.set(true);
-            // The engine's callback holds the job, and the job holds the engine.
+            // Break the reference cycle: the client's listener holds the job, and the job holds the client.
             job.client.set_listener(Callback::noop());
         }
     });
@@ -111,7 +111,7 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
     html! { <p class="hint" role="status">{ message }</p> }
 }
 
-/// The instants of the frames.
+/// Returns the simulation time of each frame, in seconds.
 fn instants(props: &AnimationProps) -> Vec<f64> {
     let count = if props.format == Format::Gif {
         FRAME_COUNT
@@ -121,7 +121,7 @@ fn instants(props: &AnimationProps) -> Vec<f64> {
     props.profile.instants(props.stretch, count)
 }
 
-impl Job {
+impl ExportJob {
     fn start(props: AnimationProps, status: UseStateSetter<ExportStatus>) -> Rc<Self> {
         let job = Rc::new(Self {
             client: SessionClient::start(None, Callback::noop()),
@@ -140,7 +140,7 @@ impl Job {
                 Report::Update(_) => {}
             }));
         job.client.request(Request::Run {
-            run: RUN,
+            run: RUN_ID,
             scenario: job.props.design.text().to_owned(),
             seed: job.props.seed,
             at: 0.0,
@@ -148,15 +148,15 @@ impl Job {
         job
     }
 
-    /// Draws what has arrived.
+    /// Handles a worker response: draws any frames it contains and continues the export.
     fn receive(self: &Rc<Self>, response: Response) {
         let mut scenes = self.scenes.take();
         match response {
-            // The finding measures the causes that a figure names.
+            // A figure labels causes, so request the run's analysis (its finding) before drawing.
             Response::Ran { .. } if self.props.figure.is_some() => {
                 return self.client.find(&FindingRequest {
                     key: FindingKey {
-                        run: RUN,
+                        run: RUN_ID,
                         before: None,
                         variant: None,
                         brief: Brief::default(),
@@ -194,24 +194,24 @@ impl Job {
         let Some(&at) = self.instants.get(scenes.len()) else {
             let job = Rc::clone(self);
             return spawn_local(async move {
-                let failed = || {
+                let render_failure = || {
                     ExportStatus::Failed(
                         "This browser could not render the animation frames.".to_owned(),
                     )
                 };
                 job.status
-                    .set(job.save(scenes).await.unwrap_or_else(failed));
+                    .set(job.save(scenes).await.unwrap_or_else(render_failure));
             });
         };
         self.scenes.replace(scenes);
         self.client.request(match self.props.figure.clone() {
             Some(id) => Request::Figure {
-                run: RUN,
+                run: RUN_ID,
                 at,
                 id: self.props.clip.query(&id, at, self.instants.len() > 1),
             },
             None => Request::Frames {
-                run: RUN,
+                run: RUN_ID,
                 at: self.instants.clone(),
             },
         });
@@ -219,20 +219,23 @@ impl Job {
 
     /// Saves the file. Returns `None` if rendering fails or the export is cancelled.
     async fn save(&self, scenes: Vec<Scene>) -> Option<ExportStatus> {
-        let (props, first) = (&self.props, scenes.first()?);
+        let (props, first_scene) = (&self.props, scenes.first()?);
         let colours = images::colours(props.theme);
         if props.format != Format::Gif {
-            let text = svg::standalone(first, colours);
+            let text = svg::standalone(first_scene, colours);
             images::save(
                 &props.title,
                 text,
-                (first.width, first.height),
+                (first_scene.width, first_scene.height),
                 props.format,
             );
             return Some(ExportStatus::SavedStill);
         }
-        let scale = (WIDTH.0 / first.width).min(WIDTH.1);
-        let size = (first.width * scale, (first.height + FOOTER_HEIGHT) * scale);
+        let scale = (WIDTH_AND_MAX_SCALE.0 / first_scene.width).min(WIDTH_AND_MAX_SCALE.1);
+        let size = (
+            first_scene.width * scale,
+            (first_scene.height + FOOTER_HEIGHT) * scale,
+        );
         let mut writer = GifWriter::new(size.0.round() as u16, size.1.round() as u16).ok()?;
         for (index, (scene, at)) in scenes.into_iter().zip(&self.instants).enumerate() {
             let text = svg::standalone(&with_timestamp(scene, *at), colours);

@@ -1,4 +1,4 @@
-//! Sharing: links, snippets for pages, and files.
+//! The Share dialog, which offers links, embed snippets and file downloads.
 
 use std::rc::Rc;
 
@@ -37,7 +37,7 @@ const FORMATS: [(&str, Format); 5] = [
 ];
 
 #[derive(Clone, Copy, PartialEq)]
-enum Form {
+enum ShareMode {
     Link,
     Embed,
     Picture,
@@ -46,21 +46,21 @@ enum Form {
 #[component]
 pub(crate) fn Share(props: &ShareProps) -> Html {
     let (state, dispatch) = (&props.state, props.dispatch.clone());
-    let (form, moment) = (use_state_eq(|| Form::Link), use_state(|| true));
+    let (form, moment) = (use_state_eq(|| ShareMode::Link), use_state(|| true));
     let settings = use_state(|| EmbedSettings::initial(state));
     let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let link = state
         .links()
         .are_current()
         .then(|| state.links().shared(*moment));
-    let choice = |(name, offered): (&'static str, Form)| {
+    let choice = |(name, mode): (&'static str, ShareMode)| {
         let setter = form.setter();
-        html! { <button type="button" aria-pressed={(*form == offered).to_string()} onclick={move |_| setter.set(offered)}>{ name }</button> }
+        html! { <button type="button" aria-pressed={(*form == mode).to_string()} onclick={move |_| setter.set(mode)}>{ name }</button> }
     };
     let forms = [
-        ("Link", Form::Link),
-        ("Embed", Form::Embed),
-        ("Picture", Form::Picture),
+        ("Link", ShareMode::Link),
+        ("Embed", ShareMode::Embed),
+        ("Picture", ShareMode::Picture),
     ];
     html! {
         <Modal title="Share" on_close={close}>
@@ -83,10 +83,10 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
             }
             <div class="seg share-forms" role="group" aria-label="Share as">{ for forms.map(choice) }</div>
             <div>{ match (*form, &link) {
-                (Form::Link | Form::Embed, None) => Html::default(),
-                (Form::Link, Some(link)) => links(state, link),
-                (Form::Embed, Some(_)) => html! { <Embedding state={state.clone()} settings={(*settings).clone()} moment={*moment} /> },
-                (Form::Picture, _) => html! { <Export state={state.clone()} /> },
+                (ShareMode::Link | ShareMode::Embed, None) => Html::default(),
+                (ShareMode::Link, Some(link)) => links(state, link),
+                (ShareMode::Embed, Some(_)) => html! { <Embedding state={state.clone()} settings={(*settings).clone()} moment={*moment} /> },
+                (ShareMode::Picture, _) => html! { <Export state={state.clone()} /> },
             } }</div>
             <details class="share-more">
                 <summary>{ "More" }</summary>
@@ -213,7 +213,7 @@ fn report(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
 
 fn open(props: &ShareProps) -> Html {
     let dispatch = props.dispatch.clone();
-    let chosen = Callback::from(move |event: Event| {
+    let on_file_selected = Callback::from(move |event: Event| {
         let input = event
             .target()
             .and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
@@ -227,7 +227,7 @@ fn open(props: &ShareProps) -> Html {
     html! {
         <label class="file">
             { "Open a JSON or YAML file" }
-            <input type="file" accept=".json,.jsonc,.yaml,.yml,application/json" onchange={chosen} />
+            <input type="file" accept=".json,.jsonc,.yaml,.yml,application/json" onchange={on_file_selected} />
         </label>
     }
 }

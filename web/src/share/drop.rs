@@ -1,4 +1,4 @@
-//! Files that are dropped on the page: traces, manifests and folders go to the system import, and any other file opens as a scenario.
+//! Handles files dropped on the page. Traces, manifests and folders go to the system importer; any other file opens as a scenario.
 
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Function, Reflect};
@@ -11,11 +11,11 @@ use crate::browser::{self, scripts};
 use crate::store::{Action, Dialog, Handle, State};
 use crate::ui::listener::use_listener;
 
-/// Bytes at the start of a file that decide its kind.
+/// The number of leading bytes read to detect a file's type.
 const SNIFF_BYTES: i32 = 65_536;
 
 /// Keys of trace formats, Kubernetes manifests and Compose files that no scenario has.
-const MARKERS: [&str; 8] = [
+const SYSTEM_FILE_MARKERS: [&str; 8] = [
     "\"traceId\"",
     "\"traceID\"",
     "\"resourceSpans\"",
@@ -30,18 +30,19 @@ const MARKERS: [&str; 8] = [
 #[hook]
 pub(crate) fn use_drop(state: &Handle, can_import: bool) {
     // Cannot fail: the attribute name is valid.
-    let show = |over| drop(browser::root().toggle_attribute_with_force("data-drop", over));
+    let set_drop_highlight =
+        |is_active| drop(browser::root().toggle_attribute_with_force("data-drop", is_active));
     use_listener("dragover", move |event: &DragEvent| {
         event.prevent_default();
-        show(true);
+        set_drop_highlight(true);
     });
     use_listener("dragleave", move |event: &DragEvent| {
-        show(event.related_target().is_some());
+        set_drop_highlight(event.related_target().is_some());
     });
     let dispatch = state.dispatcher();
     use_listener("drop", move |event: &DragEvent| {
         event.prevent_default();
-        show(false);
+        set_drop_highlight(false);
         if let Some(data) = event.data_transfer() {
             open(&data, can_import, dispatch.clone());
         }
@@ -49,9 +50,9 @@ pub(crate) fn use_drop(state: &Handle, can_import: bool) {
     let dispatch = state.dispatcher();
     use_listener("paste", move |event: &Event| {
         let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
-        let field = browser::document()
+        let focused_field = browser::document()
             .query_selector("input:read-write:focus, textarea:focus, [contenteditable]:focus");
-        if let (Ok(None), Ok(data)) = (field, data.dyn_into::<web_sys::DataTransfer>()) {
+        if let (Ok(None), Ok(data)) = (focused_field, data.dyn_into::<web_sys::DataTransfer>()) {
             files::paste(data.get_data("text").unwrap_or_default(), dispatch.clone());
         }
     });
@@ -77,18 +78,18 @@ fn open(data: &DataTransfer, can_import: bool, dispatch: UseReducerDispatcher<St
                     Err(problem) => Action::Problem(problem),
                 },
             );
-        } else if let Some(first) = files.get(0).dyn_ref::<File>() {
-            files::open(first, can_import, dispatch);
+        } else if let Some(first_file) = files.get(0).dyn_ref::<File>() {
+            files::open(first_file, can_import, dispatch);
         }
     });
 }
 
-/// The file system entries of a drop; only they can list a folder.
+/// Returns the dropped items as file system entries, which, unlike files, can list a folder's contents.
 fn entries(data: &DataTransfer) -> Result<Array, JsValue> {
     let items = Array::from(&Reflect::get(data, &"items".into())?);
     let entry = |item: JsValue| {
-        let get = Reflect::get(&item, &"webkitGetAsEntry".into())?;
-        get.dyn_into::<Function>()?.call0(&item)
+        let get_as_entry = Reflect::get(&item, &"webkitGetAsEntry".into())?;
+        get_as_entry.dyn_into::<Function>()?.call0(&item)
     };
     items.iter().map(entry).collect()
 }
@@ -109,13 +110,17 @@ async fn has_system_file(files: &Array) -> bool {
     false
 }
 
-/// `head` was read as UTF-8, so gzip's second byte is a replacement character, and UTF-16 has NUL characters.
+/// Whether `head` is the start of a trace, a manifest or a gzip file. It was decoded as UTF-8, so gzip's second byte appears as a replacement
+/// character, and UTF-16 text contains NULs.
 fn is_system_file(head: &str) -> bool {
     let is_text = |c: &char| !matches!(*c, '\0' | char::REPLACEMENT_CHARACTER);
     let text: String = std::iter::once('\n')
         .chain(head.chars().filter(is_text))
         .collect();
-    head.starts_with("\u{1f}\u{fffd}") || MARKERS.iter().any(|marker| text.contains(marker))
+    head.starts_with("\u{1f}\u{fffd}")
+        || SYSTEM_FILE_MARKERS
+            .iter()
+            .any(|marker| text.contains(marker))
 }
 
 #[cfg(test)]

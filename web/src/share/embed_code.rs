@@ -1,4 +1,4 @@
-//! The embed builder: options, preview, the block and HTML snippets.
+//! The embed builder: its options, its preview, and the Markdown and HTML snippets it generates.
 
 use std::rc::Rc;
 
@@ -50,7 +50,7 @@ pub(super) struct EmbedSettings {
 }
 
 impl EmbedSettings {
-    /// The choices that need no link parameter.
+    /// Returns the default settings, which need no link parameters.
     pub(super) fn initial(state: &State) -> Self {
         let embed = Options::of(state.design());
         let controls = embed.shown_controls(
@@ -79,7 +79,7 @@ impl EmbedSettings {
     }
 }
 
-/// The block, and then the snippets for pages without Markdown or without scripts.
+/// Shows the Markdown block, followed by HTML snippets for pages without Markdown or scripts.
 #[component]
 pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
     let (state, settings) = (&props.state, &props.settings);
@@ -102,10 +102,10 @@ pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
     }
 }
 
-/// The embed as a reader gets it.
-pub(super) fn preview(state: &State, settings: &EmbedSettings, moment: bool) -> Html {
-    let link = embed_url(state, settings, moment);
-    // A new frame adds no entry to the browser's history.
+/// Renders a live preview of the embed.
+pub(super) fn preview(state: &State, settings: &EmbedSettings, include_view: bool) -> Html {
+    let link = embed_url(state, settings, include_view);
+    // The key recreates the iframe when the link changes, because navigating an existing iframe would add a history entry.
     html! { <div><iframe class="preview" key={link.clone()} src={link.clone()} title="Preview" /></div> }
 }
 
@@ -120,24 +120,25 @@ pub(super) fn options(state: &State, settings: &UseStateHandle<EmbedSettings>) -
     }
 }
 
-fn embed_url(state: &State, settings: &EmbedSettings, moment: bool) -> String {
+fn embed_url(state: &State, settings: &EmbedSettings, include_view: bool) -> String {
     let embed = vec![("embed", "1".to_owned())];
-    state
-        .links()
-        .embedded(moment, &[embed, view(settings, state, moment)].concat())
+    state.links().embedded(
+        include_view,
+        &[embed, view(settings, state, include_view)].concat(),
+    )
 }
 
-/// The fenced block. Its fence is longer than any in the design's text.
+/// Builds the fenced Markdown block. The fence is longer than any run of backticks in the content.
 fn block(
     state: &State,
     settings: &EmbedSettings,
-    moment: bool,
+    include_view: bool,
     mut view: Vec<(&str, String)>,
 ) -> String {
     if settings.height != EmbedSettings::initial(state).height {
         view.push(("height", settings.height.to_string()));
     }
-    if moment && state.links().include_time() {
+    if include_view && state.links().include_time() {
         view.push((
             "t",
             Span::from_secs((state.playback.cursor() * 1e3).ceil() / 1e3).to_string(),
@@ -146,11 +147,16 @@ fn block(
     let view = view
         .into_iter()
         .map(|(name, value)| (name.to_owned(), value));
-    let seen = state.links().view_params().into_iter().filter(|_| moment);
+    let current_view = state
+        .links()
+        .view_params()
+        .into_iter()
+        .filter(|_| include_view);
     let text = block_text(
         &state.links().with_baseline(),
         state.seed(),
-        view.chain(seen).chain(state.comparison.link_params()),
+        view.chain(current_view)
+            .chain(state.comparison.link_params()),
     );
     let mut fence = "```".to_owned();
     while text.contains(&fence) {
@@ -160,7 +166,11 @@ fn block(
 }
 
 /// The link parameters for settings that differ from the defaults.
-fn view(settings: &EmbedSettings, state: &State, moment: bool) -> Vec<(&'static str, String)> {
+fn view(
+    settings: &EmbedSettings,
+    state: &State,
+    include_view: bool,
+) -> Vec<(&'static str, String)> {
     let mut view = Vec::new();
     if settings.pictures > 0 {
         view.push(("view", VIEWS[settings.pictures].1.to_owned()));
@@ -169,7 +179,7 @@ fn view(settings: &EmbedSettings, state: &State, moment: bool) -> Vec<(&'static 
         view.push(("theme", THEMES[settings.theme].1.to_owned()));
     }
     // By default, an embed plays unless its link has a time.
-    if settings.plays == (moment && state.links().include_time()) {
+    if settings.plays == (include_view && state.links().include_time()) {
         view.push(("autoplay", u8::from(settings.plays).to_string()));
     }
     let initial = EmbedSettings::initial(state);
@@ -183,7 +193,7 @@ fn view(settings: &EmbedSettings, state: &State, moment: bool) -> Vec<(&'static 
 }
 
 /// A callback that updates the settings.
-fn changed<E>(
+fn update_callback<E>(
     settings: &UseStateHandle<EmbedSettings>,
     change: impl Fn(&mut EmbedSettings, E) + 'static,
 ) -> Callback<E> {
@@ -196,16 +206,16 @@ fn changed<E>(
 }
 
 fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
-    let list = |label: &'static str,
-                names: Vec<String>,
-                now: usize,
-                set: fn(&mut EmbedSettings, usize)| {
-        let onchange = changed(settings, move |settings, event: Event| {
+    let dropdown = |label: &'static str,
+                    names: Vec<String>,
+                    selected_index: usize,
+                    set: fn(&mut EmbedSettings, usize)| {
+        let onchange = update_callback(settings, move |settings, event: Event| {
             set(settings, chosen(&event).parse().unwrap_or(0));
         });
         html! {
             <label>{ label }{ " " }<select {onchange}>{ for names.iter().enumerate().map(|(index, name)| html! {
-                <option key={index} value={index.to_string()} selected={index == now}>{ name }</option>
+                <option key={index} value={index.to_string()} selected={index == selected_index}>{ name }</option>
             }) }</select></label>
         }
     };
@@ -213,15 +223,15 @@ fn choices(settings: &UseStateHandle<EmbedSettings>) -> Html {
         |options: &[(&str, &str)]| options.iter().map(|(name, _)| (*name).to_owned()).collect();
     let heights = HEIGHTS.iter().map(|height| format!("{height} px"));
     let height = HEIGHTS.iter().position(|height| *height == settings.height);
-    let plays = changed(settings, |settings, _: Event| {
+    let toggle_autoplay = update_callback(settings, |settings, _: Event| {
         settings.plays = !settings.plays;
     });
     html! {
         <div class="tools">
-            { list("View", names(&VIEWS), settings.pictures, |settings, index| settings.pictures = index) }
-            { list("Theme", names(&THEMES), settings.theme, |settings, index| settings.theme = index) }
-            { list("Height", heights.collect(), height.unwrap_or(0), |settings, index| settings.height = HEIGHTS[index]) }
-            <label class="check"><input type="checkbox" checked={settings.plays} onchange={plays} />{ "Autoplay" }</label>
+            { dropdown("View", names(&VIEWS), settings.pictures, |settings, index| settings.pictures = index) }
+            { dropdown("Theme", names(&THEMES), settings.theme, |settings, index| settings.theme = index) }
+            { dropdown("Height", heights.collect(), height.unwrap_or(0), |settings, index| settings.height = HEIGHTS[index]) }
+            <label class="check"><input type="checkbox" checked={settings.plays} onchange={toggle_autoplay} />{ "Autoplay" }</label>
         </div>
     }
 }
@@ -237,7 +247,7 @@ fn controls(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
     })
 }
 
-/// Ids and names of the metrics to choose from: the first few, the story's and the chosen ones.
+/// Returns the ID and name of each selectable metric: the first few, those that the lab features, and those already selected.
 fn tiles<'a>(state: &'a State, settings: &EmbedSettings) -> Vec<(&'a str, &'a str)> {
     let metrics = state
         .runs
@@ -245,29 +255,29 @@ fn tiles<'a>(state: &'a State, settings: &EmbedSettings) -> Vec<(&'a str, &'a st
         .into_iter()
         .flat_map(|summary| &summary.metrics);
     let is_named = |id| state.outline().tiles.contains(id) || settings.tiles.contains(id);
-    let offered = metrics
+    let selectable_metrics = metrics
         .enumerate()
         .filter(|(index, metric)| *index < OFFERED_METRICS || is_named(&metric.id));
-    offered
+    selectable_metrics
         .map(|(_, metric)| (&*metric.id, &*metric.name))
         .collect()
 }
 
-/// One checkbox per name and label. `ticked` selects the list of checked names.
+/// Renders one checkbox per `(name, label)` option. `checked_names` returns the settings field that lists the checked options.
 fn checkboxes(
     legend: &'static str,
     options: &[(&str, &str)],
     settings: &UseStateHandle<EmbedSettings>,
-    ticked: fn(&mut EmbedSettings) -> &mut Vec<String>,
+    checked_names: fn(&mut EmbedSettings) -> &mut Vec<String>,
 ) -> Html {
-    let mut now = (**settings).clone();
-    let now = ticked(&mut now);
+    let mut current_settings = (**settings).clone();
+    let current_names = checked_names(&mut current_settings);
     let checkbox = |&(name, label): &(&str, &str)| {
         let toggled_name = name.to_owned();
-        let checked = now.contains(&toggled_name);
-        let toggle = changed(settings, move |settings, _: Event| {
-            ticked(settings).retain(|checked_name| *checked_name != toggled_name);
-            ticked(settings).extend((!checked).then(|| toggled_name.clone()));
+        let checked = current_names.contains(&toggled_name);
+        let toggle = update_callback(settings, move |settings, _: Event| {
+            checked_names(settings).retain(|checked_name| *checked_name != toggled_name);
+            checked_names(settings).extend((!checked).then(|| toggled_name.clone()));
         });
         html! { <label key={name} class="check"><input type="checkbox" {checked} onchange={toggle} />{ label }</label> }
     };
@@ -279,23 +289,28 @@ fn checkboxes(
 }
 
 /// The iframe and web component snippets. Both are also valid MDX: every tag is closed, and none has a style.
-fn snippets(state: &State, settings: &EmbedSettings, plain: &str, embed_url: &str) -> [String; 2] {
+fn snippets(
+    state: &State,
+    settings: &EmbedSettings,
+    page_url: &str,
+    embed_url: &str,
+) -> [String; 2] {
     let (title, home, height) = (
-        escaped(&state.outline().title),
+        escape_html(&state.outline().title),
         address::base(),
         settings.height,
     );
     let frame = format!(
         "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
-        escaped(embed_url)
+        escape_html(embed_url)
     );
-    let query = plain.split_once('?').map_or("", |(_, query)| query);
+    let query = page_url.split_once('?').map_or("", |(_, query)| query);
     // The inner link is the fallback where scripts are disabled.
     let element = format!(
         "<script async src=\"{home}embed.js\"></script>\n\
          <netsplit-lab link=\"{}\" title=\"{title}\" height=\"{height}\"><a href=\"{}\">{}</a></netsplit-lab>",
-        escaped(&format!("?{query}")),
-        escaped(plain),
+        escape_html(&format!("?{query}")),
+        escape_html(page_url),
         fallback(state, &title),
     );
     [frame, element]
@@ -310,7 +325,7 @@ fn fallback(state: &State, title: &str) -> String {
     format!("<img src=\"{home}posters/{lab}.svg\" alt=\"{title}\" width=\"100%\" />")
 }
 
-fn escaped(text: &str) -> String {
+fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;")
         .replace('"', "&quot;")
         .replace('<', "&lt;")

@@ -18,7 +18,7 @@ const MIN_ANIMATION_FRACTION: f64 = 1e-6;
 
 /// A picture that can be exported.
 #[derive(Clone)]
-struct Subject {
+struct ExportTarget {
     title: String,
     /// The figure's id; `None` for other pictures.
     figure: Option<String>,
@@ -26,29 +26,29 @@ struct Subject {
     drawn: Option<Picture>,
 }
 
-/// The figure or diagram that is shown, then the other pictures.
-fn subjects(state: &State) -> Vec<Subject> {
-    let subject = |title: &str, figure, drawn| Subject {
+/// Lists the exportable pictures, starting with the displayed figure or diagram.
+fn export_targets(state: &State) -> Vec<ExportTarget> {
+    let subject = |title: &str, figure, drawn| ExportTarget {
         title: title.to_owned(),
         figure,
         drawn,
     };
-    let (pictures, mut exportable) = (images::all(), Vec::new());
+    let (pictures, mut targets) = (images::all(), Vec::new());
     if !pictures.iter().any(Picture::is_diagram) {
-        exportable.push(subject(DIAGRAM, None, None));
+        targets.push(subject(DIAGRAM, None, None));
     }
     for picture in &pictures {
-        exportable.push(subject(&picture.name, None, Some(picture.clone())));
+        targets.push(subject(&picture.name, None, Some(picture.clone())));
     }
     for name in state.figures.names().iter() {
         let is_shown = state
             .figures
             .current()
             .is_some_and(|figure| figure.name == *name);
-        let index = if is_shown { 0 } else { exportable.len() };
-        exportable.insert(index, subject(&name.title, Some(name.id.clone()), None));
+        let index = if is_shown { 0 } else { targets.len() };
+        targets.insert(index, subject(&name.title, Some(name.id.clone()), None));
     }
-    exportable
+    targets
 }
 
 /// The form that exports images and animations.
@@ -56,21 +56,22 @@ fn subjects(state: &State) -> Vec<Subject> {
 pub(crate) fn Export(props: &ExportProps) -> Html {
     let state = &props.state;
     let (cursor, duration) = (state.playback.cursor(), state.settings.duration());
-    let exportable = use_memo((), |()| subjects(state));
+    let targets = use_memo((), |()| export_targets(state));
     let index = use_state_eq(|| 0);
     let animation = use_state(|| None::<(u32, AnimationProps)>);
     let start = if cursor < duration { cursor } else { 0.0 };
-    let ends = use_state(|| [start, (start + duration / 4.0).min(duration)]);
-    let (Some(subject), Some(summary)) = (exportable.get(*index), state.runs.summary()) else {
+    let time_range = use_state(|| [start, (start + duration / 4.0).min(duration)]);
+    let (Some(subject), Some(summary)) = (targets.get(*index), state.runs.summary()) else {
         return Html::default();
     };
-    let [from, to] = *ends;
-    let is_range = from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
+    let [from, to] = *time_range;
+    let is_valid_range =
+        from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
     let can_run = state.runs.is_current() && subject.drawn.as_ref().is_none_or(Picture::is_diagram);
     let button = |label: &'static str, format| {
         let is_gif = format == Format::Gif;
-        let drawn = subject.drawn.clone().filter(|_| !is_gif);
-        let enabled = drawn.is_some() || can_run && (is_range || !is_gif);
+        let page_picture = subject.drawn.clone().filter(|_| !is_gif);
+        let enabled = page_picture.is_some() || can_run && (is_valid_range || !is_gif);
         let job = AnimationProps {
             design: state.design().clone(),
             seed: state.seed(),
@@ -84,7 +85,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
             format,
         };
         let animation = animation.clone();
-        let onclick = Callback::from(move |_: MouseEvent| match &drawn {
+        let onclick = Callback::from(move |_: MouseEvent| match &page_picture {
             Some(picture) => picture.save(job.theme, format),
             None => animation.set(Some((
                 animation.as_ref().map_or(0, |last| last.0 + 1),
@@ -93,7 +94,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         });
         html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }
     };
-    let names = exportable.iter().enumerate();
+    let names = targets.iter().enumerate();
     let names = names.map(|(index, subject)| (index.to_string(), subject.title.clone()));
     let setter = index.setter();
     let choose = Callback::from(move |text: String| setter.set(text.parse().unwrap_or(0)));
@@ -105,8 +106,8 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
                 { button("PNG", Format::Png) }
             </div>
             <div class="buttons film">
-                { time_field("Animate from", &ends, 0, duration) }
-                { time_field("to", &ends, 1, duration) }
+                { time_field("Animate from", &time_range, 0, duration) }
+                { time_field("to", &time_range, 1, duration) }
                 { button("GIF", Format::Gif) }
             </div>
             if let Some((number, props)) = &*animation { <Animation key={*number} ..props.clone() /> }
@@ -117,17 +118,17 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
 /// The field for one end of the time range.
 fn time_field(
     label: &'static str,
-    ends: &UseStateHandle<[f64; 2]>,
-    end: usize,
+    time_range: &UseStateHandle<[f64; 2]>,
+    bound_index: usize,
     duration: f64,
 ) -> Html {
-    let value = trimmed(&format!("{:.3}", ends[end])).to_owned();
-    let ends = ends.clone();
+    let value = trimmed(&format!("{:.3}", time_range[bound_index])).to_owned();
+    let time_range = time_range.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         if let Ok(seconds) = typed(&event).parse::<f64>() {
-            let mut next = *ends;
-            next[end] = seconds;
-            ends.set(next);
+            let mut next = *time_range;
+            next[bound_index] = seconds;
+            time_range.set(next);
         }
     });
     html! {

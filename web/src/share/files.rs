@@ -1,4 +1,4 @@
-//! Scenario files: opened from the disk, or dropped or pasted on the page.
+//! Opens scenario files that the user selects, drops or pastes.
 
 use js_sys::futures::spawn_local;
 use netsplit_formats::run_export::Format;
@@ -18,11 +18,11 @@ pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispa
     let bytes = blob.size();
     if bytes > LONGEST as f64 {
         let problem = format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes");
-        return refuse(&name, &problem, &dispatch);
+        return report_error(&name, &problem, &dispatch);
     }
-    let (reading, file) = (blob.text(), JsValue::from(file));
+    let (text_promise, file) = (blob.text(), JsValue::from(file));
     spawn_local(async move {
-        let text = reading.await.ok().and_then(|text| text.as_string());
+        let text = text_promise.await.ok().and_then(|text| text.as_string());
         load(
             &name,
             text.unwrap_or_default(),
@@ -50,7 +50,7 @@ async fn load(
     opens_workspace: bool,
     dispatch: &UseReducerDispatcher<State>,
 ) {
-    let read = async {
+    let decode = async {
         let text = if text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
             scripts::call_tools("scenarioText", source).await?
         } else {
@@ -58,7 +58,7 @@ async fn load(
         };
         Ok::<_, String>((to_json(&text).await?, text))
     };
-    match read.await {
+    match decode.await {
         Ok((json, text)) => {
             let ownership = Ownership {
                 text: Some(text),
@@ -67,11 +67,11 @@ async fn load(
             };
             show(name, &json, ownership, dispatch);
         }
-        Err(problem) => refuse(name, &problem, dispatch),
+        Err(problem) => report_error(name, &problem, dispatch),
     }
 }
 
-/// A scenario as JSON. Only YAML needs the tools binary.
+/// Converts scenario text to JSON. Loads the tools binary only if the text is YAML.
 pub(crate) async fn to_json(text: &str) -> Result<String, String> {
     if is_yaml(text) {
         scripts::call_tools("scenarioJson", &text.into()).await
@@ -80,7 +80,7 @@ pub(crate) async fn to_json(text: &str) -> Result<String, String> {
     }
 }
 
-fn refuse(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
+fn report_error(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
     dispatch.dispatch(Action::ShowDialog(None));
     dispatch.dispatch(Action::Problem(format!("{name}: {problem}")));
 }

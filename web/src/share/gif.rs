@@ -45,24 +45,29 @@ impl GifWriter {
     ///
     /// # Errors
     /// Propagates encoder errors.
-    pub(crate) fn add(&mut self, pixels: Vec<u8>, hundredths: u16) -> Result<(), EncodingError> {
+    pub(crate) fn add(
+        &mut self,
+        pixels: Vec<u8>,
+        delay_centiseconds: u16,
+    ) -> Result<(), EncodingError> {
         let [columns, rows] = self.changed(&pixels);
-        let places = (rows.0..rows.1)
+        let coordinates = (rows.0..rows.1)
             .flat_map(|row| (columns.0..columns.1).map(move |column| (row, column)));
-        let places = places.map(|(row, column)| (row * self.width + column) * BYTES_PER_PIXEL);
+        let offsets =
+            coordinates.map(|(row, column)| (row * self.width + column) * BYTES_PER_PIXEL);
         // Unchanged pixels are transparent, so that the previous frame shows through.
-        let shown = places.map(|offset| {
-            let now = &pixels[offset..offset + BYTES_PER_PIXEL];
-            let is_same = self.before.get(offset..offset + BYTES_PER_PIXEL) == Some(now);
-            (!is_same).then(|| [now[0], now[1], now[2]])
+        let changed_colours = offsets.map(|offset| {
+            let pixel = &pixels[offset..offset + BYTES_PER_PIXEL];
+            let is_same = self.before.get(offset..offset + BYTES_PER_PIXEL) == Some(pixel);
+            (!is_same).then(|| [pixel[0], pixel[1], pixel[2]])
         });
-        let (buffer, palette) = quantize(&shown.collect::<Vec<_>>());
+        let (buffer, palette) = quantize(&changed_colours.collect::<Vec<_>>());
         self.encoder.write_frame(&Frame {
             left: columns.0 as u16,
             top: rows.0 as u16,
             width: (columns.1 - columns.0) as u16,
             height: (rows.1 - rows.0) as u16,
-            delay: hundredths,
+            delay: delay_centiseconds,
             dispose: DisposalMethod::Keep,
             transparent: Some(TRANSPARENT),
             palette: Some(palette),
@@ -79,27 +84,29 @@ impl GifWriter {
             let height = pixels.len() / BYTES_PER_PIXEL / self.width;
             return [(0, self.width), (0, height)];
         }
-        let row = self.width * BYTES_PER_PIXEL;
-        let rows = pixels.chunks_exact(row).zip(self.before.chunks_exact(row));
+        let row_bytes = self.width * BYTES_PER_PIXEL;
+        let rows = pixels
+            .chunks_exact(row_bytes)
+            .zip(self.before.chunks_exact(row_bytes));
         // Most rows are unchanged, and comparing a whole row is much faster.
         let rows = rows
             .enumerate()
-            .filter(|(_, (now, previous))| now != previous);
-        let places = rows.flat_map(|(y, (now, previous))| {
-            let pixel_pairs = now
+            .filter(|(_, (current, previous))| current != previous);
+        let changed_points = rows.flat_map(|(y, (current, previous))| {
+            let pixel_pairs = current
                 .chunks_exact(BYTES_PER_PIXEL)
                 .zip(previous.chunks_exact(BYTES_PER_PIXEL));
             let differing = pixel_pairs
                 .enumerate()
-                .filter(|(_, (now, previous))| now != previous);
+                .filter(|(_, (current, previous))| current != previous);
             differing.map(move |(x, _)| [x, y])
         });
-        let around = places.fold(None, |part: Option<Region>, [x, y]| {
-            let [columns, rows] = part.unwrap_or([(x, x + 1), (y, y + 1)]);
-            let wider = |(from, to): (usize, usize), at| (from.min(at), to.max(at + 1));
-            Some([wider(columns, x), wider(rows, y)])
+        let bounding_box = changed_points.fold(None, |region: Option<Region>, [x, y]| {
+            let [columns, rows] = region.unwrap_or([(x, x + 1), (y, y + 1)]);
+            let extend_range = |(from, to): (usize, usize), at| (from.min(at), to.max(at + 1));
+            Some([extend_range(columns, x), extend_range(rows, y)])
         });
-        around.unwrap_or([(0, 1), (0, 1)])
+        bounding_box.unwrap_or([(0, 1), (0, 1)])
     }
 
     /// Returns the encoded file.
@@ -117,29 +124,32 @@ fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
     for colour in pixels.iter().flatten() {
         *counts.entry(*colour).or_default() += 1;
     }
-    let mut common: Vec<_> = counts
+    let mut frequent_colours: Vec<_> = counts
         .iter()
         .map(|(colour, count)| (*colour, *count))
         .collect();
-    sort::by_key(&mut common, |(_, count)| usize::MAX - count);
-    common.truncate(MAX_COLOURS);
+    sort::by_key(&mut frequent_colours, |(_, count)| usize::MAX - count);
+    frequent_colours.truncate(MAX_COLOURS);
     let nearest = |colour: Colour| {
         let distance_to = |(index, (other, _)): (usize, &(Colour, usize))| {
-            let steps = colour
+            let channel_deltas = colour
                 .iter()
                 .zip(other)
                 .map(|(channel, other)| u32::from(channel.abs_diff(*other)));
-            (steps.map(|step| step * step).sum::<u32>(), index as u8)
+            (
+                channel_deltas.map(|delta| delta * delta).sum::<u32>(),
+                index as u8,
+            )
         };
-        common.iter().enumerate().map(distance_to).min()
+        frequent_colours.iter().enumerate().map(distance_to).min()
     };
-    let places: SortedMap<Colour, u8> = counts
+    let index_by_colour: SortedMap<Colour, u8> = counts
         .keys()
         .filter_map(|colour| Some((*colour, nearest(*colour)?.1)))
         .collect();
     let palette_index =
-        |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT, |colour| places[&colour]);
-    let mut palette = common
+        |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT, |colour| index_by_colour[&colour]);
+    let mut palette = frequent_colours
         .iter()
         .flat_map(|(colour, _)| *colour)
         .collect::<Vec<_>>();
@@ -163,34 +173,36 @@ mod tests {
 
     #[test]
     fn gif_frames_round_trip() {
-        let shown = [picture((1, 1)), picture((3, 2)), picture((3, 2))];
+        let frames = [picture((1, 1)), picture((3, 2)), picture((3, 2))];
         let mut writer = GifWriter::new(SIZE.0 as u16, SIZE.1 as u16).expect("it is in memory");
-        for pixels in &shown {
+        for pixels in &frames {
             writer.add(pixels.clone(), 10).expect("it is in memory");
         }
         let file = writer.finish().expect("it is in memory");
         let mut options = gif::DecodeOptions::new();
         options.set_color_output(gif::ColorOutput::RGBA);
         let mut animation = options.read_info(&file[..]).expect("it is a GIF");
-        let mut seen = vec![0; SIZE.0 * SIZE.1 * BYTES_PER_PIXEL];
-        for (number, pixels) in shown.iter().enumerate() {
+        let mut canvas = vec![0; SIZE.0 * SIZE.1 * BYTES_PER_PIXEL];
+        for (number, pixels) in frames.iter().enumerate() {
             let frame = animation.read_next_frame().expect("it is whole");
             let frame = frame.expect("every picture is there");
             if number == 1 {
-                let part = (frame.left, frame.top, frame.width, frame.height);
-                assert_eq!(part, (1, 1, 3, 2), "only what changed is kept");
+                let region = (frame.left, frame.top, frame.width, frame.height);
+                assert_eq!(region, (1, 1, 3, 2), "only what changed is kept");
             }
             for (index, pixel) in frame.buffer.chunks_exact(BYTES_PER_PIXEL).enumerate() {
                 let (x, y) = (
                     index % usize::from(frame.width),
                     index / usize::from(frame.width),
                 );
-                let to = (y + usize::from(frame.top)) * SIZE.0 + x + usize::from(frame.left);
+                let canvas_index =
+                    (y + usize::from(frame.top)) * SIZE.0 + x + usize::from(frame.left);
                 if pixel[3] > 0 {
-                    seen[to * BYTES_PER_PIXEL..(to + 1) * BYTES_PER_PIXEL].copy_from_slice(pixel);
+                    canvas[canvas_index * BYTES_PER_PIXEL..(canvas_index + 1) * BYTES_PER_PIXEL]
+                        .copy_from_slice(pixel);
                 }
             }
-            assert_eq!(&seen, pixels, "picture {number}");
+            assert_eq!(&canvas, pixels, "picture {number}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Download as HTML. `web/element/download.js` assembles the file.
+//! The "Download as HTML" button. `web/element/download.js` assembles the file.
 
 use std::rc::Rc;
 
@@ -16,7 +16,7 @@ pub(super) struct HtmlFileProps {
     pub moment: bool,
 }
 
-/// The id of the lab, or else the words of the title.
+/// Returns the file name without its extension: the lab ID, or else a slug of the title.
 fn file_stem(state: &State) -> String {
     let title = state.outline().title.to_lowercase();
     let words = title.split(|letter: char| !letter.is_alphanumeric());
@@ -50,8 +50,8 @@ pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
         set_status.set(Some("Preparing the file\u{2026}".to_owned()));
         spawn_local(async move {
             let text = scripts::call("download", "standaloneHtml", &link.into()).await;
-            let saved = text.map(|text| browser::save(&name, "text/html", &text));
-            set_status.set(saved.err());
+            let save_result = text.map(|text| browser::save(&name, "text/html", &text));
+            set_status.set(save_result.err());
         });
     };
     html! {

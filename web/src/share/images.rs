@@ -40,13 +40,13 @@ impl Picture {
     }
 }
 
-fn is_diagram(drawn: &Element) -> bool {
-    drawn.has_attribute("data-diagram")
+fn is_diagram(element: &Element) -> bool {
+    element.has_attribute("data-diagram")
 }
 
 /// Resolves a theme to light or dark.
-pub(crate) fn colours(chosen: Theme) -> theme::Theme {
-    let is_dark = match chosen {
+pub(crate) fn colours(page_theme: Theme) -> theme::Theme {
+    let is_dark = match page_theme {
         Theme::Auto => browser::matches_media("(prefers-color-scheme: dark)"),
         Theme::Light => false,
         Theme::Dark => true,
@@ -65,18 +65,19 @@ pub(crate) fn all() -> Vec<Picture> {
     let Ok(list) = browser::document().query_selector_all(EXPORTABLE_SELECTOR) else {
         return Vec::new();
     };
-    let drawn = (0..list.length()).filter_map(|index| list.get(index)?.dyn_into::<Element>().ok());
+    let elements =
+        (0..list.length()).filter_map(|index| list.get(index)?.dyn_into::<Element>().ok());
     let mut pictures: Vec<Picture> = Vec::new();
-    for drawn in drawn {
+    for drawn in elements {
         let name = title(&drawn);
-        let before = pictures
+        let same_name_count = pictures
             .iter()
             .filter(|picture| picture.name.starts_with(&name))
             .count();
-        let name = if before == 0 {
+        let name = if same_name_count == 0 {
             name
         } else {
-            format!("{name} {}", before + 1)
+            format!("{name} {}", same_name_count + 1)
         };
         pictures.push(Picture { name, drawn });
     }
@@ -84,32 +85,32 @@ pub(crate) fn all() -> Vec<Picture> {
 }
 
 /// The picture's heading, or else the name of its tab.
-fn title(drawn: &Element) -> String {
-    if is_diagram(drawn) {
+fn title(element: &Element) -> String {
+    if is_diagram(element) {
         return DIAGRAM.to_owned();
     }
-    let figure = drawn.closest("figure, .study").ok().flatten();
+    let figure = element.closest("figure, .study").ok().flatten();
     let heading = figure.and_then(|figure| figure.query_selector("h2, h3").ok()?);
     let tab = || {
-        let chosen = browser::document().query_selector("[role=tab][aria-selected=true]");
-        chosen.ok().flatten()
+        let selected_tab = browser::document().query_selector("[role=tab][aria-selected=true]");
+        selected_tab.ok().flatten()
     };
-    let text = heading.or_else(tab).and_then(|named| named.text_content());
+    let text = heading.or_else(tab).and_then(|label| label.text_content());
     text.unwrap_or_else(|| "Picture".to_owned())
 }
 
 impl Picture {
     /// Serializes the picture as SVG with embedded styles.
-    fn standalone(&self, chosen: Theme) -> Option<String> {
+    fn standalone(&self, page_theme: Theme) -> Option<String> {
         let text = XmlSerializer::new()
             .ok()?
             .serialize_to_string(&self.drawn)
             .ok()?;
         let (head, shapes) = text.split_once('>')?;
-        let colours = colours(chosen);
-        let ground = "<rect class=\"p-ground\" width=\"100%\" height=\"100%\"/>";
+        let colours = colours(page_theme);
+        let background = "<rect class=\"p-ground\" width=\"100%\" height=\"100%\"/>";
         let style = theme::resolved(colours);
-        Some(format!("{head}><style>{style}</style>{ground}{shapes}"))
+        Some(format!("{head}><style>{style}</style>{background}{shapes}"))
     }
 
     /// Saves the picture as SVG or PNG.
@@ -129,13 +130,13 @@ pub(crate) fn save(title: &str, text: String, (width, height): (f64, f64), forma
     }
     spawn_local(async move {
         let canvas = rasterize(&text, (width * PNG_SCALE, height * PNG_SCALE)).await;
-        let offer = move |blob: JsValue| {
+        let download_png = move |blob: JsValue| {
             if let Ok(blob) = blob.dyn_into::<Blob>() {
                 browser::download(&format!("{name}.png"), &blob);
             }
         };
         if let Some(canvas) = canvas {
-            let _ = canvas.to_blob(Closure::once_into_js(offer).unchecked_ref());
+            let _ = canvas.to_blob(Closure::once_into_js(download_png).unchecked_ref());
         }
     });
 }

@@ -1,4 +1,4 @@
-//! A button that copies a text.
+//! A button that copies text to the clipboard.
 
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
@@ -24,8 +24,8 @@ pub(crate) fn Copy(props: &CopyProps) -> Html {
         let (caption, text) = (caption.clone(), props.text.clone());
         Callback::from(move |_: MouseEvent| {
             let caption = caption.clone();
-            browser::copy(&text.emit(()), move |worked| {
-                caption.set(if worked {
+            browser::copy(&text.emit(()), move |succeeded| {
+                caption.set(if succeeded {
                     "Copied"
                 } else {
                     "Select the text and press Ctrl+C"
@@ -44,12 +44,12 @@ pub(crate) fn Copy(props: &CopyProps) -> Html {
 pub(crate) struct SnippetProps {
     pub(crate) name: AttrValue,
     pub(crate) text: String,
-    /// Shows all lines of the text.
+    /// Whether to show the text in a multi-line box.
     #[prop_or_default]
     pub(crate) is_code: bool,
 }
 
-/// A text, and a button that copies it.
+/// A read-only text field with a Copy button.
 #[component]
 pub(crate) fn Snippet(props: &SnippetProps) -> Html {
     let text = props.text.clone();

@@ -3,10 +3,10 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-/// Progress of the first drawing.
+/// The stages of the first render, in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum PaintStage {
-    /// Verdicts and tiles, as soon as there is a run.
+    /// The verdicts and metric tiles, which render as soon as a run finishes.
     Metrics,
     /// The tabbed panel.
     Panel,
@@ -27,15 +27,18 @@ impl PaintStage {
     }
 }
 
-/// Advances one stage per task once `begun` is true.
+/// Advances one stage per event loop task once `has_started` is true.
 #[hook]
-pub(crate) fn use_paint_stage(begun: bool) -> PaintStage {
+pub(crate) fn use_paint_stage(has_started: bool) -> PaintStage {
     let paint_stage = use_state(|| PaintStage::Metrics);
-    let now = *paint_stage;
-    use_effect_with((begun, now), move |(begun, now)| {
-        let next = now.next().filter(|_| *begun);
-        let later = next.map(|next| Timeout::new(0, move || paint_stage.set(next)));
-        move || drop(later)
-    });
-    now
+    let current_stage = *paint_stage;
+    use_effect_with(
+        (has_started, current_stage),
+        move |(has_started, current_stage)| {
+            let next = current_stage.next().filter(|_| *has_started);
+            let timer = next.map(|next| Timeout::new(0, move || paint_stage.set(next)));
+            move || drop(timer)
+        },
+    );
+    current_stage
 }

@@ -1,4 +1,4 @@
-//! Text in a box of fixed size, so that a change of the text moves nothing else.
+//! Fits text into a fixed-size box, so that changing the text causes no layout shift.
 
 use web_sys::Element;
 use yew::prelude::*;
@@ -16,21 +16,21 @@ pub(crate) struct FittedProps {
     pub children: Html,
 }
 
-/// A paragraph whose type shrinks until it fits. If the smallest type overflows too, it gets a `tabindex`, so that keys can scroll it.
+/// A paragraph whose font shrinks until the text fits. If it overflows even at the smallest size, it gets a `tabindex` for keyboard scrolling.
 #[component]
 pub(crate) fn Fitted(props: &FittedProps) -> Html {
     let (node, _) = use_size();
     let paragraph = node.clone();
     use_effect(move || {
         if let Some(paragraph) = paragraph.cast::<Element>() {
-            fit(&paragraph);
+            shrink_to_fit(&paragraph);
         }
     });
     html! { <p ref={node} class={classes!(props.class.clone(), "fitted")} role={props.role}><span>{ props.children.clone() }</span></p> }
 }
 
-fn fit(paragraph: &Element) {
-    // Measuring forces a layout, which the empty sentence of a drag does not need.
+fn shrink_to_fit(paragraph: &Element) {
+    // Measuring forces a layout, so skip it when the text is empty, as it is during a drag.
     let has_text = paragraph
         .text_content()
         .is_some_and(|text| !text.is_empty());

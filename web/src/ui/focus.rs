@@ -6,25 +6,27 @@ use yew::prelude::*;
 
 use crate::browser;
 
-/// On an arrow key, focuses the next or previous element that matches the selector `parts`.
-pub(crate) fn move_focus(event: &KeyboardEvent, parts: &str) {
+/// On an arrow key, focuses the next or previous element that matches `selector`.
+pub(crate) fn move_focus(event: &KeyboardEvent, selector: &str) {
     let step = match event.key().as_str() {
         "ArrowRight" | "ArrowDown" => 1,
         "ArrowLeft" | "ArrowUp" => -1,
         _ => return,
     };
-    let Ok(parts) = browser::document().query_selector_all(parts) else {
+    let Ok(elements) = browser::document().query_selector_all(selector) else {
         return;
     };
     let active = browser::document().active_element();
-    let part = |index: u32| {
-        let part = parts.item(index);
+    let element_at = |index: u32| {
+        let part = elements.item(index);
         part.and_then(|node| node.dyn_into::<Element>().ok())
     };
-    let focused = (0..parts.length()).find(|index| part(*index) == active);
-    let Some(focused) = focused else { return };
-    let next = (i64::from(focused) + step).rem_euclid(i64::from(parts.length())) as u32;
-    if let Some(next) = part(next).and_then(|part| part.dyn_into::<SvgElement>().ok()) {
+    let focused_index = (0..elements.length()).find(|index| element_at(*index) == active);
+    let Some(focused_index) = focused_index else {
+        return;
+    };
+    let next = (i64::from(focused_index) + step).rem_euclid(i64::from(elements.length())) as u32;
+    if let Some(next) = element_at(next).and_then(|part| part.dyn_into::<SvgElement>().ok()) {
         event.prevent_default();
         // Cannot fail for a visible element.
         let _ = next.focus();

@@ -20,7 +20,7 @@ pub(crate) enum Icon {
     Good,
     /// A warning triangle.
     Bad,
-    /// A circle of dashes.
+    /// A dash in a circle.
     Unknown,
     Pin,
     Swap,
@@ -28,9 +28,9 @@ pub(crate) enum Icon {
     ZoomOut,
     Earlier,
     Later,
-    /// An arrow to both ends.
+    /// A double-headed arrow between two end bars.
     Whole,
-    /// A line between two marks: the cursor.
+    /// A vertical line between two marks, representing the playback cursor.
     Here,
 }
 

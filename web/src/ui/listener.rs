@@ -14,15 +14,15 @@ pub(crate) fn use_listener<E: JsCast + 'static>(
     callback: impl Fn(&E) + 'static,
 ) {
     use_effect_with((), move |()| {
-        let listen = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
+        let listener = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
             callback(event.unchecked_ref());
         });
         let window: EventTarget = browser::window().into();
         // Adding a listener cannot fail.
-        let _ = window.add_event_listener_with_callback(name, listen.as_ref().unchecked_ref());
+        let _ = window.add_event_listener_with_callback(name, listener.as_ref().unchecked_ref());
         move || {
             let _ =
-                window.remove_event_listener_with_callback(name, listen.as_ref().unchecked_ref());
+                window.remove_event_listener_with_callback(name, listener.as_ref().unchecked_ref());
         }
     });
 }

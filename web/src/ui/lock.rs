@@ -10,7 +10,7 @@ pub(crate) fn is_locked(original: &Design, name: &str) -> bool {
     original.locks().is_some_and(|locks| locks.is_locked(name))
 }
 
-/// The fields of a control or path, disabled if it is locked.
+/// Returns `fields`, disabled if the challenge locks the control or path `name`.
 pub(crate) fn guard(original: &Design, name: &str, fields: Html) -> Html {
     if is_locked(original, name) {
         locked(fields)

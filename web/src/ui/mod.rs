@@ -1,4 +1,4 @@
-//! Components, hooks and formatting that know nothing of the state.
+//! Components, hooks and formatting helpers that do not depend on the application state.
 
 pub(crate) mod copy;
 pub(crate) mod first_paint;
@@ -37,7 +37,7 @@ pub(crate) fn chosen(event: &Event) -> String {
     list.map_or_else(String::new, |list| list.value())
 }
 
-/// A notice of a run, with a fault called by its name instead of its path in the scenario.
+/// Rewrites a run notice to refer to a fault by name instead of by scenario path.
 pub(crate) fn notice(text: &str) -> String {
     let path = text.strip_prefix("faults.");
     match path.and_then(|rest| rest.split_once(": the fault ")) {
@@ -60,8 +60,8 @@ pub(crate) fn quantize_cursor(cursor: f64, duration: f64) -> f64 {
 
 /// Rounds a time to milliseconds, or to microseconds in runs under a second, to keep links short.
 pub(crate) fn round_time(seconds: f64, duration: f64) -> f64 {
-    let step = if duration >= 1.0 { 1e3 } else { 1e6 };
-    (seconds * step).round() / step
+    let steps_per_second = if duration >= 1.0 { 1e3 } else { 1e6 };
+    (seconds * steps_per_second).round() / steps_per_second
 }
 
 /// A labelled drop-down list of `(value, label)` options.
@@ -76,15 +76,15 @@ pub(crate) fn choice(
         <label>
             { label }{ " " }
             <select aria-label={label} {onchange}>
-                { for options.into_iter().map(|(name, shown)| html! {
-                    <option key={name.clone()} value={name.clone()} selected={name == chosen}>{ shown }</option>
+                { for options.into_iter().map(|(name, option_label)| html! {
+                    <option key={name.clone()} value={name.clone()} selected={name == chosen}>{ option_label }</option>
                 }) }
             </select>
         </label>
     }
 }
 
-/// True in the layout for phones, the only one with sheets.
+/// Whether the phone layout is active. Only that layout shows the bottom sheet buttons.
 pub(crate) fn is_phone() -> bool {
     browser::find(".sheets").is_some_and(|buttons| buttons.client_height() > 0)
 }

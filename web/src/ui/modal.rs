@@ -21,22 +21,22 @@ pub(crate) fn Modal(props: &ModalProps) -> Html {
             let _ = dialog.show_modal();
         }
     });
-    let closed = props.on_close.reform(|_: Event| ());
+    let notify_closed = props.on_close.reform(|_: Event| ());
     let close = {
         let dialog = dialog.clone();
         Callback::from(move |_: MouseEvent| close_dialog(&dialog))
     };
-    let beside = {
+    let close_on_backdrop = {
         let dialog = dialog.clone();
         Callback::from(move |event: MouseEvent| {
-            let ground = dialog.get().map(web_sys::EventTarget::from);
-            if ground.is_some() && event.target() == ground {
+            let backdrop = dialog.get().map(web_sys::EventTarget::from);
+            if backdrop.is_some() && event.target() == backdrop {
                 close_dialog(&dialog);
             }
         })
     };
     html! {
-        <dialog ref={dialog} aria-labelledby="dialog-title" onclose={closed} onclick={beside}>
+        <dialog ref={dialog} aria-labelledby="dialog-title" onclose={notify_closed} onclick={close_on_backdrop}>
             <div class="dialog">
                 <div class="dialog-head">
                     <h2 id="dialog-title">{ &props.title }</h2>

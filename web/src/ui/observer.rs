@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Watches an element until it is dropped.
+/// A browser observer that disconnects when this value is dropped.
 pub(crate) struct Observer {
     stop: Box<dyn Fn()>,
     _callback: Closure<dyn FnMut(Array)>,
@@ -42,7 +42,7 @@ pub(crate) fn use_observer(
 ) {
     let node_ref = node_ref.clone();
     use_effect_with((), move |()| {
-        let watch = node_ref.cast::<Element>().and_then(start);
-        move || drop(watch)
+        let observer = node_ref.cast::<Element>().and_then(start);
+        move || drop(observer)
     });
 }

@@ -4,9 +4,9 @@ use netsplit_picture::scene::{Element, Scene};
 use yew::virtual_dom::{AttributeOrProperty, Attributes, Key, VNode, VTag, VText};
 
 /// Renders a scene as an `svg` element with extra attributes.
-pub(crate) fn draw(scene: &Scene, extra: Vec<(&'static str, String)>) -> VNode {
+pub(crate) fn draw(scene: &Scene, extra_attributes: Vec<(&'static str, String)>) -> VNode {
     let mut svg = VTag::new("svg");
-    for (name, value) in scene.attributes().into_iter().chain(extra) {
+    for (name, value) in scene.attributes().into_iter().chain(extra_attributes) {
         svg.add_attribute(name, value);
     }
     svg.add_children(shapes(&scene.elements));
@@ -17,10 +17,11 @@ fn shapes(siblings: &[Element]) -> impl Iterator<Item = VNode> {
     siblings.iter().zip(keys(siblings)).map(shape)
 }
 
-/// The key of each sibling: its own, or else its tag, its first class and its ordinal among siblings of that kind.
+/// Returns a key for each sibling. An element without an explicit key gets one from its tag, its first class, and its position among siblings that
+/// share both.
 ///
-/// Yew matches a list by position unless every item has a key. One more dot would then replace all the labels beside it, and the
-/// browser would lay out their text again.
+/// Yew matches a list by position unless every item has a key. Inserting one element would then replace all the labels next to it, and force the
+/// browser to lay out their text again.
 fn keys(siblings: &[Element]) -> impl Iterator<Item = Key> {
     let mut counts: Vec<((&str, &str), u32)> = Vec::new();
     siblings.iter().map(move |element| {
@@ -29,8 +30,8 @@ fn keys(siblings: &[Element]) -> impl Iterator<Item = Key> {
         }
         let class = element.class.split(' ').next().unwrap_or_default();
         let kind = (element.tag(), class);
-        let known = counts.iter().position(|(other, _)| *other == kind);
-        let index = known.unwrap_or_else(|| {
+        let existing_index = counts.iter().position(|(other, _)| *other == kind);
+        let index = existing_index.unwrap_or_else(|| {
             counts.push((kind, 0));
             counts.len() - 1
         });
@@ -80,9 +81,9 @@ mod tests {
     #[test]
     fn an_added_dot_changes_no_other_key() {
         let dot = |class| Element::circle(class, Point::new(0.0, 0.0), 1.0);
-        let listed = |elements: &[Element]| keys(elements).collect::<Vec<_>>();
-        let before = listed(&[dot("p-dot"), dot("p-node"), dot("p-node").keyed("db")]);
-        let after = listed(&[
+        let collect_keys = |elements: &[Element]| keys(elements).collect::<Vec<_>>();
+        let before = collect_keys(&[dot("p-dot"), dot("p-node"), dot("p-node").keyed("db")]);
+        let after = collect_keys(&[
             dot("p-dot p-failed"),
             dot("p-dot"),
             dot("p-node"),

@@ -1,9 +1,9 @@
-//! Names a setting in words, for readers who have not seen the scenario's text.
+//! Converts scenario paths to readable setting names.
 
 use netsplit_base::params::capital;
 use netsplit_session::session::Design;
 
-/// `Orders → Stock: retry attempts` for `calls.orders->stock.retry.attempts`.
+/// Returns a readable name for `path`. For example, `calls.orders->stock.retry.attempts` becomes `Orders → Stock: retry attempts`.
 pub(crate) fn setting_name(design: &Design, path: &str) -> String {
     let label = |name: &str| {
         let node = design.nodes.iter().find(|(key, _)| key == name);

@@ -12,9 +12,9 @@ pub(crate) fn use_size() -> (NodeRef, (f64, f64)) {
     let size = use_state_eq(|| (0.0, 0.0));
     let setter = size.setter();
     use_observer(&node, move |element| {
-        let measured = element.clone();
+        let target = element.clone();
         let measure = move || {
-            let (width, height) = (measured.client_width(), measured.client_height());
+            let (width, height) = (target.client_width(), target.client_height());
             setter.set((f64::from(width), f64::from(height)));
         };
         measure();

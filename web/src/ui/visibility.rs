@@ -21,18 +21,19 @@ pub(crate) fn use_deferred<T: Clone + PartialEq + 'static>(
     newest: T,
 ) -> Option<T> {
     let is_visible = use_visibility(node_ref);
-    let rested = use_state(|| None::<T>);
-    let drawn = use_mut_ref(|| None::<T>);
-    if is_visible || rested.as_ref() == Some(&newest) {
-        drawn.replace(Some(newest.clone()));
+    let settled_value = use_state(|| None::<T>);
+    let rendered_value = use_mut_ref(|| None::<T>);
+    if is_visible || settled_value.as_ref() == Some(&newest) {
+        rendered_value.replace(Some(newest.clone()));
     }
-    let late = drawn.borrow().as_ref() != Some(&newest);
-    use_effect_with((newest, late), move |(newest, late)| {
+    let is_stale = rendered_value.borrow().as_ref() != Some(&newest);
+    use_effect_with((newest, is_stale), move |(newest, is_stale)| {
         let newest = newest.clone();
-        let later = late.then(|| Timeout::new(IDLE_MS, move || rested.set(Some(newest))));
-        move || drop(later)
+        let timer =
+            is_stale.then(|| Timeout::new(IDLE_MS, move || settled_value.set(Some(newest))));
+        move || drop(timer)
     });
-    drawn.borrow().clone()
+    rendered_value.borrow().clone()
 }
 
 /// True while any part of the element is in view.
@@ -42,8 +43,8 @@ pub(crate) fn use_visibility(node_ref: &NodeRef) -> bool {
     let setter = is_visible.setter();
     use_observer(node_ref, move |element| {
         let callback = move |entries: Array| {
-            let last = entries.pop().dyn_into::<IntersectionObserverEntry>();
-            setter.set(last.is_ok_and(|entry| entry.is_intersecting()));
+            let latest_entry = entries.pop().dyn_into::<IntersectionObserverEntry>();
+            setter.set(latest_entry.is_ok_and(|entry| entry.is_intersecting()));
         };
         Observer::start(callback, |callback| {
             let observer = IntersectionObserver::new(callback).ok()?;

@@ -1,4 +1,4 @@
-//! The page's end of a worker. A client sends requests, reports [`Event`]s, and cancels all work when it is dropped.
+//! The page's connection to a Web Worker. A client sends requests, reports [`Event`]s, and cancels all work when dropped.
 
 use std::cell::{Cell, RefCell};
 use std::marker::PhantomData;
@@ -13,7 +13,7 @@ use web_sys::{MessageEvent, Worker};
 use super::program;
 use super::protocol::field;
 
-/// Seconds of silence after which a watched worker has failed.
+/// A worker fails if it sends no message for this many seconds while a response is expected.
 const TIMEOUT_SECONDS: u32 = 10;
 
 /// A kind of worker, and the types of its messages.
@@ -32,7 +32,7 @@ pub(crate) enum Event<R> {
     Ready,
     Progress(R),
     Response(R),
-    /// No response is due, and the embed is far out of sight. The owner may drop the client to free its memory.
+    /// No response is pending and the embed is far outside the viewport. The owner may drop the client to free memory.
     Unneeded,
     /// The worker is unusable, so the owner drops the client.
     Failed(Failure),
@@ -48,7 +48,7 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
-    /// A clause for an error message.
+    /// Describes the failure as a clause for use in an error message.
     pub(crate) fn describe(&self) -> String {
         match self {
             Self::Blocked => "the browser blocked its Web Worker".to_owned(),
@@ -59,7 +59,7 @@ impl Failure {
         }
     }
 
-    /// Like [`Self::describe`], but finds out why the code of this feature has not loaded.
+    /// Like [`Self::describe`], but also diagnoses why the code for `feature` failed to load.
     pub(crate) async fn explain(&self, feature: &str) -> String {
         match self {
             Self::NotLoaded => crate::browser::download::explain_failure(feature).await,
@@ -81,15 +81,15 @@ impl<S: Service> Client<S> {
         worker: Option<Worker>,
         notify: impl Fn(Event<S::Response>) + 'static,
     ) -> Self {
-        let decoded = |value: JsValue, event: fn(S::Response) -> Event<S::Response>| {
+        let decode_event = |value: JsValue, event: fn(S::Response) -> Event<S::Response>| {
             S::decode(&value).map_or(Event::Failed(Failure::Crashed), event)
         };
         let notify = Box::new(move |event| {
             notify(match event {
                 Event::Ready => Event::Ready,
                 Event::Unneeded => Event::Unneeded,
-                Event::Progress(value) => decoded(value, Event::Progress),
-                Event::Response(value) => decoded(value, Event::Response),
+                Event::Progress(value) => decode_event(value, Event::Progress),
+                Event::Response(value) => decode_event(value, Event::Response),
                 Event::Failed(failure) => Event::Failed(failure),
             });
         });
@@ -102,9 +102,9 @@ impl<S: Service> Client<S> {
             notify,
         });
         connection.attach(worker);
-        let watched = Rc::clone(&connection);
+        let watched_connection = Rc::clone(&connection);
         Self {
-            _watchdog: Interval::new(1000, move || watched.check()),
+            _watchdog: Interval::new(1000, move || watched_connection.check()),
             connection,
             service: PhantomData,
         }
@@ -120,9 +120,9 @@ impl<S: Service> Client<S> {
     }
 
     /// Sets whether a response is expected. If so, a silent worker times out.
-    pub(crate) fn watch(&self, is_due: bool) {
+    pub(crate) fn watch(&self, expects_response: bool) {
         let silent_ticks = &self.connection.silent_ticks;
-        silent_ticks.set(is_due.then(|| silent_ticks.get().unwrap_or(0)));
+        silent_ticks.set(expects_response.then(|| silent_ticks.get().unwrap_or(0)));
     }
 }
 
@@ -132,13 +132,14 @@ impl<S> Drop for Client<S> {
     }
 }
 
-/// The untyped part of a client, which is compiled only once.
+/// The non-generic part of a client, kept separate so that it is not compiled once per service.
 struct Connection {
     worker: RefCell<Option<Worker>>,
     program: JsValue,
     /// The requests that wait for the worker to start; `None` once it is ready.
     backlog: RefCell<Option<Vec<JsValue>>>,
-    /// Watchdog ticks since the last message, if a response is due. Unlike a clock, they stop while the browser is suspended.
+    /// The number of watchdog ticks since the last message, or `None` if no response is expected. Unlike a clock, ticks stop while the browser is
+    /// suspended.
     silent_ticks: Cell<Option<u32>>,
     has_retried: Cell<bool>,
     notify: Box<dyn Fn(Event<JsValue>)>,
@@ -161,7 +162,7 @@ impl Connection {
         let listener = listener.into_js_value();
         worker.set_onmessage(Some(listener.unchecked_ref()));
         worker.set_onerror(Some(listener.unchecked_ref()));
-        // A worker of the same site can receive a compiled module.
+        // Cannot fail: a compiled module may be posted to a worker from the same site.
         let _ = worker.post_message(&self.program);
         self.worker.replace(Some(worker));
     }
@@ -208,7 +209,7 @@ impl Connection {
         if self.backlog.borrow().is_none() || self.has_retried.replace(true) {
             return self.fail(Failure::TimedOut);
         }
-        // The download of its script may have stalled. It has received no request, so another worker can take over.
+        // The worker never became ready, so its script download may have stalled. It has received no requests, so retry once with a new worker.
         self.terminate();
         self.silent_ticks.set(Some(0));
         self.attach(None);

@@ -12,13 +12,13 @@ pub(crate) use netsplit_worker::{experiment, optimization, sampler, server};
 
 use netsplit_session::session::{Documents, WantedLink};
 
-/// The YAML of a block for a link, a seed and view settings. It needs no simulation, and so no worker.
+/// Builds the YAML of an embed block from a link, a seed and view settings. Runs on the main thread, because it needs no simulation.
 pub(crate) fn block_text(
-    wanted: &WantedLink,
+    link_request: &WantedLink,
     seed: u32,
     view: impl Iterator<Item = (String, String)>,
 ) -> String {
-    let text = wanted.link(&Documents::default()).map(|mut link| {
+    let text = link_request.link(&Documents::default()).map(|mut link| {
         link.seed = seed;
         link.view.extend(view);
         netsplit_formats::internal::block_text(&link)

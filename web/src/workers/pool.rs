@@ -1,4 +1,4 @@
-//! A pool of samplers. Each gets its next job when it has finished the last one.
+//! A pool of samplers: workers that run a study's simulations in parallel, one job at a time each.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -30,11 +30,11 @@ impl Service for Sampler {
 
 const MAX_WORKERS: f64 = 4.0;
 
-/// Work that samplers share.
+/// A task whose jobs are distributed over the pool's samplers.
 pub trait Task {
     /// The first request to each sampler.
     fn setup_request(&self) -> SamplerRequest;
-    /// The next request for an idle sampler. After `None`, another response may make more work available.
+    /// Returns the next request for an idle sampler. `None` is not final: a later response may make more work available.
     fn next(&mut self, is_first: bool) -> Option<SamplerRequest>;
     /// Records a response.
     fn take(&mut self, done: SamplerResponse);
@@ -80,7 +80,7 @@ impl Pool {
         workers
             .clients
             .first()
-            .is_some_and(|first| !first.is_ready())
+            .is_some_and(|client| !client.is_ready())
     }
 
     fn add_worker(&self, index: usize) {
@@ -96,7 +96,7 @@ impl Pool {
     }
 
     fn receive(&self, index: usize, event: Event<SamplerResponse>) {
-        // The others start after the first, so that the binary is downloaded once. One processor is left to the page.
+        // Start the other workers once the first worker is ready, so that the binary is downloaded only once. Leave one CPU core for the page.
         if index == 0 && matches!(event, Event::Ready) {
             let processors = browser::window().navigator().hardware_concurrency();
             (1..(processors - 1.0).clamp(1.0, MAX_WORKERS) as usize)

@@ -23,8 +23,8 @@ pub fn boot() -> String {
 
 /// An inline boot script for frames with an opaque origin, which cannot start a worker from the site's URL. It buffers
 /// messages until the real script has loaded.
-pub fn opaque_origin_boot(home: &str) -> String {
-    let script = format!("{home}{}", boot().trim_start_matches("./"));
+pub fn opaque_origin_boot(base_url: &str) -> String {
+    let script = format!("{base_url}{}", boot().trim_start_matches("./"));
     let script = serde_json::Value::from(script);
     format!(
         "const early = []; self.onmessage = (event) => early.push(event); \
@@ -33,22 +33,22 @@ pub fn opaque_origin_boot(home: &str) -> String {
 }
 
 /// The boot message: the URL of the glue code, the compiled module and the name of the entry point.
-pub fn program(start: &str) -> JsValue {
-    ADDRESS.with(|address| message(address, &wasm_bindgen::module(), start))
+pub fn program(entry_point: &str) -> JsValue {
+    ADDRESS.with(|address| boot_message(address, &wasm_bindgen::module(), entry_point))
 }
 
 /// The boot message for the tools binary, which the worker downloads.
-pub fn tools(start: &str) -> JsValue {
+pub fn tools(entry_point: &str) -> JsValue {
     let stem = address::base() + &tools_name();
     let [address, module] = [".js", "_bg.wasm"].map(|suffix| format!("{stem}{suffix}").into());
-    message(&address, &module, start)
+    boot_message(&address, &module, entry_point)
 }
 
 /// The boot message for `static/tools-worker.js`, which wraps the tools binary.
 pub fn tools_script() -> JsValue {
     let (base, name) = (address::base(), tools_name());
     let address = format!("{base}tools-worker.js?{name}");
-    message(
+    boot_message(
         &address.into(),
         &format!("{base}{name}_bg.wasm").into(),
         "start",
@@ -61,15 +61,15 @@ fn tools_name() -> String {
     name.unwrap_or_default()
 }
 
-fn message(address: &JsValue, module: &JsValue, start: &str) -> JsValue {
+fn boot_message(address: &JsValue, module: &JsValue, entry_point: &str) -> JsValue {
     let program = Object::new();
     set(&program, "address", address);
     set(&program, "module", module);
-    set(&program, "start", &start.into());
+    set(&program, "start", &entry_point.into());
     program.into()
 }
 
-/// A new worker, if the browser allows one here.
+/// Starts a worker. Returns `None` if the browser blocks it.
 pub(crate) fn spawn() -> Option<Worker> {
     if host::is_present() {
         return host::call("spawn", &JsValue::NULL).map(Worker::from);

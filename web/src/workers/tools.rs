@@ -30,8 +30,8 @@ impl Service for Tools {
     }
 }
 
-/// The callbacks of an open request.
-struct Pending {
+/// The callbacks of a pending request.
+struct PendingRequest {
     resolve: Function,
     reject: Function,
     progress: Option<Function>,
@@ -40,7 +40,7 @@ struct Pending {
 #[derive(Default)]
 struct Requests {
     client: Option<Client<Tools>>,
-    open: VecDeque<Pending>,
+    open: VecDeque<PendingRequest>,
 }
 
 /// A worker that starts with its first request, and again after a failure or a cancellation.
@@ -50,7 +50,7 @@ pub struct ToolsClient {
 }
 
 impl ToolsClient {
-    /// A client without a running worker. Error messages call the tool `name`.
+    /// Creates a client without starting its worker. `name` identifies the tool in error messages.
     pub fn new(name: String) -> Self {
         Self {
             name,
@@ -58,7 +58,7 @@ impl ToolsClient {
         }
     }
 
-    /// Sends a request. The promise rejects with a sentence.
+    /// Sends a request. On failure, the promise rejects with a message for the user.
     pub fn request(&self, request: &JsValue, mut progress: Option<Function>) -> Promise {
         let (weak, mut requests) = (Rc::downgrade(&self.requests), self.requests.borrow_mut());
         let name = self.name.clone();
@@ -71,7 +71,7 @@ impl ToolsClient {
         requests.client.get_or_insert_with(start).request(request);
         Promise::new(&mut |resolve, reject| {
             let progress = progress.take();
-            requests.open.push_back(Pending {
+            requests.open.push_back(PendingRequest {
                 resolve,
                 reject,
                 progress,
@@ -79,7 +79,7 @@ impl ToolsClient {
         })
     }
 
-    /// Cancels all open requests. Their promises never settle.
+    /// Cancels all pending requests. Their promises never settle.
     pub fn cancel(&self) {
         self.requests.take();
     }
@@ -102,7 +102,7 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
             oldest.inspect(|oldest| call(&oldest.resolve, &value));
         }
         Event::Failed(failure) => {
-            let (name, open) = (name.to_owned(), requests.take().open);
+            let (name, pending_requests) = (name.to_owned(), requests.take().open);
             js_sys::futures::spawn_local(async move {
                 let reason = failure.explain(&name).await;
                 let message = JsValue::from(match failure {
@@ -110,7 +110,7 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
                     Failure::NotLoaded => format!("{}.", capital(&reason)),
                     _ => format!("The analysis was stopped: {reason}."),
                 });
-                for pending in open {
+                for pending in pending_requests {
                     call(&pending.reject, &message);
                 }
             });

@@ -17,8 +17,8 @@ use wasm_bindgen::{JsCast, JsValue};
 /// Names of the options of [`run`].
 const OPTIONS: [&str; 3] = ["seed", "set", "sample"];
 
-/// Runs a scenario to its end: an object, JSON text, the name of a lab, or a link. Options are a `seed`; `set`: values of
-/// controls or paths, by name; and `sample`: keeps one request in every `sample`.
+/// Runs a scenario to completion. `scenario` is an object, JSON text, a lab name or a link. The options are `seed`, `set` (values by control name or
+/// path) and `sample` (record one in every `sample` requests).
 ///
 /// `labs` maps lab ids to scenario JSON, and `revisions` does the same for the file names of lab revisions.
 ///
@@ -59,7 +59,7 @@ pub fn parse(link: &JsValue, labs: &Map, revisions: &Map) -> Result<JsValue, JsV
             "a string such as \"?lab=start&seed=7\"",
         )),
     };
-    parsed(link.map_err(|issues| scenario_error(&issues))?)
+    link_to_js(link.map_err(|issues| scenario_error(&issues))?)
 }
 
 /// The labs and lab revisions that `netsplit.js` loads at import.
@@ -73,9 +73,9 @@ impl Catalog<'_> {
     /// The scenario of a lab, or a message that lists the known labs.
     fn lab(self, id: &str) -> Result<Document, String> {
         let Some(text) = self.labs.get(&id.into()).as_string() else {
-            let known = Array::from(&self.labs.keys());
-            let known: Vec<_> = known.iter().filter_map(|id| id.as_string()).collect();
-            return Err(presets::unknown(id, known.iter().map(String::as_str)));
+            let lab_ids = Array::from(&self.labs.keys());
+            let lab_ids: Vec<_> = lab_ids.iter().filter_map(|id| id.as_string()).collect();
+            return Err(presets::unknown(id, lab_ids.iter().map(String::as_str)));
         };
         Document::parse(&text).map_err(|issues| issues.to_string())
     }
@@ -83,39 +83,43 @@ impl Catalog<'_> {
     /// The scenario of a lab revision.
     fn revision(self, file: &str) -> Result<Document, Issues> {
         let text = self.revisions.get(&file.into()).as_string();
-        let missing = || {
+        let missing_error = || {
             Issue::whole(format!(
                 "the lab revision {file} is missing from the site's labs.json"
             ))
         };
-        Document::parse(&text.ok_or_else(missing)?)
+        Document::parse(&text.ok_or_else(missing_error)?)
     }
 }
 
-fn parsed(link: Link) -> Result<JsValue, JsValue> {
+fn link_to_js(link: Link) -> Result<JsValue, JsValue> {
     let view = Object::new();
     for (name, value) in &link.view {
         set(&view, name, &value.into());
     }
-    let parsed = Object::new();
+    let link_object = Object::new();
     let notices: Array = link.notices().iter().map(JsValue::from).collect();
     if notices.length() > 0 {
-        set(&parsed, "notices", &notices);
+        set(&link_object, "notices", &notices);
     }
     set(
-        &parsed,
+        &link_object,
         "lab",
         &link.lab.map_or(JsValue::NULL, JsValue::from),
     );
     let scenario = with_units(&link.document).to_string();
-    set(&parsed, "scenario", &JSON::parse(&scenario)?);
-    set(&parsed, "seed", &link.seed.into());
-    set(&parsed, "at", &link.at.map_or(JsValue::NULL, JsValue::from));
-    set(&parsed, "view", &view);
-    Ok(parsed.into())
+    set(&link_object, "scenario", &JSON::parse(&scenario)?);
+    set(&link_object, "seed", &link.seed.into());
+    set(
+        &link_object,
+        "at",
+        &link.at.map_or(JsValue::NULL, JsValue::from),
+    );
+    set(&link_object, "view", &view);
+    Ok(link_object.into())
 }
 
-/// The summary of a run. Its notices begin with those of its link.
+/// Runs a scenario and returns its summary. Notices about the link come before those about the run.
 fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Result<Summary, Issues> {
     let mut link = open(scenario, catalog)?;
     let mut sample = None;
@@ -123,8 +127,8 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
         if let Some(seed) = get_option(&options, "seed") {
             link.seed = seed_of(&seed)?;
         }
-        if let Some(of) = get_option(&options, "sample") {
-            sample = Some(sample_of(&of)?);
+        if let Some(interval) = get_option(&options, "sample") {
+            sample = Some(sample_of(&interval)?);
         }
         scenario::change(&mut link.document, &settings(&options)?)?;
     }
@@ -138,7 +142,7 @@ fn summary(scenario: &JsValue, options: &JsValue, catalog: Catalog<'_>) -> Resul
     Ok(summary)
 }
 
-/// Adds the line and column to the issues that a scenario text has by itself, whatever the options.
+/// Adds line and column numbers to `issues` if the scenario text alone causes them, rather than the options.
 fn with_positions(scenario: &JsValue, issues: Issues) -> Issues {
     let Some(text) = scenario.as_string().filter(|text| is_json(text)) else {
         return issues;
@@ -152,26 +156,26 @@ fn with_positions(scenario: &JsValue, issues: Issues) -> Issues {
 /// Resolves a scenario object, JSON text, link or lab id.
 fn open(scenario: &JsValue, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let Some(text) = scenario.as_string() else {
-        return Document::parse(&json(scenario)?).map(Link::to);
+        return Document::parse(&stringify_scenario(scenario)?).map(Link::to);
     };
     if is_json(&text) {
         Document::parse(&text).map(Link::to)
     } else if Link::is_meant(&text) {
         resolve_link(&text, catalog)
     } else {
-        let found = catalog.lab(&text).map_err(Issue::whole)?;
+        let document = catalog.lab(&text).map_err(Issue::whole)?;
         let query = format!("lab={text}");
-        Ok(Link::open_with(&query, "", |_| Ok(found)))
+        Ok(Link::open_with(&query, "", |_| Ok(document)))
     }
 }
 
-/// True for an object or a comment. A link may also start with `//`, but has only one line.
+/// Whether `text` starts with a JSON object or a comment. A link may also start with `//`, but has only one line.
 fn is_json(text: &str) -> bool {
     let text = text.trim_start_matches('\u{feff}').trim();
     text.starts_with('{') || text.starts_with("/*") || text.starts_with("//") && text.contains('\n')
 }
 
-/// A whole link, with its lab and the revisions that it may need.
+/// Resolves a link, loading its lab and any lab revisions it needs from the catalog.
 fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
     let (query, fragment) = Link::parts(text);
     let mut revisions = Vec::new();
@@ -181,7 +185,7 @@ fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
     Link::follow_with_revisions(text, |id| catalog.lab(id), &revisions)
 }
 
-fn json(scenario: &JsValue) -> Result<String, Issues> {
+fn stringify_scenario(scenario: &JsValue) -> Result<String, Issues> {
     let allowed = "a scenario object or JSON string, a lab id, or a link";
     let text = JSON::stringify(scenario)
         .ok()
@@ -211,8 +215,8 @@ fn options_of(options: &JsValue) -> Result<Option<Object>, Issues> {
 }
 
 fn object(value: &JsValue) -> Option<Object> {
-    let is_plain = value.is_object() && !Array::is_array(value);
-    is_plain.then(|| value.unchecked_ref::<Object>().clone())
+    let is_plain_object = value.is_object() && !Array::is_array(value);
+    is_plain_object.then(|| value.unchecked_ref::<Object>().clone())
 }
 
 fn get_option(options: &Object, name: &str) -> Option<JsValue> {
@@ -231,7 +235,7 @@ fn seed_of(value: &JsValue) -> Result<u32, Issues> {
 
 fn sample_of(value: &JsValue) -> Result<u32, Issues> {
     let allowed = "an unsigned 32-bit integer of at least 1";
-    let sample = as_u32(value).filter(|of| *of > 0);
+    let sample = as_u32(value).filter(|interval| *interval > 0);
     sample.ok_or_else(|| invalid_value("options.sample", value, allowed))
 }
 
@@ -275,9 +279,9 @@ fn invalid_value(path: &str, found: &JsValue, allowed: &str) -> Issues {
 fn summary_to_js(summary: &Summary) -> JsValue {
     let object = plain(summary);
     let charts = list(&object, "charts");
-    for (chart, drawn) in summary.charts.iter().zip(charts.iter()) {
-        for (line, drawn) in chart.lines.iter().zip(list(&drawn, "lines").iter()) {
-            set(drawn.unchecked_ref(), "values", &values(line));
+    for (chart, js_chart) in summary.charts.iter().zip(charts.iter()) {
+        for (line, js_line) in chart.lines.iter().zip(list(&js_chart, "lines").iter()) {
+            set(js_line.unchecked_ref(), "values", &values(line));
         }
     }
     object

@@ -1,6 +1,6 @@
 //! The main binary of the site. The page, its workers and the JavaScript API share it, so that a browser loads and compiles it once.
 //!
-//! Everything that an export reaches is part of the first download. Features that a lab does not need belong in the tools binary.
+//! All code reachable from an export adds to the initial download. Features that a lab does not need belong in the tools binary.
 
 pub mod api;
 pub mod block;
@@ -11,7 +11,7 @@ use netsplit_web::workers::tools::ToolsClient;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Does nothing: loading the program starts nothing. JavaScript calls the entry that it needs.
+/// Does nothing. JavaScript starts the program by calling one of the exported entry points.
 fn main() {}
 
 /// See [`netsplit_web::open_page`].
@@ -38,7 +38,7 @@ pub struct ToolsWorker(ToolsClient);
 
 #[wasm_bindgen]
 impl ToolsWorker {
-    /// A client without a running worker.
+    /// Creates a client without starting its worker.
     #[wasm_bindgen(constructor)]
     pub fn new(name: String) -> Self {
         Self(ToolsClient::new(name))
@@ -49,7 +49,7 @@ impl ToolsWorker {
         self.0.request(request, progress)
     }
 
-    /// Cancels all open requests.
+    /// Cancels all pending requests.
     pub fn cancel(&self) {
         self.0.cancel();
     }

@@ -11,30 +11,30 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::api::scenario_error;
 
-/// The references of a topic.
+/// The published results of one validation topic, with the scenarios that reproduce them.
 #[wasm_bindgen(skip_typescript)]
 #[derive(Debug)]
 pub struct References(Topic);
 
 #[derive(Serialize)]
-struct Contents<'a> {
+struct TopicContents<'a> {
     title: &'a str,
     about: &'a str,
-    references: Vec<Listed<'a>>,
+    references: Vec<ReferenceListing<'a>>,
 }
 
 #[derive(Serialize)]
-struct Listed<'a> {
+struct ReferenceListing<'a> {
     name: &'a str,
     source: &'a str,
     runs: u32,
     /// A link to the first run.
     link: String,
-    figures: Vec<Entry<'a>>,
+    figures: Vec<FigureListing<'a>>,
 }
 
 #[derive(Serialize)]
-struct Entry<'a> {
+struct FigureListing<'a> {
     name: &'a str,
     expected: String,
     tolerance: String,
@@ -61,7 +61,7 @@ impl References {
             .map_err(|issues| scenario_error(&issues))
     }
 
-    /// Contents of the topic, before anything was run.
+    /// Lists the topic's references and expected values without running them.
     ///
     /// # Errors
     /// An `Error`, if a reference has no scenario that can be run.
@@ -69,7 +69,7 @@ impl References {
         let references = self.0.references.iter();
         let references: Result<_, Issues> =
             references.map(|reference| self.list(reference)).collect();
-        Ok(plain(&Contents {
+        Ok(plain(&TopicContents {
             title: &self.0.title,
             about: &self.0.about,
             references: references.map_err(|issues| scenario_error(&issues))?,
@@ -96,21 +96,21 @@ impl References {
         let reference = self
             .reference(reference)
             .map_err(|issues| scenario_error(&issues))?;
-        let figures = reference.figures.len();
-        if samples.is_empty() || !samples.len().is_multiple_of(figures.max(1)) {
+        let figure_count = reference.figures.len();
+        if samples.is_empty() || !samples.len().is_multiple_of(figure_count.max(1)) {
             let problem = format!(
-                "expected a positive multiple of {figures} as the number of samples, found {}",
+                "expected a positive multiple of {figure_count} as the number of samples, found {}",
                 samples.len()
             );
             return Err(scenario_error(&Issue::whole(problem).into()));
         }
-        let runs: Vec<_> = samples.chunks(figures).map(<[f64]>::to_vec).collect();
+        let runs: Vec<_> = samples.chunks(figure_count).map(<[f64]>::to_vec).collect();
         let rows = reference.rows(&runs).into_iter();
-        let judged = rows.map(|row| FormattedRow {
+        let formatted_rows = rows.map(|row| FormattedRow {
             shown: row.shown(),
             row,
         });
-        Ok(plain(&judged.collect::<Vec<_>>()))
+        Ok(plain(&formatted_rows.collect::<Vec<_>>()))
     }
 
     fn reference(&self, index: u32) -> Result<&Reference, Issues> {
@@ -124,19 +124,19 @@ impl References {
         })
     }
 
-    fn list<'a>(&self, reference: &'a Reference) -> Result<Listed<'a>, Issues> {
-        Ok(Listed {
+    fn list<'a>(&self, reference: &'a Reference) -> Result<ReferenceListing<'a>, Issues> {
+        Ok(ReferenceListing {
             name: &reference.name,
             source: &reference.source,
             runs: reference.runs,
             link: self.0.link(reference)?,
-            figures: reference.figures.iter().map(entry).collect(),
+            figures: reference.figures.iter().map(figure_listing).collect(),
         })
     }
 }
 
-fn entry(figure: &Figure) -> Entry<'_> {
-    Entry {
+fn figure_listing(figure: &Figure) -> FigureListing<'_> {
+    FigureListing {
         name: &figure.name,
         expected: figure.expected.to_string(),
         tolerance: figure.tolerance.says(),

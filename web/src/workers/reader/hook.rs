@@ -9,7 +9,7 @@ use crate::workers::reader;
 
 /// The latest query result.
 pub(crate) struct Answer<T> {
-    /// The default value until the first response.
+    /// The latest result, or the default value before the first response.
     pub(crate) value: Rc<T>,
     /// True if the result belongs to the current query.
     pub(crate) is_current: bool,
@@ -18,16 +18,16 @@ pub(crate) struct Answer<T> {
 /// Sends the query whenever it changes. At most one is in flight; intermediate queries are skipped.
 #[hook]
 pub(crate) fn use_query<Q: Query>(query: Option<Q>) -> Answer<Q::Answer> {
-    let known = use_state(|| (None::<Q>, Rc::<Q::Answer>::default()));
+    let last_result = use_state(|| (None::<Q>, Rc::<Q::Answer>::default()));
     let is_in_flight = use_mut_ref(|| false);
-    let (value, is_current) = (Rc::clone(&known.1), known.0 == query);
+    let (value, is_current) = (Rc::clone(&last_result.1), last_result.0 == query);
     use_effect(move || {
         if let Some(query) = query.filter(|_| !is_current)
             && !is_in_flight.replace(true)
         {
             reader::ask(query.clone(), move |answer| {
                 is_in_flight.replace(false);
-                known.set((Some(query), Rc::new(answer)));
+                last_result.set((Some(query), Rc::new(answer)));
             });
         }
     });

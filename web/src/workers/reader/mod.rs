@@ -30,10 +30,10 @@ thread_local! {
 struct Reader {
     client: Option<Client<Reader>>,
     /// The unanswered queries, oldest first.
-    open: VecDeque<Pending>,
+    open: VecDeque<PendingQuery>,
 }
 
-struct Pending {
+struct PendingQuery {
     query: AnyQuery,
     resolve: Box<dyn FnOnce(Packed)>,
 }
@@ -65,11 +65,11 @@ pub fn start_reader() {
 pub fn ask<Q: Query>(query: Q, resolve: impl FnOnce(Q::Answer) + 'static) {
     let resolve = Box::new(|result: Packed| resolve(result.unpack().unwrap_or_default()));
     let query = query.into();
-    READER.with_borrow_mut(|reader| reader.send(Pending { query, resolve }));
+    READER.with_borrow_mut(|reader| reader.send(PendingQuery { query, resolve }));
 }
 
 impl Reader {
-    fn send(&mut self, pending: Pending) {
+    fn send(&mut self, pending: PendingQuery) {
         let start = || Client::start(None, receive);
         self.client
             .get_or_insert_with(start)
@@ -78,12 +78,14 @@ impl Reader {
         self.watch();
     }
 
-    /// Tells the watchdog and the root element whether a response is due.
+    /// Enables the watchdog and sets `data-reading` on the root element while any query is pending.
     fn watch(&self) {
-        let is_due = !self.open.is_empty();
-        self.client.as_ref().inspect(|client| client.watch(is_due));
-        // The attribute name is valid.
-        let _ = browser::root().toggle_attribute_with_force("data-reading", is_due);
+        let has_pending = !self.open.is_empty();
+        self.client
+            .as_ref()
+            .inspect(|client| client.watch(has_pending));
+        // Cannot fail: the attribute name is valid.
+        let _ = browser::root().toggle_attribute_with_force("data-reading", has_pending);
     }
 }
 
@@ -95,10 +97,10 @@ fn receive(event: Event<Packed>) {
                 (oldest.resolve)(result);
             }
         }
-        // The page answers any open queries itself. The next one starts another worker.
+        // Evaluate the pending queries on the main thread. The next query starts a new worker.
         Event::Failed(_) | Event::Unneeded => {
             let documents = Documents::default();
-            for Pending { query, resolve } in READER.take().open {
+            for PendingQuery { query, resolve } in READER.take().open {
                 resolve(query.answer(&documents));
             }
         }

@@ -1,4 +1,4 @@
-//! The controls of a design that choose a policy, with the values that "Find the cheapest" tries by default.
+//! Finds a design's policy controls, and the values that "Find the cheapest" tries for them by default.
 
 use netsplit_analysis::experiment::seeds::Design;
 use netsplit_base::params::Kind;
@@ -6,7 +6,7 @@ use netsplit_model::scenario::{Control, ControlState, Document, Editor};
 
 use crate::workers::optimization::Over;
 
-/// The keys of a node that are policies. Threads and service times are not: they would add capacity at no cost.
+/// The node keys that count as policies. Thread counts and service times are excluded, because varying them would add capacity at no cost.
 const NODE_POLICIES: [&str; 6] = [
     "autoscale",
     "limit",
@@ -16,7 +16,7 @@ const NODE_POLICIES: [&str; 6] = [
     "readiness",
 ];
 
-/// The policy controls in the design's order. The current value comes first, so it wins among designs of equal cost.
+/// Returns a search axis for each policy control, in the design's order. The current value comes first, so that it wins ties on cost.
 pub(super) fn axes(
     document: &Document,
     controls: &[Control],
@@ -70,12 +70,12 @@ fn alternatives(state: &ControlState) -> Vec<String> {
             magnitude,
             ..
         } => {
-            let around = match *magnitude {
+            let nearby_values = match *magnitude {
                 Some(now) if *kind == Kind::Count && now <= 1.0 => [now + 1.0, now + 2.0],
                 Some(now) if now > 0.0 => [now / 2.0, now * 2.0],
                 _ => [max / 10.0, max / 2.0],
             };
-            around
+            nearby_values
                 .map(|value| kind.print(value.max(*min).min(*max)))
                 .into()
         }

@@ -2,10 +2,11 @@
 
 use netsplit_model::scenario::{ControlState, Document, Editor, parameters};
 
-/// The keys of a client, node, call or fault that come first, in order.
-const KEYS: &str = "at lasts rate users reads mode replicas hit_ratio work read write timeout";
+/// The client, node, call and fault keys that the inspector shows first, in display order.
+const PRIMARY_KEYS: &str =
+    "at lasts rate users reads mode replicas hit_ratio work read write timeout";
 
-/// Further service times stay with their handlers, and further timeouts with their calls.
+/// The maximum number of primary parameters per key. Additional service times and timeouts stay with their handler or call.
 const MAX_PER_KEY: usize = 2;
 
 /// Removes the primary parameters from `groups`, and adds the timeouts of `calls`.
@@ -16,27 +17,27 @@ pub(super) fn take(
     original: &Document,
 ) -> Vec<ControlState> {
     let mut primary = Vec::new();
-    for key in KEYS.split(' ') {
+    for key in PRIMARY_KEYS.split(' ') {
         for group in &mut *groups {
-            let found = group.extract_if(.., |state| label(state, key).is_some());
-            primary.extend(found.take(MAX_PER_KEY).map(|state| ControlState {
+            let matching_states = group.extract_if(.., |state| label(state, key).is_some());
+            primary.extend(matching_states.take(MAX_PER_KEY).map(|state| ControlState {
                 label: label(&state, key).unwrap_or_default(),
                 ..state
             }));
         }
     }
-    for (call, ends) in calls.iter().take(MAX_PER_KEY) {
+    for (call, call_label) in calls.iter().take(MAX_PER_KEY) {
         let call_parameters = parameters(document, original, &format!("calls.{call}"));
         let timeout = call_parameters
             .into_iter()
             .find(|state| label(state, "timeout").is_some());
-        let label = format!("Timeout ({})", ends.replace("->", " \u{2192} "));
+        let label = format!("Timeout ({})", call_label.replace("->", " \u{2192} "));
         primary.extend(timeout.map(|state| ControlState { label, ..state }));
     }
     primary
 }
 
-/// The label of a parameter outside its group, if it is the primary parameter `key`.
+/// Returns the label to show in the primary section, or `None` if `state` is not a primary parameter for `key`.
 fn label(state: &ControlState, key: &str) -> Option<String> {
     if state.editor == Editor::Part || state.name.rsplit('.').next() != Some(key) {
         return None;

@@ -1,4 +1,4 @@
-//! The reader's queries. Each includes its scenarios as text.
+//! The queries that the reader worker evaluates. Each query carries its scenarios as text.
 
 use netsplit_analysis::experiment::mishaps;
 use netsplit_base::params::{Field, Issues, capital};
@@ -65,7 +65,7 @@ queries!(
     Variables
 );
 
-/// The controls of single parameters.
+/// Requests a control for each of the given parameters.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct PathControls {
     /// Paths of the parameters.
@@ -80,19 +80,19 @@ impl Query for PathControls {
     type Answer = Vec<ControlState>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (now, original) = (
+        let (current, original) = (
             documents.read(&self.scenario)?,
             documents.read(&self.original)?,
         );
         Ok(self
             .paths
             .iter()
-            .filter_map(|path| path_control(&now, &original, path))
+            .filter_map(|path| path_control(&current, &original, path))
             .collect())
     }
 }
 
-/// All parameters at some paths.
+/// Requests all parameters under the given paths.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Parameters {
     /// Paths of parts of the scenario.
@@ -109,23 +109,23 @@ impl Query for Parameters {
     type Answer = Listing;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (now, original) = (
+        let (current, original) = (
             documents.read(&self.scenario)?,
             documents.read(&self.original)?,
         );
         let groups = self
             .paths
             .iter()
-            .map(|path| parameters(&now, &original, path));
-        let controls = now.get("controls").and_then(Value::as_array);
+            .map(|path| parameters(&current, &original, path));
+        let controls = current.get("controls").and_then(Value::as_array);
         let paths = controls
             .into_iter()
             .flatten()
             .map(|control| &control["path"]);
         let mut groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
-        let primary = primary::take(&mut groups, &self.calls, &now, &original);
-        let source = |state: &ControlState| {
-            let mark = provenance(&now, &state.name)?.write();
+        let primary = primary::take(&mut groups, &self.calls, &current, &original);
+        let provenance_entry = |state: &ControlState| {
+            let mark = provenance(&current, &state.name)?.write();
             Some((state.name.clone(), mark.as_str()?.to_owned()))
         };
         Ok(Listing {
@@ -133,9 +133,9 @@ impl Query for Parameters {
                 .iter()
                 .flatten()
                 .chain(&primary)
-                .filter_map(source)
+                .filter_map(provenance_entry)
                 .collect(),
-            inactive: inactive_parameters(&now, self.paths.first().map_or("", String::as_str)),
+            inactive: inactive_parameters(&current, self.paths.first().map_or("", String::as_str)),
             primary,
             groups,
             controls: paths.filter_map(Value::as_str).map(str::to_owned).collect(),
@@ -150,7 +150,7 @@ pub struct Listing {
     pub inactive: Vec<(String, String)>,
     /// The parameters that most designs set.
     pub primary: Vec<ControlState>,
-    /// The other parameters at each path that has any.
+    /// The remaining parameters, grouped by requested path. Paths without parameters are omitted.
     pub groups: Vec<Vec<ControlState>>,
     /// Paths of the parameters that are controls.
     pub controls: Vec<String>,
@@ -163,7 +163,7 @@ pub struct Listing {
 pub struct FaultOptions {
     /// A node, one of its processes, or a call.
     pub part: String,
-    /// Durations that faults may have, as they are written; `None` is the rest of the run.
+    /// The fault durations to offer, in scenario syntax. `None` means until the end of the run.
     pub durations: Vec<Option<String>>,
     /// The scenario.
     pub scenario: String,
@@ -173,19 +173,19 @@ impl Query for FaultOptions {
     type Answer = Vec<FaultOption>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let is_connection = self.part.contains("->");
+        let is_call = self.part.contains("->");
         let option = |fault: Value| FaultOption {
             kind: fault["fault"].as_str().unwrap_or_default().to_owned(),
             name: match fault["fault"].as_str().unwrap_or_default() {
-                "cut" if is_connection => "Partition".to_owned(),
+                "cut" if is_call => "Partition".to_owned(),
                 "cut" => "Isolate".to_owned(),
-                "latency" if is_connection => "Slow".to_owned(),
+                "latency" if is_call => "Slow".to_owned(),
                 kind => capital(kind),
             },
             faults: self
                 .durations
                 .iter()
-                .map(|lasts| with_duration(&fault, lasts.as_deref()))
+                .map(|duration| with_duration(&fault, duration.as_deref()))
                 .collect(),
         };
         let document = documents.read(&self.scenario)?;
@@ -196,10 +196,10 @@ impl Query for FaultOptions {
     }
 }
 
-/// A kind of fault that can hit a part.
+/// A kind of fault that can be injected into a node, process or call.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct FaultOption {
-    /// The value of its `fault` key.
+    /// The value of the `fault` key, such as `crash`.
     pub kind: String,
     /// The display name.
     pub name: String,
@@ -245,7 +245,7 @@ pub struct NodeZones {
 }
 
 impl Query for NodeZones {
-    /// The zones, and those of them that a challenge does not allow to toggle.
+    /// The zones, and the names of the zones that a challenge forbids toggling.
     type Answer = (Zones, Vec<String>);
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
@@ -258,12 +258,12 @@ impl Query for NodeZones {
         };
         let candidates = zones.all.iter().map(|(zone, _)| zone).chain([&zones.next]);
         let is_challenge = document.challenge_seeds().is_some();
-        let refused = candidates
+        let locked_zones = candidates
             .filter(|_| is_challenge)
             .filter(is_refused)
             .cloned()
             .collect();
-        Ok((zones, refused))
+        Ok((zones, locked_zones))
     }
 }
 
@@ -282,7 +282,7 @@ impl Query for FaultDomains {
     }
 }
 
-/// Lists the choices of the requests that make a call: reads, writes or both.
+/// Lists the options for which requests make a call: reads, writes or both.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct CallOperations {
     /// The call, as `caller->callee`.
@@ -315,17 +315,20 @@ impl Query for Differences {
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
         let [a, b] = (self.scenarios.each_ref()).map(|text| without_provenance(text, documents));
         let (a, b) = (a?, b?);
-        let back = differences(&b, &a).unwrap_or_default();
-        let both = |(path, now)| {
-            let (_, before) = back.iter().find(|(other, _)| *other == path)?;
-            Some((path, [before.clone(), now]))
+        let reverse_changes = differences(&b, &a).unwrap_or_default();
+        let with_both_values = |(path, after)| {
+            let (_, before) = reverse_changes.iter().find(|(other, _)| *other == path)?;
+            Some((path, [before.clone(), after]))
         };
-        let forward = differences(&a, &b).unwrap_or_default();
-        Ok(forward.into_iter().filter_map(both).collect())
+        let forward_changes = differences(&a, &b).unwrap_or_default();
+        Ok(forward_changes
+            .into_iter()
+            .filter_map(with_both_values)
+            .collect())
     }
 }
 
-/// Editing a value changes its provenance too, which is no difference between two designs.
+/// Parses a scenario and removes its provenance, which changes with every edit but is not a design difference.
 fn without_provenance(text: &str, documents: &Documents) -> Result<Document, Issues> {
     let mut document = Document::clone(&*documents.read(text)?);
     if document.get("provenance").is_some() {
@@ -359,7 +362,7 @@ impl Query for EqualExcept {
     }
 }
 
-/// Links to scenarios, without the address of the site.
+/// Requests links to scenarios, relative to the site's base URL.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Addresses {
     /// The scenarios.
@@ -372,8 +375,12 @@ impl Query for Addresses {
     type Answer = Vec<String>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let address =
-            |wanted: &WantedLink| Ok(wanted.link(documents)?.stem().address(self.seed, None, &[]));
+        let address = |link_request: &WantedLink| {
+            Ok(link_request
+                .link(documents)?
+                .stem()
+                .address(self.seed, None, &[]))
+        };
         self.links.iter().map(address).collect()
     }
 }

@@ -33,13 +33,13 @@ fn parameters_include_their_original_values() {
         .map(|control| [&control.original, &control.text])
         .collect();
     assert_eq!(changed, [["5", "7"]]);
-    let first: Vec<_> = listing
+    let primary_labels: Vec<_> = listing
         .primary
         .iter()
         .map(|control| &control.label)
         .collect();
     assert_eq!(
-        first,
+        primary_labels,
         ["Replicas", "Service time", "Timeout (A \u{2192} B)"]
     );
 }
@@ -56,14 +56,14 @@ fn differences_have_both_values() {
 
 #[test]
 fn fault_options_cover_each_duration_and_need_a_valid_scenario() {
-    let of = |scenario| FaultOptions {
+    let query_for = |scenario| FaultOptions {
         part: "app".to_owned(),
         durations: vec![Some("9s".to_owned()), None],
         scenario,
     };
-    let options = answer(of(with_replicas("3")));
+    let options = answer(query_for(with_replicas("3")));
     let crash = options.iter().find(|fault| fault.name == "Crash").unwrap();
     assert!(crash.faults[0].contains(r#""lasts":"9s""#));
     assert!(crash.faults[1].contains(r#""lasts":null"#));
-    assert!(answer(of("{".to_owned())).is_empty());
+    assert!(answer(query_for("{".to_owned())).is_empty());
 }

@@ -12,19 +12,19 @@ use super::policy_controls;
 use super::queries::Query;
 use crate::workers::optimization::Over;
 
-/// A suggested range of counts reaches at least this far.
+/// The smallest upper bound to suggest for a range of counts.
 const MIN_RANGE_END: f64 = 8.0;
 
-/// Larger counts, such as queue capacities, get a few values instead of a range.
+/// A count above this limit, such as a queue capacity, gets a few suggested values instead of a range.
 const MAX_RANGED_COUNT: f64 = 20.0;
 
-/// Further replica counts are varied by default while the space has at most this many designs.
+/// The default search adds more replica counts only while it stays within this many designs.
 const MAX_DEFAULT_DESIGNS: u32 = 100;
 
-/// Policy controls are varied by default while the space has at most this many designs.
+/// The default search adds policy controls only while it stays within this many designs.
 const MAX_POLICY_DESIGNS: u32 = 300;
 
-/// Number of nodes that are considered for the default. Each costs a few plans.
+/// The maximum number of nodes considered for the default search. Checking each node requires planning the scenario a few times.
 const MAX_DEFAULT_NODES: usize = 5;
 
 /// Asks for the parameters of a scenario that can be varied.
@@ -85,10 +85,10 @@ fn suggestion(state: &ControlState) -> Option<(Over, String)> {
                 format!("{low}..{high}")
             }
             _ => {
-                let around = magnitude
+                let nearby_values = magnitude
                     .iter()
-                    .flat_map(|now| [now / 2.0, *now, now * 2.0]);
-                let mut values: Vec<_> = around
+                    .flat_map(|current| [current / 2.0, *current, current * 2.0]);
+                let mut values: Vec<_> = nearby_values
                     .map(|value| kind.print(value.max(*min).min(*max)))
                     .collect();
                 values.dedup();
@@ -117,38 +117,38 @@ fn counts(state: &ControlState) -> Option<(u32, u32, u32)> {
     (min < high).then_some((min as u32, now as u32, high as u32))
 }
 
-/// The first replica count, then the policies and further counts that keep the space small.
+/// Chooses the default search axes: the first replica count, then as many policies and other replica counts as the size limits allow.
 fn defaults(document: &Document, counts: Vec<Over>, policies: Vec<Over>) -> Vec<Over> {
     let mut counts = counts.into_iter();
-    let mut chosen = Vec::from_iter(counts.next());
-    let policies = policies.into_iter().map(|over| (over, MAX_POLICY_DESIGNS));
+    let mut selected_axes = Vec::from_iter(counts.next());
+    let policies = policies.into_iter().map(|axis| (axis, MAX_POLICY_DESIGNS));
     for (over, max) in policies.chain(counts.map(|over| (over, MAX_DEFAULT_DESIGNS))) {
-        chosen.push(over);
-        let axes: Result<_, _> = chosen.iter().map(Over::axis).collect();
+        selected_axes.push(over);
+        let axes: Result<_, _> = selected_axes.iter().map(Over::axis).collect();
         let space = axes.ok().and_then(|axes| Space::for_optimizer(axes).ok());
         if !space.is_some_and(|space| space.size() <= max && space.check_distinct(document).is_ok())
         {
-            chosen.pop();
+            selected_axes.pop();
         }
     }
-    chosen
+    selected_axes
 }
 
 /// The replica counts of priced nodes: replicated nodes first, then by cost.
 fn replica_counts(document: &Document, nodes: &[ControlState]) -> Vec<Over> {
-    let priced = |state: &ControlState| {
+    let priced_candidate = |state: &ControlState| {
         let node = state.name.strip_suffix(".replicas")?.split('.').nth(1)?;
         let path = format!("nodes.{node}.price");
         let price = nodes.iter().find(|other| other.name == path)?;
         let price = Kind::Money.parse(&price.text).ok()?;
-        let (low, now, high) = counts(state).filter(|_| price > 0.0)?;
+        let (low, current, high) = counts(state).filter(|_| price > 0.0)?;
         Some((
-            (now > 1, price * f64::from(now)),
+            (current > 1, price * f64::from(current)),
             state.name.clone(),
             low..=high,
         ))
     };
-    let mut candidates: Vec<_> = nodes.iter().filter_map(priced).collect();
+    let mut candidates: Vec<_> = nodes.iter().filter_map(priced_candidate).collect();
     sort::by(&mut candidates, |(a, ..), (b, ..)| {
         b.0.cmp(&a.0).then(b.1.total_cmp(&a.1))
     });
@@ -185,15 +185,15 @@ mod tests {
     #[test]
     fn policy_controls_are_varied_but_the_load_is_not() {
         let scenario = netsplit_model::presets::first().document().text();
-        let found = Variables { scenario }
+        let result = Variables { scenario }
             .answer(&Documents::default())
             .unwrap();
-        let defaults: Vec<_> = found.defaults.iter().map(Over::argument).collect();
+        let defaults: Vec<_> = result.defaults.iter().map(Over::argument).collect();
         assert!(
             defaults.contains(&"attempts=1,2,3".to_owned()),
             "{defaults:?}"
         );
-        assert!(found.defaults.iter().all(|over| over.name != "rate"));
+        assert!(result.defaults.iter().all(|over| over.name != "rate"));
     }
 
     #[test]
@@ -203,7 +203,7 @@ mod tests {
         assert_eq!(defaults, ["nodes.app.replicas=1..12"]);
         assert!(priced.lacks_slos && !priced.lacks_prices);
         assert!(priced.all.iter().all(|(over, _)| over.axis().is_ok()));
-        let free = suggestions("$0");
-        assert!(free.defaults.is_empty() && free.lacks_prices);
+        let unpriced = suggestions("$0");
+        assert!(unpriced.defaults.is_empty() && unpriced.lacks_prices);
     }
 }

@@ -1,4 +1,4 @@
-//! Encodes the messages of the simulation worker. Chart values travel beside their response, without packing.
+//! Encodes the simulation worker's messages. Chart values are transferred as raw arrays alongside the serialized response.
 
 use js_sys::{Array, Float64Array};
 use netsplit_session::internal::{FindingRequest, Move, Update};
@@ -17,7 +17,7 @@ pub(super) enum Input<'a> {
     Move(&'a Move),
     Hint(&'a Hint, Option<u32>),
     Find(&'a FindingRequest),
-    /// Asks for a checkpoint. A worker that has none does not respond.
+    /// Requests a checkpoint. The worker does not respond if it has no checkpoint.
     Checkpoint,
     Resume(&'a JsValue),
 }
@@ -61,12 +61,12 @@ impl Service for Simulator {
             return Some(Output::Checkpoint(message.clone()));
         };
         let report = |pair: &[JsValue]| {
-            let Some(bulk) = pair[1].dyn_ref::<Float64Array>() else {
+            let Some(chart_values) = pair[1].dyn_ref::<Float64Array>() else {
                 return protocol::unpack(&pair[0]).map(Report::Update);
             };
             let mut response = protocol::unpack(&pair[0])?;
             if let Response::Ran { summary, .. } = &mut response {
-                summary.attach(&bulk.to_vec());
+                summary.attach(&chart_values.to_vec());
             }
             Some(Report::Response(Box::new(response)))
         };
@@ -75,16 +75,16 @@ impl Service for Simulator {
     }
 }
 
-/// Replies and updates as one batch, and the buffers to transfer.
+/// Encodes replies and updates as one batch. Returns the batch and the buffers to transfer with it.
 pub(super) fn batch(replies: &[Reply], updates: &[Update]) -> (Array, Array) {
     let (batch, buffers) = (Array::new(), Array::new());
     for reply in replies {
         let response = protocol::pack(&reply.answer);
-        let bulk = Float64Array::from(reply.bulk.as_slice());
+        let chart_values = Float64Array::from(reply.bulk.as_slice());
         buffers.push(&response.buffer());
-        buffers.push(&bulk.buffer());
+        buffers.push(&chart_values.buffer());
         batch.push(&response);
-        batch.push(&bulk);
+        batch.push(&chart_values);
     }
     for update in updates {
         batch.push(&protocol::pack(update));

@@ -1,4 +1,5 @@
-//! The lanes of the simulation worker. Each has at most one request in flight, and only the newest one waits.
+//! Requests to the simulation worker are grouped by kind into lanes. A lane has at most one request in flight, and queues only the newest request
+//! behind it.
 
 use netsplit_session::session::{Reading, Request, Response};
 
@@ -22,7 +23,7 @@ pub(super) enum Lane {
 impl Lane {
     pub(super) const COUNT: usize = Self::Figure as usize + 1;
 
-    /// The lane of a request, and the run that it names.
+    /// Returns a request's lane and run number.
     pub(super) fn of_request(request: &Request) -> (Self, u32) {
         match request {
             Request::Run { run, .. } => (Self::Run, *run),
@@ -40,7 +41,7 @@ impl Lane {
         }
     }
 
-    /// The lane that a response frees, and the run that it names. An early frame frees none.
+    /// Returns the lane and run number of the request that a response completes, or `None` for an early frame.
     pub(super) fn of_response(response: &Response) -> Option<(Self, u32)> {
         Some(match response {
             Response::EarlyFrame(_) => return None,
@@ -60,7 +61,7 @@ impl Lane {
     }
 }
 
-/// The requests of one lane.
+/// The in-flight request and the queued request of one lane.
 #[derive(Default)]
 pub(super) struct Traffic {
     pub(super) in_flight: Option<Request>,

@@ -1,7 +1,7 @@
-//! The client of the simulation worker, which it restarts after a failure. A run cancels the one before it; all other requests take
-//! turns in their lane. Without a worker, scenario changes are applied on the main thread so that none is lost.
+//! The client of the simulation worker. It restarts the worker after a failure. A new run cancels the previous run; other requests queue by kind. If
+//! no worker is available, scenario edits are applied on the main thread so that none is lost.
 //!
-//! A block that is far out of sight exchanges its worker for a checkpoint. The next request resumes from it.
+//! An embed far outside the viewport saves a checkpoint and releases its worker. The next request starts a new worker from that checkpoint.
 
 mod codec;
 mod lane;
@@ -40,13 +40,13 @@ pub struct SessionClient(Rc<RefCell<SessionState>>);
 struct SessionState {
     client: Option<Client<Simulator>>,
     lanes: [Traffic; Lane::COUNT],
-    /// The move whose edit is in flight.
+    /// The pending move (an edit and its run), until the worker has applied the edit.
     moving: Option<Move>,
-    /// The last run that a move has started in this worker.
+    /// The number of the last run that a move started in this worker.
     started: Option<u32>,
-    /// The last run that this worker has completed. It may have dropped the recordings of all others.
+    /// The number of the last completed run. The worker may have discarded the recordings of earlier runs.
     completed: Option<u32>,
-    /// True if the last message to the worker has asked for a checkpoint. Any later message outdates that checkpoint.
+    /// Whether the last message sent was a checkpoint request. Any later message makes the checkpoint stale.
     awaits_checkpoint: Cell<bool>,
     /// The checkpoint of the worker that was released.
     checkpoint: Option<JsValue>,
@@ -91,7 +91,7 @@ impl SessionClient {
         }
     }
 
-    /// Replaces the worker if it was released.
+    /// Starts a new worker from the checkpoint, if the previous worker was released.
     fn resume(&self) {
         if self.0.borrow().checkpoint.is_some() {
             self.connect(None);
@@ -125,7 +125,8 @@ impl SessionClient {
     fn recover(&self, failure: &Failure) {
         let mut state = self.0.borrow_mut();
         let had_started = state.client.take().is_some_and(|client| client.is_ready());
-        let (unanswered, on_report) = (std::mem::take(&mut state.lanes), state.on_report.clone());
+        let (pending_lanes, on_report) =
+            (std::mem::take(&mut state.lanes), state.on_report.clone());
         drop(state);
         // A worker that could not start is replaced only by the next request.
         if had_started {
@@ -147,7 +148,7 @@ impl SessionClient {
                 failure.describe()
             )));
         }
-        for request in unanswered
+        for request in pending_lanes
             .into_iter()
             .filter_map(|lane| lane.next.or(lane.in_flight))
         {
@@ -158,18 +159,18 @@ impl SessionClient {
     /// Sends or queues a request, replacing any waiting request of the same kind.
     pub fn request(&self, request: Request) {
         self.resume();
-        let is_gone = || self.0.borrow().client.is_none();
-        if is_gone() && !matches!(request, Request::Read(_)) {
+        let has_no_worker = || self.0.borrow().client.is_none();
+        if has_no_worker() && !matches!(request, Request::Read(_)) {
             self.connect(None);
         }
-        if is_gone() {
+        if has_no_worker() {
             self.handle_locally(&request);
         } else {
             self.0.borrow_mut().request(request);
         }
     }
 
-    /// Sends an edit and its run. The page may then request that run, which has no effect.
+    /// Sends an edit together with the run that follows it. A later request for the same run is ignored.
     pub fn make_move(&self, request: Move) {
         self.resume();
         let (mut state, edit) = (self.0.borrow_mut(), Request::Read(request.edit.clone()));
@@ -183,13 +184,13 @@ impl SessionClient {
         state.watch();
     }
 
-    /// Sends the worker a prefetch hint. With the number of a run, each change in the hint yields a point of a curve.
-    pub fn hint(&self, hint: &Hint, curves_of: Option<u32>) {
+    /// Sends the worker a prefetch hint. If `curve_run` is a run number, each prefetched change also yields a point on that run's slider curves.
+    pub fn hint(&self, hint: &Hint, curve_run: Option<u32>) {
         self.resume();
-        self.0.borrow().send(&Input::Hint(hint, curves_of));
+        self.0.borrow().send(&Input::Hint(hint, curve_run));
     }
 
-    /// Asks for the finding of a run.
+    /// Requests the finding of a run: the analysis that explains its result.
     pub fn find(&self, request: &FindingRequest) {
         self.resume();
         self.0.borrow().send(&Input::Find(request));
@@ -220,7 +221,7 @@ impl SessionState {
         }
     }
 
-    /// Makes a silent worker time out while any response is due.
+    /// Enables the watchdog while any request is in flight.
     fn watch(&self) {
         if let Some(client) = &self.client {
             client.watch(self.lanes.iter().any(|lane| lane.in_flight.is_some()));
@@ -229,7 +230,7 @@ impl SessionState {
 
     fn request(&mut self, request: Request) {
         let (lane, run) = Lane::of_request(&request);
-        // A view may still show an earlier run. Its request could remain unanswered, and would then block its lane.
+        // Drop requests from views that still show an earlier run. The worker might never respond, which would block the lane.
         let is_outdated = request.recording().is_some() && Some(run) != self.completed;
         if is_outdated || lane == Lane::Run && Some(run) == self.started {
             return;

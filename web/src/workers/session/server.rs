@@ -20,12 +20,12 @@ const SLICE_MS: f64 = 8.0;
 /// The time slice for speculative work, which must not delay a request.
 const BACKGROUND_SLICE_MS: f64 = 2.0;
 
-/// Milliseconds after which a timer stands in for the message that schedules a slice. Safari delivers that message through the page's
-/// thread, which may be busy drawing. A timer alone would be slower elsewhere, because browsers delay repeated timers by 4 ms or more.
-const OVERDUE_MS: u32 = 1;
+/// The delay after which a fallback timer runs a slice whose scheduling message has not arrived. Safari routes that message through the main thread,
+/// which may be busy rendering. A timer alone would be slower in other browsers, which delay repeated timers by 4 ms or more.
+const FALLBACK_TIMER_MS: u32 = 1;
 
 /// Milliseconds of work after which a run is truncated. This is well below the client's watchdog timeout.
-const RUN_TIME_LIMIT: f64 = 5000.0;
+const RUN_TIME_LIMIT_MS: f64 = 5000.0;
 
 const EVENTS_PER_CLOCK_CHECK: u32 = 1000;
 
@@ -36,13 +36,13 @@ struct Server {
     next: MessagePort,
     /// The time at which the message in flight was posted to `next`.
     posted_at: Option<f64>,
-    /// Runs while work remains.
+    /// The fallback timer, which is active while work remains.
     timer: Option<Interval>,
     this: Weak<RefCell<Self>>,
     spent: RunTime,
 }
 
-/// Milliseconds that were spent on the run in progress.
+/// The wall-clock time spent on the current run, in milliseconds.
 #[derive(Default)]
 struct RunTime {
     run: Option<u32>,
@@ -85,8 +85,8 @@ impl Server {
             self.session.make_move(&request);
         } else if let Some(request) = protocol::read(message, "find") {
             self.session.find(request);
-        } else if let Some((hint, curves_of)) = protocol::read(message, "hint") {
-            match curves_of {
+        } else if let Some((hint, curve_run)) = protocol::read(message, "hint") {
+            match curve_run {
                 Some(run) => self.session.hint_curves(hint, run),
                 None => self.session.hint(hint),
             }
@@ -122,28 +122,28 @@ impl Server {
 
     fn start_timer(&self) -> Interval {
         let server = Weak::clone(&self.this);
-        Interval::new(OVERDUE_MS, move || {
-            let is_overdue = |posted_at| now() - posted_at >= f64::from(OVERDUE_MS);
+        Interval::new(FALLBACK_TIMER_MS, move || {
+            let is_overdue = |posted_at| now() - posted_at >= f64::from(FALLBACK_TIMER_MS);
             if let Some(server) = server.upgrade()
                 && server.borrow().posted_at.is_some_and(is_overdue)
             {
-                // A slice that is shorter than the timer's delay would leave the worker idle.
+                // Use a full slice, because a slice shorter than the timer's delay would leave the worker idle.
                 server.borrow_mut().slice(SLICE_MS);
             }
         })
     }
 
     fn slice(&mut self, background_ms: f64) {
-        let began = now();
+        let start_ms = now();
         let mut reply = None;
-        // The page often reacts to a reply with a newer request.
+        // Stop at the first reply, because the page often reacts to it with a newer request.
         while reply.is_none()
             && !self.session.is_idle()
-            && now() - began < self.slice_length(background_ms)
+            && now() - start_ms < self.slice_length(background_ms)
         {
             reply = self.session.work(EVENTS_PER_CLOCK_CHECK);
         }
-        self.enforce_time_limit(now() - began);
+        self.enforce_time_limit(now() - start_ms);
         self.send(reply);
         self.schedule_slice();
     }
@@ -158,7 +158,7 @@ impl Server {
 
     /// Records a slice's duration, and truncates a run that exceeds the time limit. The longest slice is excluded, because the
     /// browser may have been suspended during it.
-    fn enforce_time_limit(&mut self, cost: f64) {
+    fn enforce_time_limit(&mut self, elapsed_ms: f64) {
         let run = self.session.running();
         if run != self.spent.run {
             self.spent = RunTime {
@@ -166,18 +166,18 @@ impl Server {
                 ..RunTime::default()
             };
         }
-        self.spent.total += cost;
-        self.spent.longest_slice = self.spent.longest_slice.max(cost);
+        self.spent.total += elapsed_ms;
+        self.spent.longest_slice = self.spent.longest_slice.max(elapsed_ms);
         self.session.pace(self.spent.total);
-        if self.spent.total - self.spent.longest_slice > RUN_TIME_LIMIT {
+        if self.spent.total - self.spent.longest_slice > RUN_TIME_LIMIT_MS {
             self.session.cut_short();
         }
     }
 
     /// Sends everything that is ready in one message, so that the page renders once.
-    fn send(&mut self, first: Option<Reply>) {
-        let others = std::iter::from_fn(|| self.session.next_reply());
-        let replies: Vec<_> = first.into_iter().chain(others).collect();
+    fn send(&mut self, first_reply: Option<Reply>) {
+        let queued_replies = std::iter::from_fn(|| self.session.next_reply());
+        let replies: Vec<_> = first_reply.into_iter().chain(queued_replies).collect();
         let updates: Vec<_> = std::iter::from_fn(|| self.session.next_update()).collect();
         if replies.is_empty() && updates.is_empty() {
             return;
