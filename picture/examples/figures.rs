@@ -12,7 +12,7 @@ use netsplit_core::scenario::{self, Document};
 use netsplit_core::time::Instant;
 use netsplit_picture::{STYLE, figure, svg};
 
-/// The page, a wide embed and a phone.
+/// The figure sizes on the page, in a wide embed and on a phone.
 const SIZES: [(f64, f64); 3] = [(840.0, 380.0), (680.0, 220.0), (340.0, 260.0)];
 
 fn main() -> Result<(), Box<dyn Error>> {
@@ -32,12 +32,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     println!("body {{ background: var(--panel); color: var(--ink); font: 12px system-ui }}");
     println!("svg.p-scene {{ display: inline-block; margin: 4px; outline: 1px dotted }}</style>");
     for at in instants.split(',') {
-        let shown = replay.figure(id, Instant::from_secs(at.parse()?));
-        let shown = shown.ok_or_else(|| format!("expected one of {:?}", replay.figures()))?;
-        eprintln!("{at} s: {}", shown.description);
+        let snapshot = replay.figure(id, Instant::from_secs(at.parse()?));
+        let snapshot = snapshot.ok_or_else(|| format!("expected one of {:?}", replay.figures()))?;
+        eprintln!("{at} s: {}", snapshot.description);
         println!("<p>{at} s</p>");
         for (width, height) in SIZES {
-            println!("{}", svg::to_text(&figure::draw(&shown, width, height)));
+            println!("{}", svg::to_text(&figure::draw(&snapshot, width, height)));
         }
     }
     Ok(())

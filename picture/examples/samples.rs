@@ -23,38 +23,41 @@ fn main() -> io::Result<()> {
         .nth(1)
         .map_or_else(|| PathBuf::from("."), PathBuf::from);
     fs::create_dir_all(&folder)?;
-    let all = [samples::diagrams(), samples::charts()].concat();
-    for (name, scene) in &all {
+    let scenes = [samples::diagrams(), samples::charts()].concat();
+    for (name, scene) in &scenes {
         for (theme, suffix) in [(Theme::Light, "light"), (Theme::Dark, "dark")] {
             let file = folder.join(format!("{name}-{suffix}.svg"));
             fs::write(file, svg::standalone(scene, theme))?;
         }
     }
-    for (theme, down) in [
+    for (theme, is_vertical) in [
         ("light", false),
         ("dark", false),
         ("light", true),
         ("dark", true),
     ] {
-        let chosen = all
+        let page_scenes = scenes
             .iter()
-            .filter(|(name, _)| name.ends_with("-down") == down);
-        let suffix = if down { "-down" } else { "" };
+            .filter(|(name, _)| name.ends_with("-down") == is_vertical);
+        let suffix = if is_vertical { "-down" } else { "" };
         fs::write(
             folder.join(format!("{theme}{suffix}.html")),
-            sheet(theme, chosen),
+            overview_page(theme, page_scenes),
         )?;
     }
     Ok(())
 }
 
-fn sheet<'a>(theme: &str, all: impl Iterator<Item = &'a (&'static str, Scene)>) -> String {
+fn overview_page<'a>(
+    theme: &str,
+    scenes: impl Iterator<Item = &'a (&'static str, Scene)>,
+) -> String {
     let mut figures = String::new();
-    for (name, scene) in all {
-        let drawn = svg::to_text(scene);
+    for (name, scene) in scenes {
+        let markup = svg::to_text(scene);
         let _ = writeln!(
             figures,
-            "<figure><figcaption>{name}</figcaption>{drawn}</figure>"
+            "<figure><figcaption>{name}</figcaption>{markup}</figure>"
         );
     }
     format!(

@@ -9,7 +9,7 @@ const SAMPLES_PER_SEGMENT: usize = 20;
 /// A cubic Bézier spline.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Curve {
-    /// Start, two controls and end of each piece; a piece starts where the one before it ends.
+    /// The start point, two control points and end point of each segment. Each segment starts where the previous one ends.
     pieces: Vec<[Point; 4]>,
     /// Points along the curve, each with its distance from the start.
     samples: Vec<(f64, Point)>,
@@ -23,8 +23,8 @@ impl Curve {
         for piece in &pieces {
             for step in 0..=SAMPLES_PER_SEGMENT {
                 let point = bezier(piece, step as f64 / SAMPLES_PER_SEGMENT as f64);
-                let before = samples.last().copied().unwrap_or((0.0, point));
-                samples.push((before.0 + before.1.distance(point), point));
+                let previous = samples.last().copied().unwrap_or((0.0, point));
+                samples.push((previous.0 + previous.1.distance(point), point));
             }
         }
         Self { pieces, samples }
@@ -32,24 +32,27 @@ impl Curve {
 
     /// The total arc length.
     pub(crate) fn length(&self) -> f64 {
-        self.samples.last().map_or(0.0, |mark| mark.0)
+        self.samples.last().map_or(0.0, |sample| sample.0)
     }
 
     /// The point at a fraction of the arc length.
     pub(crate) fn at(&self, fraction: f64) -> Point {
         let target = fraction.clamp(0.0, 1.0) * self.length();
-        let after = self.samples.partition_point(|mark| mark.0 < target);
-        let Some(end) = self.samples.get(after) else {
-            return self.samples.last().map_or(Point::default(), |mark| mark.1);
+        let next_index = self.samples.partition_point(|sample| sample.0 < target);
+        let Some(end) = self.samples.get(next_index) else {
+            return self
+                .samples
+                .last()
+                .map_or(Point::default(), |sample| sample.1);
         };
-        let start = self.samples[after.saturating_sub(1)];
+        let start = self.samples[next_index.saturating_sub(1)];
         let span = end.0 - start.0;
-        let within = if span > 0.0 {
+        let local_fraction = if span > 0.0 {
             (target - start.0) / span
         } else {
             0.0
         };
-        start.1.towards(end.1, within)
+        start.1.towards(end.1, local_fraction)
     }
 
     /// The unit tangent at a fraction of the arc length.
@@ -63,8 +66,8 @@ impl Curve {
             }
             _ => {
                 // Sample two pixels to either side, because a fixed fraction of a long curve could span a bend.
-                let near = 2.0 / self.length().max(4.0);
-                (self.at(fraction - near), self.at(fraction + near))
+                let delta = 2.0 / self.length().max(4.0);
+                (self.at(fraction - delta), self.at(fraction + delta))
             }
         };
         let length = from.distance(to);
@@ -84,27 +87,27 @@ impl Curve {
 
     /// Sample points for collision tests.
     pub(crate) fn points(&self) -> impl Iterator<Item = Point> + '_ {
-        self.samples.iter().map(|mark| mark.1)
+        self.samples.iter().map(|sample| sample.1)
     }
 
     /// The curve as SVG path data.
     pub(crate) fn data(&self) -> String {
         let mut data = String::new();
-        let mut push = |before: char, point: &Point| {
-            data.push(before);
+        let mut push = |prefix: char, point: &Point| {
+            data.push(prefix);
             append(&mut data, point.x);
             data.push(' ');
             append(&mut data, point.y);
         };
-        for (index, [start, first, second, end]) in self.pieces.iter().enumerate() {
+        for (index, [start, control1, control2, end]) in self.pieces.iter().enumerate() {
             if index == 0 {
                 push('M', start);
             }
-            if start == first && second == end {
+            if start == control1 && control2 == end {
                 push('L', end);
             } else {
-                push('C', first);
-                push(' ', second);
+                push('C', control1);
+                push(' ', control2);
                 push(' ', end);
             }
         }
@@ -123,7 +126,7 @@ impl Curve {
     }
 }
 
-/// The first of these points of a piece that differs from `from`.
+/// The first point of `piece`, visited in `order`, that differs from `from`.
 fn first_distinct(piece: &[Point; 4], order: [usize; 3], from: Point) -> Point {
     let distinct = order.into_iter().find(|index| piece[*index] != from);
     distinct.map_or(from, |index| piece[index])
@@ -143,14 +146,14 @@ pub(crate) fn bezier(piece: &[Point; 4], fraction: f64) -> Point {
 mod tests {
     use super::*;
 
-    fn straight(x: f64) -> [Point; 4] {
+    fn straight_segment(x: f64) -> [Point; 4] {
         let (a, b) = (Point::new(x, 0.0), Point::new(x + 10.0, 0.0));
         [a, a, b, b]
     }
 
     #[test]
     fn positions_are_fractions_of_the_arc_length() {
-        let curve = Curve::new(vec![straight(0.0), straight(10.0)]);
+        let curve = Curve::new(vec![straight_segment(0.0), straight_segment(10.0)]);
         assert!((curve.length() - 20.0).abs() < 1e-9);
         assert!((curve.at(0.75).x - 15.0).abs() < 0.2);
         assert_eq!(curve.at(2.0), Point::new(20.0, 0.0));

@@ -1,4 +1,4 @@
-//! Released paths of items that have been renamed. `docs/upgrading.md` lists the replacements.
+//! Deprecated aliases for public items that have been renamed. `docs/upgrading.md` lists the replacements.
 
 use crate::lettering::Face;
 

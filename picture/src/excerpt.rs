@@ -20,10 +20,10 @@ use crate::scene::{Anchor, Element, Group, Scene};
 const LINE_HEIGHT: f64 = 16.0;
 /// Padding around a bar's label.
 const PAD: f64 = 8.0;
-/// Space between lanes, without and with arrows.
-const GAP: (f64, f64) = (12.0, 34.0);
+/// The space between lanes, as `(without arrows, with arrows)`.
+const LANE_GAPS: (f64, f64) = (12.0, 34.0);
 /// Minimum distance between consecutive events.
-const STEP: f64 = 13.0;
+const MIN_EVENT_SPACING: f64 = 13.0;
 /// Space for the marker of the violating operation.
 const MARKER_WIDTH: f64 = 15.0;
 /// Maximum number of characters per line in a bar.
@@ -33,11 +33,11 @@ const MAX_NAME_WIDTH: f64 = 110.0;
 
 /// Draws an excerpt of an operation history. The scene is wider than `width` pixels if its labels need more space.
 pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
-    let names = excerpt
+    let name_widths = excerpt
         .lanes
         .iter()
         .map(|lane| Face::Small.width(&lane.node));
-    let left = names.fold(0.0, f64::max).min(MAX_NAME_WIDTH) + 14.0;
+    let left = name_widths.fold(0.0, f64::max).min(MAX_NAME_WIDTH) + 14.0;
     let event_positions = event_positions(excerpt, left, width);
     let painter = Painter {
         excerpt,
@@ -57,70 +57,75 @@ pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
             .extend(painter.arrow(dependency, number, &tops));
     }
     let at = Point::new(right, bottom + 18.0);
-    let words = "time \u{2192}";
-    scene.push(Element::words("", Face::Small, at, Anchor::End, words));
+    let caption = "time \u{2192}";
+    scene.push(Element::words("", Face::Small, at, Anchor::End, caption));
     scene
 }
 
 fn label(excerpt: &Excerpt) -> String {
     let bars = excerpt.lanes.iter().flat_map(|lane| &lane.bars);
-    let proof = bars.filter(|bar| excerpt.proof.contains(&bar.request));
-    let says: Vec<&str> = proof.map(|bar| bar.says.as_str()).collect();
-    if says.is_empty() {
+    let evidence_bars = bars.filter(|bar| excerpt.proof.contains(&bar.request));
+    let descriptions: Vec<&str> = evidence_bars.map(|bar| bar.says.as_str()).collect();
+    if descriptions.is_empty() {
         return "Operations in the history".to_owned();
     }
-    format!("Operations that prove the violation. {}.", says.join(". "))
+    format!(
+        "Operations that prove the violation. {}.",
+        descriptions.join(". ")
+    )
 }
 
-/// The x coordinate of each event, then of the right edge, filling at least `width`. If not all labels fit, only those of the evidence get
-/// space.
+/// The x coordinate of each event, followed by the right edge. The positions fill at least `width`. If not all labels fit, only the labels of the
+/// evidence get space.
 fn event_positions(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
-    let wanted = width - 6.0 - left;
+    let available_width = width - 6.0 - left;
     let with_all_labels = min_positions(excerpt, |_| true);
-    let fits = with_all_labels.last().is_some_and(|end| *end <= wanted);
+    let fits = with_all_labels
+        .last()
+        .is_some_and(|end| *end <= available_width);
     let event_positions = if fits || excerpt.proof.is_empty() {
         with_all_labels
     } else {
         min_positions(excerpt, |bar| excerpt.proof.contains(&bar.request))
     };
     let end = event_positions.last().copied().unwrap_or_default().max(1.0);
-    let stretch = (wanted / end).max(1.0);
+    let scale = (available_width / end).max(1.0);
     event_positions
         .into_iter()
-        .map(|x| left + x * stretch)
+        .map(|x| left + x * scale)
         .collect()
 }
 
-/// The tightest event positions that fit the labels of the bars that `is_read` selects.
-fn min_positions(excerpt: &Excerpt, is_read: impl Fn(&Bar) -> bool) -> Vec<f64> {
-    let places = excerpt.places as usize;
+/// The tightest event positions that fit the labels of the bars that `needs_label` selects.
+fn min_positions(excerpt: &Excerpt, needs_label: impl Fn(&Bar) -> bool) -> Vec<f64> {
+    let event_count = excerpt.places as usize;
     let bars: Vec<&Bar> = excerpt.lanes.iter().flat_map(|lane| &lane.bars).collect();
     let mut event_positions = vec![0.0];
-    for place in 1..=places {
-        let ending = bars.iter().filter(|bar| end_of(bar, places) == place);
-        let ending = ending.filter(|bar| is_read(bar));
-        let needed =
-            ending.map(|bar| event_positions[bar.from as usize] + label_width(bar, excerpt));
-        let next = needed.fold(event_positions[place - 1] + STEP, f64::max);
+    for event in 1..=event_count {
+        let ending_bars = bars.iter().filter(|bar| end_of(bar, event_count) == event);
+        let labelled_bars = ending_bars.filter(|bar| needs_label(bar));
+        let label_ends =
+            labelled_bars.map(|bar| event_positions[bar.from as usize] + label_width(bar, excerpt));
+        let next = label_ends.fold(event_positions[event - 1] + MIN_EVENT_SPACING, f64::max);
         event_positions.push(next);
     }
     event_positions
 }
 
 /// The event index at which a bar ends. An incomplete operation extends to the right edge.
-fn end_of(bar: &Bar, places: usize) -> usize {
-    bar.to.map_or(places, |to| to as usize)
+fn end_of(bar: &Bar, event_count: usize) -> usize {
+    bar.to.map_or(event_count, |to| to as usize)
 }
 
 /// The width that a bar's label needs.
 fn label_width(bar: &Bar, excerpt: &Excerpt) -> f64 {
-    let mark = if excerpt.last == Some(bar.request) {
+    let marker_width = if excerpt.last == Some(bar.request) {
         MARKER_WIDTH
     } else {
         0.0
     };
     let widths = lines(bar).map(|line| Face::Detail.width(&line));
-    widths.fold(0.0, f64::max) + mark + 2.0 * PAD + 4.0
+    widths.fold(0.0, f64::max) + marker_width + 2.0 * PAD + 4.0
 }
 
 fn lines(bar: &Bar) -> impl Iterator<Item = String> + '_ {
@@ -138,7 +143,7 @@ struct Painter<'a> {
 }
 
 impl Painter<'_> {
-    /// The top of each lane, and the end of the last.
+    /// The y coordinate of the top of each lane, followed by the bottom of the last lane.
     fn tops(&self) -> Vec<f64> {
         let (mut tops, mut end) = (Vec::new(), 0.0);
         for (number, lane) in self.excerpt.lanes.iter().enumerate() {
@@ -152,14 +157,14 @@ impl Painter<'_> {
 
     /// The space above a lane, which is larger if dependency arrows pass through it.
     fn gap(&self, lane: &Lane, is_first: bool) -> f64 {
-        let has = |request: u32| lane.bars.iter().any(|bar| bar.request == request);
-        let mut circle = self.excerpt.circle.iter();
+        let is_in_lane = |request: u32| lane.bars.iter().any(|bar| bar.request == request);
+        let mut cycle = self.excerpt.circle.iter();
         let has_arrows = if is_first {
-            circle.any(|dependency| has(dependency.from) && has(dependency.to))
+            cycle.any(|dependency| is_in_lane(dependency.from) && is_in_lane(dependency.to))
         } else {
-            circle.any(|dependency| has(dependency.from) || has(dependency.to))
+            cycle.any(|dependency| is_in_lane(dependency.from) || is_in_lane(dependency.to))
         };
-        if has_arrows { GAP.1 } else { GAP.0 }
+        if has_arrows { LANE_GAPS.1 } else { LANE_GAPS.0 }
     }
 
     fn lane(&self, lane: &Lane, top: f64, left: f64) -> Vec<Element> {
@@ -191,25 +196,25 @@ impl Painter<'_> {
 
     fn bar(&self, bar: &Bar, rect: Rect) -> Element {
         let is_evidence = self.excerpt.proof.contains(&bar.request);
-        let is_last = self.excerpt.last == Some(bar.request);
+        let is_violation = self.excerpt.last == Some(bar.request);
         let mut children = vec![Element::rect("p-ground", rect, 3.0), outline(bar, rect)];
         children.extend(end(bar, rect));
-        let mark = if is_last { MARKER_WIDTH } else { 0.0 };
-        if is_last {
+        let marker_width = if is_violation { MARKER_WIDTH } else { 0.0 };
+        if is_violation {
             let at = Point::new(rect.x + PAD + 5.0, rect.center().y);
             children.push(triangle(at));
         }
-        for (line, words) in (0..).zip(lines(bar)) {
-            let fitted = Face::Detail.fit(&words, rect.width - mark - 1.5 * PAD);
-            if fitted == words {
-                let base = rect.y + f64::from(line) * LINE_HEIGHT + LINE_HEIGHT;
-                let at = Point::new(rect.x + PAD + mark, base);
+        for (line, text) in (0..).zip(lines(bar)) {
+            let fitted = Face::Detail.fit(&text, rect.width - marker_width - 1.5 * PAD);
+            if fitted == text {
+                let baseline = rect.y + f64::from(line) * LINE_HEIGHT + LINE_HEIGHT;
+                let at = Point::new(rect.x + PAD + marker_width, baseline);
                 children.push(Element::words(
                     "p-live",
                     Face::Small,
                     at,
                     Anchor::Start,
-                    words,
+                    text,
                 ));
             }
         }
@@ -218,28 +223,28 @@ impl Painter<'_> {
     }
 
     fn class(&self, bar: &Bar, is_evidence: bool) -> String {
-        let look = match bar.tone {
+        let kind_class = match bar.tone {
             Tone::Plain | Tone::Good if bar.label.starts_with("read") => "is-read",
             Tone::Plain | Tone::Good => "is-write",
             Tone::Busy => "is-busy",
             Tone::Bad => "is-bad",
         };
-        let weight = match is_evidence {
+        let emphasis_class = match is_evidence {
             true => " is-proof",
             false if self.excerpt.proof.is_empty() => "",
             false => " is-aside",
         };
-        format!("p-operation {look}{weight}")
+        format!("p-operation {kind_class}{emphasis_class}")
     }
 
     /// The bounds and lane index of an operation.
     fn find(&self, request: u32, tops: &[f64]) -> Option<(usize, Rect)> {
         let lanes = self.excerpt.lanes.iter().zip(tops).enumerate();
-        let mut matching = lanes.flat_map(|(number, (lane, top))| {
+        let mut all_bars = lanes.flat_map(|(number, (lane, top))| {
             let bars = lane.bars.iter().enumerate();
             bars.map(move |(index, bar)| (number, lane, *top, index, bar))
         });
-        let (number, lane, top, index, bar) = matching.find(|(.., bar)| bar.request == request)?;
+        let (number, lane, top, index, bar) = all_bars.find(|(.., bar)| bar.request == request)?;
         let rect = self.rect(bar, lane.bars.get(index + 1), top, height(lane));
         Some((number, rect))
     }
@@ -282,36 +287,36 @@ const ARROWHEAD_LENGTH: f64 = 8.0;
 
 /// An arrow with vertical tangents. `bow` gives the vertical direction of the control point at each end.
 fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element> {
-    let neck = end.shifted(0.0, ARROWHEAD_LENGTH * bow.1);
-    let reach = ((neck.y - start.y).abs() * 0.5).max(14.0);
-    let bends = [
-        start.shifted(0.0, reach * bow.0),
-        neck.shifted(0.0, reach * bow.1),
+    let head_base = end.shifted(0.0, ARROWHEAD_LENGTH * bow.1);
+    let control_offset = ((head_base.y - start.y).abs() * 0.5).max(14.0);
+    let controls = [
+        start.shifted(0.0, control_offset * bow.0),
+        head_base.shifted(0.0, control_offset * bow.1),
     ];
-    let pair = |point: Point| format!("{} {}", print(point.x), print(point.y));
+    let coordinates = |point: Point| format!("{} {}", print(point.x), print(point.y));
     let curve = format!(
         "M{}C{} {} {}",
-        pair(start),
-        pair(bends[0]),
-        pair(bends[1]),
-        pair(neck)
+        coordinates(start),
+        coordinates(controls[0]),
+        coordinates(controls[1]),
+        coordinates(head_base)
     );
-    let (wide, long) = (
+    let (half_width, head_length) = (
         print(ARROWHEAD_LENGTH * 0.5),
         print(-ARROWHEAD_LENGTH * bow.1),
     );
     let tip = format!(
-        "M{}l-{wide} 0l{wide} {long}l{wide} {}Z",
-        pair(neck),
+        "M{}l-{half_width} 0l{half_width} {head_length}l{half_width} {}Z",
+        coordinates(head_base),
         print(ARROWHEAD_LENGTH * bow.1)
     );
     // The midpoint of a cubic Bézier curve.
     let middle = |a: f64, b: f64, c: f64, d: f64| (a + 3.0 * b + 3.0 * c + d) / 8.0;
     let at = Point::new(
-        middle(start.x, bends[0].x, bends[1].x, neck.x),
-        middle(start.y, bends[0].y, bends[1].y, neck.y),
+        middle(start.x, controls[0].x, controls[1].x, head_base.x),
+        middle(start.y, controls[0].y, controls[1].y, head_base.y),
     );
-    let words = number.to_string();
+    let text = number.to_string();
     vec![
         Element::stroke("p-failed", curve, 2.0),
         Element::path("p-head p-tip p-way-failure", tip),
@@ -321,7 +326,7 @@ fn arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> Vec<Element>
             Face::Digit,
             at.shifted(0.0, 4.3),
             Anchor::Middle,
-            words,
+            text,
         ),
     ]
 }
@@ -333,16 +338,16 @@ mod tests {
     use netsplit_analysis::views::excerpt;
     use netsplit_core::verdicts::judge::{Question, judge};
 
-    fn drawn(events: &[(u32, &str, &str, &str)], width: f64) -> Scene {
+    fn draw_history(events: &[(u32, &str, &str, &str)], width: f64) -> Scene {
         let lines = events.iter().map(|(process, kind, function, value)| {
             format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")
         });
         let text: String = lines.collect();
-        let judged = judge(text.as_bytes(), &Question::default(), |_| {}).unwrap();
-        draw(&excerpt(&judged), width)
+        let check_result = judge(text.as_bytes(), &Question::default(), |_| {}).unwrap();
+        draw(&excerpt(&check_result), width)
     }
 
-    const STALE: [(u32, &str, &str, &str); 8] = [
+    const STALE_READ: [(u32, &str, &str, &str); 8] = [
         (2, "invoke", "read", "nil"),
         (2, "ok", "read", "nil"),
         (0, "invoke", "write", "1"),
@@ -356,7 +361,7 @@ mod tests {
     #[test]
     fn evidence_labels_fit_at_any_width() {
         for width in [100.0, 360.0, 1200.0] {
-            let scene = drawn(&STALE, width);
+            let scene = draw_history(&STALE_READ, width);
             let text = to_text(&scene);
             assert!(scene.width >= width - 1.0, "{}", scene.width);
             assert!(
@@ -371,7 +376,7 @@ mod tests {
 
     #[test]
     fn a_cycle_has_an_arrow_for_each_dependency() {
-        let skew = [
+        let write_skew = [
             (0, "invoke", "txn", "[[:r x nil] [:append y 1]]"),
             (1, "invoke", "txn", "[[:r y nil] [:append x 2]]"),
             (0, "ok", "txn", "[[:r x []] [:append y 1]]"),
@@ -379,7 +384,7 @@ mod tests {
             (2, "invoke", "txn", "[[:r x nil] [:r y nil]]"),
             (2, "ok", "txn", "[[:r x [2]] [:r y [1]]]"),
         ];
-        let text = to_text(&drawn(&skew, 600.0));
+        let text = to_text(&draw_history(&write_skew, 600.0));
         assert_eq!(text.matches("p-failed").count(), 2, "{text}");
         assert!(!text.contains("NaN"));
     }

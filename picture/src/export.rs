@@ -1,4 +1,4 @@
-//! Pictures of a whole run for files. The command line and the Python package draw with this module.
+//! Renders the pictures of a run for export to files. The command line and the Python package use this module.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
 
 /// The default size of a figure or chart, in pixels.
-const SIZE: (f64, f64) = (840.0, 380.0);
+const DEFAULT_SIZE: (f64, f64) = (840.0, 380.0);
 
 /// The height of the footer that [`with_timestamp`] adds, in pixels.
 pub const FOOTER_HEIGHT: f64 = 26.0;
@@ -59,7 +59,10 @@ impl<'a> Renderer<'a> {
                 (Some(width), None) => for_width(topology, &positions, width),
                 (None, _) => natural_layout(topology, &positions, height),
             },
-            size: (width.unwrap_or(SIZE.0), height.unwrap_or(SIZE.1)),
+            size: (
+                width.unwrap_or(DEFAULT_SIZE.0),
+                height.unwrap_or(DEFAULT_SIZE.1),
+            ),
         })
     }
 
@@ -79,7 +82,7 @@ impl<'a> Renderer<'a> {
             ));
         }
         netsplit_analysis::internal::measure_causes(&self.replay, self.run);
-        let shown = self.replay.figure(id, at).ok_or_else(|| {
+        let snapshot = self.replay.figure(id, at).ok_or_else(|| {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
             not_found(
                 "figure",
@@ -87,7 +90,7 @@ impl<'a> Renderer<'a> {
                 [DIAGRAM.to_owned()].into_iter().chain(ids),
             )
         })?;
-        Ok(figure::draw(&shown, self.size.0, self.size.1))
+        Ok(figure::draw(&snapshot, self.size.0, self.size.1))
     }
 
     /// A chart with its title and legend. With a cursor, the legend has the values at that time.
@@ -97,8 +100,8 @@ impl<'a> Renderer<'a> {
     pub fn chart(&self, id: &str, cursor: Option<f64>) -> Result<Scene, Issue> {
         let summary = &self.run.summary;
         let ids = || summary.charts.iter().map(|chart| chart.id.clone());
-        let shown = summary.charts.iter().find(|chart| chart.id == id);
-        let shown = shown.ok_or_else(|| not_found("chart", id, ids()))?;
+        let chart_data = summary.charts.iter().find(|chart| chart.id == id);
+        let chart_data = chart_data.ok_or_else(|| not_found("chart", id, ids()))?;
         let mut options = ChartOptions {
             width: self.size.0,
             height: self.size.1,
@@ -108,9 +111,9 @@ impl<'a> Renderer<'a> {
             faults: &summary.faults,
             ..ChartOptions::default()
         };
-        let heading = chart::figure(shown, &options).height - options.height;
-        options.height = (options.height - heading).max(options.height / 3.0);
-        Ok(chart::figure(shown, &options))
+        let heading_height = chart::figure(chart_data, &options).height - options.height;
+        options.height = (options.height - heading_height).max(options.height / 3.0);
+        Ok(chart::figure(chart_data, &options))
     }
 }
 
@@ -120,23 +123,23 @@ fn natural_layout(
     positions: &[(String, [f64; 2])],
     height: Option<f64>,
 ) -> Layout {
-    let [across, down] = [Direction::Across, Direction::Down]
+    let [horizontal, vertical] = [Direction::Across, Direction::Down]
         .map(|direction| Layout::with_positions(topology, direction, positions));
-    // Text stays readable down to this scale, so a slightly low box keeps the horizontal layout.
+    // Text stays readable down to a scale of 0.75, so keep the horizontal layout if it is only slightly too tall.
     let scale =
         |layout: &Layout| scale_to_fit((layout.width, layout.height), None, height).min(0.75);
-    if scale(&down) > scale(&across) {
-        down
+    if scale(&vertical) > scale(&horizontal) {
+        vertical
     } else {
-        across
+        horizontal
     }
 }
 
-/// The error lists every id, because no other command does.
-fn not_found(noun: &str, id: &str, known: impl Iterator<Item = String>) -> Issue {
-    let known = known.collect::<Vec<_>>().join(", ");
+/// The error for an unknown id. It lists every valid id, because no other command does.
+fn not_found(noun: &str, id: &str, valid_ids: impl Iterator<Item = String>) -> Issue {
+    let id_list = valid_ids.collect::<Vec<_>>().join(", ");
     Issue::whole(format!(
-        "{noun}: expected one of {known}, found {:?}",
+        "{noun}: expected one of {id_list}, found {:?}",
         shorten(id)
     ))
 }
@@ -156,12 +159,12 @@ pub fn scale_to_fit(size: (f64, f64), width: Option<f64>, height: Option<f64>) -
 
 /// Adds the simulated time below a frame of an animation.
 pub fn with_timestamp(mut scene: Scene, at: f64) -> Scene {
-    let place = Point::new(scene.width - 12.0, scene.height + FOOTER_HEIGHT / 2.0);
+    let position = Point::new(scene.width - 12.0, scene.height + FOOTER_HEIGHT / 2.0);
     scene.height += FOOTER_HEIGHT;
     scene.push(Element::words(
         "",
         Face::Name,
-        place,
+        position,
         Anchor::End,
         format!("{at:.3} s"),
     ));

@@ -1,4 +1,4 @@
-//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+//! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
@@ -18,17 +18,17 @@ pub fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     crate::figure::colored_names(figure)
 }
 
-/// Makes an SVG file obey the same fragments as a [`Poster`].
+/// Makes an SVG file respond to the same URL fragments as a [`Poster`].
 pub fn with_fragments(file: &str) -> String {
     crate::svg::with_fragments(file)
 }
 
-/// The architecture diagram, laid out for a box. Keep it while the topology, the positions and the box stay the same.
+/// The architecture diagram, laid out for a given size. It can be reused until the topology, the positions or the size change.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FittedDiagram {
     /// The layout, with compact nodes if detailed ones would be illegible.
     pub layout: Layout,
-    /// The factor by which its scenes fill the box.
+    /// The scale factor at which the diagram fills the available space.
     pub scale: f64,
 }
 

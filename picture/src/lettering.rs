@@ -67,19 +67,19 @@ impl Face {
         if self.width(text) <= width {
             return Cow::Borrowed(text);
         }
-        let mut kept: Vec<char> = text.chars().collect();
-        while kept.pop().is_some() {
-            let shorter = with_ellipsis(&kept);
-            if self.width(&shorter) <= width {
-                return Cow::Owned(shorter);
+        let mut chars: Vec<char> = text.chars().collect();
+        while chars.pop().is_some() {
+            let truncated = with_ellipsis(&chars);
+            if self.width(&truncated) <= width {
+                return Cow::Owned(truncated);
             }
         }
         Cow::Borrowed("")
     }
 }
 
-fn with_ellipsis(kept: &[char]) -> String {
-    let text: String = kept.iter().collect();
+fn with_ellipsis(chars: &[char]) -> String {
+    let text: String = chars.iter().collect();
     format!("{}\u{2026}", text.trim_end())
 }
 
@@ -94,33 +94,37 @@ pub fn shown(text: &str, limit: usize) -> String {
         return text.to_owned();
     }
     // Untrusted text may be very long, so the scan is bounded.
-    let mut kept: Vec<char> = Vec::new();
-    let mut marks = 0;
-    for letter in text.chars().take(limit * 8).filter_map(visible) {
-        marks = if is_combining_mark(letter) {
-            marks + 1
+    let mut visible_chars: Vec<char> = Vec::new();
+    let mut combining_marks = 0;
+    for letter in text.chars().take(limit * 8).filter_map(visible_char) {
+        combining_marks = if is_combining_mark(letter) {
+            combining_marks + 1
         } else {
             0
         };
-        let doubled = letter == ' ' && kept.last().is_none_or(|last| *last == ' ');
-        if marks <= 2 && !doubled {
-            kept.push(letter);
+        let is_extra_space = letter == ' ' && visible_chars.last().is_none_or(|last| *last == ' ');
+        if combining_marks <= 2 && !is_extra_space {
+            visible_chars.push(letter);
         }
     }
-    cut(&kept, text, limit)
+    truncate(&visible_chars, text, limit)
 }
 
-fn cut(kept: &[char], whole: &str, limit: usize) -> String {
-    let more = kept.len() > limit || whole.chars().nth(limit * 8).is_some();
-    if more {
-        with_ellipsis(&kept[..kept.len().min(limit.saturating_sub(1))])
+fn truncate(visible_chars: &[char], original: &str, limit: usize) -> String {
+    let is_too_long = visible_chars.len() > limit || original.chars().nth(limit * 8).is_some();
+    if is_too_long {
+        with_ellipsis(&visible_chars[..visible_chars.len().min(limit.saturating_sub(1))])
     } else {
-        kept.iter().collect::<String>().trim_end().to_owned()
+        visible_chars
+            .iter()
+            .collect::<String>()
+            .trim_end()
+            .to_owned()
     }
 }
 
 /// Maps line breaks to spaces, and drops control and formatting characters.
-fn visible(letter: char) -> Option<char> {
+fn visible_char(letter: char) -> Option<char> {
     match letter {
         '\t' | '\n' | '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some(' '),
         c if c.is_control() || is_invisible(c) => None,
@@ -184,9 +188,9 @@ mod tests {
     fn long_text_is_truncated_with_an_ellipsis() {
         assert_eq!(name("app"), "app");
         assert_eq!(name(&"a".repeat(40)).chars().count(), 40);
-        let cut = name(&"a".repeat(4000));
-        assert_eq!(cut.chars().count(), 40);
-        assert!(cut.ends_with('\u{2026}'));
+        let truncated = name(&"a".repeat(4000));
+        assert_eq!(truncated.chars().count(), 40);
+        assert!(truncated.ends_with('\u{2026}'));
     }
 
     #[test]
@@ -198,9 +202,9 @@ mod tests {
 
     #[test]
     fn text_is_truncated_to_fit_its_width() {
-        let cut = Face::Name.fit("a very long name of a node", 80.0);
-        assert!(Face::Name.width(&cut) <= 80.0);
-        assert!(cut.ends_with('\u{2026}'));
+        let truncated = Face::Name.fit("a very long name of a node", 80.0);
+        assert!(Face::Name.width(&truncated) <= 80.0);
+        assert!(truncated.ends_with('\u{2026}'));
         assert_eq!(Face::Name.fit("app", 80.0), "app");
         assert_eq!(Face::Name.fit("app", 1.0), "");
     }

@@ -7,32 +7,33 @@ pub fn print(value: f64) -> String {
     text
 }
 
-/// Adds a coordinate to a text, as [`print()`] writes it. Digit by digit: formatting floats was an eighth of the page's drawing.
+/// Appends a coordinate to `text`, in the format of [`print()`]. It writes the digits itself, because standard float formatting took an eighth of the
+/// page's drawing time.
 pub(crate) fn append(text: &mut String, value: f64) {
-    let bounded = if value.is_finite() { value } else { 0.0 };
-    let hundredths = (bounded.clamp(-1e7, 1e7) * 100.0).round() as i32;
+    let finite_value = if value.is_finite() { value } else { 0.0 };
+    let hundredths = (finite_value.clamp(-1e7, 1e7) * 100.0).round() as i32;
     if hundredths < 0 {
         text.push('-');
     }
-    let mut rest = hundredths.unsigned_abs();
-    let mut unit = 10_u32.pow(rest.max(100).ilog10());
-    while unit >= 100 || rest > 0 {
-        if unit == 10 {
+    let mut remainder = hundredths.unsigned_abs();
+    let mut place_value = 10_u32.pow(remainder.max(100).ilog10());
+    while place_value >= 100 || remainder > 0 {
+        if place_value == 10 {
             text.push('.');
         }
-        text.push(char::from(b'0' + (rest / unit) as u8));
-        (rest, unit) = (rest % unit, unit / 10);
+        text.push(char::from(b'0' + (remainder / place_value) as u8));
+        (remainder, place_value) = (remainder % place_value, place_value / 10);
     }
 }
 
 /// Formats a ratio as a percentage: `41 %`, `0.3 %`. Only exactly 0 and 1 give 0 % and 100 %.
 pub fn percent(share: f64) -> String {
-    let hundredth = if share.is_finite() {
+    let percentage = if share.is_finite() {
         share * 100.0
     } else {
         0.0
     };
-    match hundredth {
+    match percentage {
         h if h <= 0.0 => "0 %".to_owned(),
         h if h < 0.1 => "<0.1 %".to_owned(),
         h if h < 9.95 => format!("{} %", trimmed(&format!("{h:.1}"))),
@@ -42,11 +43,11 @@ pub fn percent(share: f64) -> String {
 }
 
 /// Formats a count with its noun: `1 replica`, `3 replicas`.
-pub fn plural(count: usize, thing: &str) -> String {
+pub fn plural(count: usize, noun: &str) -> String {
     if count == 1 {
-        format!("1 {thing}")
+        format!("1 {noun}")
     } else {
-        format!("{count} {thing}s")
+        format!("{count} {noun}s")
     }
 }
 

@@ -39,19 +39,19 @@ pub fn draw(
     options: &StretchOptions<'_>,
 ) -> Scene {
     let lanes = &operations.lanes;
-    let rows = lanes.len().max(1) as f64 * LANE_HEIGHT;
-    let plot = options.plot(rows);
-    let mut scene = Scene::new("p-operations", options.width, rows + HEAD + FOOT);
+    let lanes_height = lanes.len().max(1) as f64 * LANE_HEIGHT;
+    let plot = options.plot(lanes_height);
+    let mut scene = Scene::new("p-operations", options.width, lanes_height + HEAD + FOOT);
     scene.interactive = options.interactive;
     scene.label = label(operations, highlight);
     scene.elements.extend(options.background(plot));
-    scene.elements.extend(names(lanes, plot));
+    scene.elements.extend(lane_labels(lanes, plot));
     scene.elements.extend(options.fault_names());
     let painter = Painter {
         axis: options.axis(),
         highlight,
         interactive: options.interactive,
-        first: first(operations, highlight),
+        first: tab_stop(operations, highlight),
     };
     for (index, lane) in lanes.iter().enumerate() {
         let top = plot.y + index as f64 * LANE_HEIGHT + (LANE_HEIGHT - BAR_HEIGHT) / 2.0;
@@ -63,14 +63,14 @@ pub fn draw(
 
 fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
     let bars: usize = operations.lanes.iter().map(|lane| lane.bars.len()).sum();
-    let count = |bar: &&Bar| highlight.evidence.contains(&bar.request);
-    let all = operations.lanes.iter().flat_map(|lane| &lane.bars);
-    let is_evidence = match all.filter(count).count() {
+    let is_in_evidence = |bar: &&Bar| highlight.evidence.contains(&bar.request);
+    let all_bars = operations.lanes.iter().flat_map(|lane| &lane.bars);
+    let evidence_clause = match all_bars.filter(is_in_evidence).count() {
         0 => String::new(),
-        marked => format!(", with {marked} marked as evidence"),
+        evidence_count => format!(", with {evidence_count} marked as evidence"),
     };
     format!(
-        "{} from {:.3} s to {:.3} s{is_evidence}",
+        "{} from {:.3} s to {:.3} s{evidence_clause}",
         plural(bars, "operation"),
         operations.from,
         operations.to
@@ -78,43 +78,37 @@ fn label(operations: &Operations, highlight: Highlight<'_>) -> String {
 }
 
 /// The request that is the tab stop: the selected one, else the first evidence, else the earliest.
-fn first(operations: &Operations, highlight: Highlight<'_>) -> Option<u32> {
+fn tab_stop(operations: &Operations, highlight: Highlight<'_>) -> Option<u32> {
     let bars = || operations.lanes.iter().flat_map(|lane| &lane.bars);
     let exists = |request: &u32| bars().any(|bar| bar.request == *request);
-    let marked = highlight.evidence.iter().copied().find(exists);
+    let first_evidence = highlight.evidence.iter().copied().find(exists);
     let earliest = || bars().min_by(|left, right| left.from.total_cmp(&right.from));
-    let chosen = highlight.chosen.filter(exists);
-    chosen
-        .or(marked)
+    let selected = highlight.chosen.filter(exists);
+    selected
+        .or(first_evidence)
         .or_else(|| earliest().map(|bar| bar.request))
 }
 
-/// The names of lanes, and lines between nodes.
-fn names(lanes: &[Lane], plot: Rect) -> Vec<Element> {
+/// Draws the lane labels, and a separator line between the lanes of different nodes.
+fn lane_labels(lanes: &[Lane], plot: Rect) -> Vec<Element> {
     let mut elements = Vec::new();
-    let mut before: Option<&str> = None;
+    let mut previous_node: Option<&str> = None;
     for (index, lane) in lanes.iter().enumerate() {
         let top = plot.y + index as f64 * LANE_HEIGHT;
-        let begins = before != Some(&lane.node);
-        before = Some(&lane.node);
-        if begins {
+        let is_new_node = previous_node != Some(&lane.node);
+        previous_node = Some(&lane.node);
+        if is_new_node {
             let (from, to) = (Point::new(4.0, top), Point::new(plot.right(), top));
             elements.push(Element::line("p-axis", from, to));
         }
-        let words = match lane.user {
+        let text = match lane.user {
             Some(user) => format!("{} {user}", name(&lane.node)),
-            None if begins => name(&lane.node),
+            None if is_new_node => name(&lane.node),
             None => continue,
         };
-        let words = Face::Small.fit(&words, plot.x - 14.0).into_owned();
+        let text = Face::Small.fit(&text, plot.x - 14.0).into_owned();
         let at = Point::new(plot.x - 8.0, top + LANE_HEIGHT / 2.0 + 4.0);
-        elements.push(Element::words(
-            "p-live",
-            Face::Small,
-            at,
-            Anchor::End,
-            words,
-        ));
+        elements.push(Element::words("p-live", Face::Small, at, Anchor::End, text));
     }
     let end = plot.bottom();
     let (from, to) = (Point::new(plot.x, end), Point::new(plot.right(), end));
@@ -131,18 +125,18 @@ struct Painter<'a> {
 
 impl Painter<'_> {
     fn lane(&self, lane: &Lane, top: f64, options: &StretchOptions<'_>) -> Vec<Element> {
-        let seen = |bar: &&Bar| options.shows(bar.from, bar.to.unwrap_or(f64::INFINITY));
-        let bars: Vec<&Bar> = lane.bars.iter().filter(seen).collect();
+        let is_visible = |bar: &&Bar| options.shows(bar.from, bar.to.unwrap_or(f64::INFINITY));
+        let bars: Vec<&Bar> = lane.bars.iter().filter(is_visible).collect();
         let mut elements = Vec::new();
         for (index, bar) in bars.iter().enumerate() {
             let next = bars.get(index + 1);
-            let room = next.map_or(self.axis.right, |next| self.axis.x(next.from) - 3.0);
-            elements.push(self.bar(bar, top, room));
+            let max_x = next.map_or(self.axis.right, |next| self.axis.x(next.from) - 3.0);
+            elements.push(self.bar(bar, top, max_x));
         }
         elements
     }
 
-    fn bar(&self, bar: &Bar, top: f64, room: f64) -> Element {
+    fn bar(&self, bar: &Bar, top: f64, max_x: f64) -> Element {
         let from = self.axis.x(bar.from);
         let to = bar.to.map_or(self.axis.right, |to| self.axis.x(to));
         let rect = Rect::new(from, top, (to - from).max(MIN_BAR_WIDTH), BAR_HEIGHT);
@@ -152,22 +146,22 @@ impl Painter<'_> {
             outline(bar, rect),
         ];
         children.extend(end(bar, rect));
-        let mark = if is_evidence { 13.0 } else { 0.0 };
+        let marker_width = if is_evidence { 13.0 } else { 0.0 };
         if is_evidence {
             children.push(triangle(Point::new(rect.x + 8.0, rect.center().y)));
         }
-        children.extend(words(bar, rect, mark, room));
-        let chosen = self.highlight.chosen == Some(bar.request);
+        children.extend(bar_label(bar, rect, marker_width, max_x));
+        let is_selected = self.highlight.chosen == Some(bar.request);
         let group = Group {
             data: Some(("data-request", bar.request.to_string())),
             role: self.interactive.then_some("button"),
             label: self.interactive.then(|| bar.says.clone()),
             tabindex: self.interactive.then(|| self.tabindex(bar.request)),
-            pressed: self.interactive.then_some(chosen),
+            pressed: self.interactive.then_some(is_selected),
             hidden: false,
             children,
         };
-        let element = Element::group(self.class(bar, is_evidence, chosen), group);
+        let element = Element::group(self.class(bar, is_evidence, is_selected), group);
         element
             .keyed(format!("{}-{}", bar.request, bar.from))
             .titled(shown(&bar.says, 240))
@@ -177,7 +171,7 @@ impl Painter<'_> {
         if self.first == Some(request) { 0 } else { -1 }
     }
 
-    fn class(&self, bar: &Bar, is_evidence: bool, chosen: bool) -> String {
+    fn class(&self, bar: &Bar, is_evidence: bool, is_selected: bool) -> String {
         let mut class = String::from("p-press p-operation");
         let kind = if bar.label.starts_with('w') {
             " is-write"
@@ -191,10 +185,10 @@ impl Painter<'_> {
         });
         if is_evidence {
             class.push_str(" is-proof");
-        } else if !self.highlight.evidence.is_empty() && !chosen {
+        } else if !self.highlight.evidence.is_empty() && !is_selected {
             class.push_str(" is-aside");
         }
-        if chosen {
+        if is_selected {
             class.push_str(" is-selected");
         }
         class
@@ -203,8 +197,8 @@ impl Painter<'_> {
 
 /// A bar's touch target, which is as high as its lane.
 fn touch_target(bar: Rect) -> Rect {
-    let wide = bar.width.max(8.0);
-    Rect::around(bar.center(), wide, LANE_HEIGHT)
+    let width = bar.width.max(8.0);
+    Rect::around(bar.center(), width, LANE_HEIGHT)
 }
 
 /// A bar's outline, open on the right if the outcome is unknown.
@@ -213,10 +207,10 @@ pub(crate) fn outline(bar: &Bar, rect: Rect) -> Element {
         return Element::rect("p-operation-bar", rect, 3.0);
     }
     let (left, right) = (print(rect.x), print(rect.right()));
-    let (top, low) = (print(rect.y), print(rect.bottom()));
+    let (top, bottom) = (print(rect.y), print(rect.bottom()));
     Element::path(
         "p-operation-bar",
-        format!("M{right} {top}H{left}V{low}H{right}"),
+        format!("M{right} {top}H{left}V{bottom}H{right}"),
     )
 }
 
@@ -233,24 +227,24 @@ pub(crate) fn triangle(at: Point) -> Element {
     Element::path("p-proof", format!("M{x} {y}l5.5 10l-11 0Z"))
 }
 
-/// The label: in the bar, or behind it if there is room before the next one.
-fn words(bar: &Bar, rect: Rect, mark: f64, room: f64) -> Option<Element> {
-    let words = shown(&bar.label, 40);
-    let width = Face::Small.width(&words);
-    let base = rect.center().y + 3.9;
-    let failed = if bar.tone == Tone::Bad { 6.0 } else { 0.0 };
-    let x = if mark + width + 9.0 + failed <= rect.width {
-        rect.x + mark + 5.0
+/// Draws a bar's label inside the bar or, if it does not fit, to the right of the bar. Returns `None` if it would extend past `max_x`.
+fn bar_label(bar: &Bar, rect: Rect, marker_width: f64, max_x: f64) -> Option<Element> {
+    let text = shown(&bar.label, 40);
+    let width = Face::Small.width(&text);
+    let baseline = rect.center().y + 3.9;
+    let cross_width = if bar.tone == Tone::Bad { 6.0 } else { 0.0 };
+    let x = if marker_width + width + 9.0 + cross_width <= rect.width {
+        rect.x + marker_width + 5.0
     } else {
-        let behind = rect.right().max(rect.x + mark + 2.0) + 5.0 + failed;
-        (behind + width <= room).then_some(behind)?
+        let outside_x = rect.right().max(rect.x + marker_width + 2.0) + 5.0 + cross_width;
+        (outside_x + width <= max_x).then_some(outside_x)?
     };
-    let at = Point::new(x, base);
+    let at = Point::new(x, baseline);
     Some(Element::words(
         "p-live",
         Face::Small,
         at,
         Anchor::Start,
-        words,
+        text,
     ))
 }

@@ -1,4 +1,4 @@
-//! Posters: the opening scene of a block as an SVG animation, which a page shows until the engine runs.
+//! Posters: the opening scene of an embedded block as an SVG animation. A page shows the poster until the engine runs.
 
 use std::fmt::Write as _;
 
@@ -21,12 +21,12 @@ use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
 use crate::svg;
 
-/// Six seconds of animation.
+/// The number of frames in a poster: six seconds of animation.
 const FRAMES: usize = 48;
 
-/// Sizes in pixels. A race has a narrow panel for each design.
-const WIDE: (f64, f64) = (680.0, 300.0);
-const NARROW: (f64, f64) = (340.0, 260.0);
+/// The panel sizes in pixels. A block that compares designs has a narrow panel for each design.
+const WIDE_SIZE: (f64, f64) = (680.0, 300.0);
+const NARROW_SIZE: (f64, f64) = (340.0, 260.0);
 const CAPTION_HEIGHT: f64 = 28.0;
 
 /// The largest factor by which a small diagram is enlarged.
@@ -37,7 +37,7 @@ pub struct Poster {
     panels: Vec<Panel>,
     instants: Vec<f64>,
     clip: Clip,
-    /// The index of the instant that is shown without motion.
+    /// The index in `instants` of the frame that is shown when animation is off.
     still: usize,
     has_captions: bool,
 }
@@ -85,20 +85,20 @@ impl Poster {
         let design = Opened::of(&Link::to(document))?.first.0;
         let summaries: Vec<_> = runs.iter().map(|run| &run.1.summary).collect();
         let brief = brief(link, &design.outline, index, &summaries);
-        let (_, run, worst) = &runs[worst_run(summaries.into_iter(), brief.metrics.first())];
-        let before = index
+        let (_, run, worst_design) = &runs[worst_run(summaries.into_iter(), brief.metrics.first())];
+        let baseline = index
             .filter(|_| runs.len() == 1)
             .and_then(|index| step_comparison(&link.document, index));
-        let finding = Finder::default().find(worst, run, before.as_ref(), &brief)?;
+        let finding = Finder::default().find(worst_design, run, baseline.as_ref(), &brief)?;
         let panels = runs
             .into_iter()
             .map(|run| Panel::new(run, link, &finding))
             .collect();
         let (clip, (from, to)) = (&finding.clip, finding.clip.range);
-        let plays = link
+        let autoplays = link
             .shown("autoplay")
-            .map_or(link.at.is_none(), |on| on == "1");
-        let instants = if plays && from < to {
+            .map_or(link.at.is_none(), |value| value == "1");
+        let instants = if autoplays && from < to {
             clip.speed(&design.outline).instants((from, to), FRAMES)
         } else {
             vec![link.at.unwrap_or(clip.still)]
@@ -121,17 +121,20 @@ impl Poster {
         self
     }
 
-    /// The poster for a text column and for a phone, each with the end of its file name. With `#still` in its address, it
-    /// does not move. `#dark` and `#dark-still` select the dark theme.
+    /// The poster for a text column and for a phone, each as `(file name suffix, SVG text)`. The URL fragment `#still` turns the animation off.
+    /// `#dark` and `#dark-still` select the dark theme.
     ///
     /// # Errors
     /// If a run was truncated, or lacks the block's chart.
     pub fn files(&self) -> Result<[(&'static str, String); 2], Issue> {
-        let wide = match self.panels.len() {
-            1 => self.draw(WIDE, 1),
-            _ => self.draw(NARROW, 2),
+        let wide_svg = match self.panels.len() {
+            1 => self.draw(WIDE_SIZE, 1),
+            _ => self.draw(NARROW_SIZE, 2),
         };
-        Ok([(".svg", wide?), (".narrow.svg", self.draw(NARROW, 1)?)])
+        Ok([
+            (".svg", wide_svg?),
+            (".narrow.svg", self.draw(NARROW_SIZE, 1)?),
+        ])
     }
 
     fn draw(&self, size: (f64, f64), columns: usize) -> Result<String, Issue> {
@@ -171,7 +174,7 @@ impl Poster {
     }
 }
 
-/// The choices of a block, whose designs have these results.
+/// The step, figure and metrics that a block asks to show. `summaries` are the results of its designs.
 fn brief(link: &Link, outline: &Outline, step: Option<u32>, summaries: &[&Summary]) -> Brief {
     let mut brief = Brief {
         step,
@@ -181,8 +184,8 @@ fn brief(link: &Link, outline: &Outline, step: Option<u32>, summaries: &[&Summar
         .shown("view")
         .filter(|view| *view == DIAGRAM)
         .map(str::to_owned);
-    let of_step = step.and_then(|index| outline.tries.get(index as usize)?.figure.clone());
-    brief.figure = of_step.or(brief.figure).or(diagram);
+    let step_figure = step.and_then(|index| outline.tries.get(index as usize)?.figure.clone());
+    brief.figure = step_figure.or(brief.figure).or(diagram);
     if brief.metrics.is_empty() && summaries.len() > 1 {
         brief
             .metrics
@@ -191,15 +194,15 @@ fn brief(link: &Link, outline: &Outline, step: Option<u32>, summaries: &[&Summar
     brief
 }
 
-/// The step that the block names, or else the first if no introduction comes before it.
+/// The lab step that the block names. Defaults to the first step, unless an introduction precedes it.
 fn opening_step<'a>(block: &Resolved, scenario: &'a Scenario) -> Option<(u32, &'a Try)> {
     let has_introduction =
         !scenario.story.claim.is_empty() || !question(&block.link.document).is_empty();
-    let named = block
+    let requested_step = block
         .link
         .shown("step")
         .and_then(|step| step.parse::<usize>().ok());
-    let number = named.or((block.steps > 0 && !has_introduction).then_some(1))?;
+    let number = requested_step.or((block.steps > 0 && !has_introduction).then_some(1))?;
     (0..)
         .zip(&scenario.story.tries.0)
         .nth(number.checked_sub(1)?)
@@ -221,8 +224,13 @@ impl Panel {
         });
         let subject = match link.shown("view") {
             Some("charts") => {
-                let first = summary.charts.first().map(|chart| chart.id.as_str());
-                Subject::Chart(link.shown("chart").or(first).unwrap_or_default().to_owned())
+                let first_chart = summary.charts.first().map(|chart| chart.id.as_str());
+                Subject::Chart(
+                    link.shown("chart")
+                        .or(first_chart)
+                        .unwrap_or_default()
+                        .to_owned(),
+                )
             }
             _ => Subject::Figure(available_figure(&finding.figure, &run)),
         };
@@ -244,7 +252,7 @@ impl Panel {
         instants.iter().map(frame).collect()
     }
 
-    /// The name on the left and the number on the right.
+    /// The caption: the design's name on the left and its headline metric on the right.
     fn caption(&self, width: f64) -> Scene {
         const MARGIN: f64 = 12.0;
         let mut scene = Scene::new("", width, CAPTION_HEIGHT);
@@ -282,13 +290,13 @@ impl Panel {
     }
 }
 
-/// As on the page, the most specific figure stands in for one that the design lacks.
-fn available_figure(wanted: &str, run: &Run) -> String {
+/// The id of the figure to draw. If the design lacks the requested figure, its most specific figure is used, as on the page.
+fn available_figure(requested_id: &str, run: &Run) -> String {
     let names = figures::names(&run.plan);
     let figure = names
         .iter()
-        .find(|name| name.matches(wanted))
+        .find(|name| name.matches(requested_id))
         .or(names.first());
-    let figure = figure.filter(|_| wanted != DIAGRAM);
+    let figure = figure.filter(|_| requested_id != DIAGRAM);
     figure.map_or(DIAGRAM, |name| &name.id).to_owned()
 }

@@ -10,7 +10,7 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::Face;
 use crate::number::print;
 
-/// The prefix of a text's last class, if that gives its font size in pixels in place of its face's: `f-size-17`.
+/// The prefix of a class that overrides a text's font size in pixels, as in `f-size-17`. It must be the element's last class.
 pub(crate) const SIZE_CLASS: &str = "f-size-";
 
 /// A picture: a list of shapes and the canvas size.
@@ -281,11 +281,11 @@ impl Element {
         attributes
     }
 
-    /// The classes of a text that has a size of its own, and that size.
+    /// For a text that overrides its font size, returns `(other classes, font size)`.
     fn sized_class(&self) -> Option<(&str, &str)> {
         self.text()?;
-        let (classes, last) = self.class.rsplit_once(' ')?;
-        Some((classes, last.strip_prefix(SIZE_CLASS)?))
+        let (classes, last_class) = self.class.rsplit_once(' ')?;
+        Some((classes, last_class.strip_prefix(SIZE_CLASS)?))
     }
 
     /// The text of a text element.
@@ -390,7 +390,10 @@ impl Group {
         attributes.extend(self.role.map(|role| ("role", role.to_owned())));
         attributes.extend(self.label.clone().map(|label| ("aria-label", label)));
         attributes.extend(self.tabindex.map(|index| ("tabindex", index.to_string())));
-        attributes.extend(self.pressed.map(|on| ("aria-pressed", on.to_string())));
+        attributes.extend(
+            self.pressed
+                .map(|is_pressed| ("aria-pressed", is_pressed.to_string())),
+        );
         attributes.extend(self.hidden.then(|| ("aria-hidden", "true".to_owned())));
         attributes
     }

@@ -15,7 +15,7 @@ const MIN_WIDTH: f64 = 1.5;
 /// The maximum number of overlapping shades, which keeps a chart with many faults legible.
 const MAX_LAYERS: usize = 3;
 
-/// The shaded parts of the spans, each with its span's index.
+/// The parts of the spans to shade, as `(span index, start, end)`. At most `MAX_LAYERS` parts overlap at any time.
 pub(crate) fn layers(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
     let mut order: Vec<usize> = (0..spans.len()).collect();
     sort::by(&mut order, |left, right| {
@@ -24,24 +24,24 @@ pub(crate) fn layers(spans: &[(f64, f64)]) -> Vec<(usize, f64, f64)> {
     });
     // The latest span ends so far, in descending order. Time before the nth end is already shaded n times.
     let mut ends = [f64::NEG_INFINITY; MAX_LAYERS];
-    let mut shaded = Vec::new();
-    for place in order {
-        let (from, to) = spans[place];
-        let full = ends[MAX_LAYERS - 1];
-        if to > full {
-            shaded.push((place, from.max(full), to));
+    let mut shaded_parts = Vec::new();
+    for index in order {
+        let (from, to) = spans[index];
+        let saturated_until = ends[MAX_LAYERS - 1];
+        if to > saturated_until {
+            shaded_parts.push((index, from.max(saturated_until), to));
         }
-        let mut later = to;
+        let mut carried_end = to;
         for end in &mut ends {
-            if later > *end {
-                mem::swap(end, &mut later);
+            if carried_end > *end {
+                mem::swap(end, &mut carried_end);
             }
         }
     }
-    shaded
+    shaded_parts
 }
 
-/// The shaded spans of faults, from one height to another.
+/// Draws the time span of each fault as a shaded rectangle from `top` to `bottom`.
 pub(crate) fn shades(
     class: &'static str,
     axis: &TimeAxis,
@@ -51,10 +51,10 @@ pub(crate) fn shades(
 ) -> Vec<Element> {
     let active: Vec<_> = active(faults).collect();
     let spans: Vec<_> = active.iter().map(|fault| (fault.from, fault.to)).collect();
-    let shade = |(place, from, to): (usize, f64, f64)| {
+    let shade = |(index, from, to): (usize, f64, f64)| {
         let (from, to) = (axis.x(from), axis.x(to));
         let rect = Rect::new(from, top, (to - from).max(MIN_WIDTH), bottom - top);
-        Element::rect(class, rect, 0.0).titled(sentence(active[place]))
+        Element::rect(class, rect, 0.0).titled(sentence(active[index]))
     };
     layers(&spans).into_iter().map(shade).collect()
 }
@@ -88,41 +88,38 @@ pub(crate) struct Labels {
 }
 
 impl Labels {
-    /// Empty rows at these baselines, which are filled in order.
+    /// Creates an empty row at each baseline. A label goes into the first row that has room.
     pub(crate) fn new(base_lines: &[f64], left: f64, right: f64) -> Self {
         let rows = base_lines.iter().map(|base| (*base, Vec::new())).collect();
         Self { rows, left, right }
     }
 
     /// Places a label at `x`, unless no row has room for it.
-    pub(crate) fn put(&mut self, class: &'static str, x: f64, words: &str) -> Option<Element> {
-        let width = Face::Notice.width(words);
+    pub(crate) fn put(&mut self, class: &'static str, x: f64, text: &str) -> Option<Element> {
+        let width = Face::Notice.width(text);
         let start = x.min(self.right - width).max(self.left);
         let end = start + width;
-        if words.is_empty() || end > self.right + 0.5 {
+        if text.is_empty() || end > self.right + 0.5 {
             return None;
         }
-        let free = |taken: &[(f64, f64)]| {
-            taken
+        let has_room = |occupied_ranges: &[(f64, f64)]| {
+            occupied_ranges
                 .iter()
                 .all(|(a, b)| end + 16.0 < *a || start > *b + 16.0)
         };
-        let row = self.rows.iter_mut().find(|(_, taken)| free(taken))?;
+        let row = self
+            .rows
+            .iter_mut()
+            .find(|(_, occupied_ranges)| has_room(occupied_ranges))?;
         row.1.push((start, end));
         let at = Point::new(start, row.0);
-        Some(Element::words(
-            class,
-            Face::Notice,
-            at,
-            Anchor::Start,
-            words,
-        ))
+        Some(Element::words(class, Face::Notice, at, Anchor::Start, text))
     }
 }
 
 /// The labels of faults at the top of a chart: each within its own span.
-pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], base: f64) -> Vec<Element> {
-    let mut labels = Labels::new(&[base], axis.left, axis.right);
+pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], baseline: f64) -> Vec<Element> {
+    let mut labels = Labels::new(&[baseline], axis.left, axis.right);
     let fits = |fault: &&FaultSpan| {
         let (from, to) = ends(axis, fault);
         Face::Notice.width(&shown(&fault.label, 40)) + 8.0 <= to - from
@@ -146,25 +143,25 @@ pub(crate) fn labels_above(
     let mut right = axis.right;
     active(faults)
         .filter_map(|fault| {
-            let words = Face::Notice
+            let text = Face::Notice
                 .fit(
                     &shown(&fault.label, 40),
                     ((axis.right - axis.left) / 3.0).max(180.0),
                 )
                 .into_owned();
-            // A permanent fault has no start to mark, so its label leaves the crowded start of the run free.
+            // A permanent fault has no start to mark, so its label goes on the right, away from the crowded start of the run.
             let x = if is_permanent(axis, fault) {
-                right -= Face::Notice.width(&words) + 20.0;
+                right -= Face::Notice.width(&text) + 20.0;
                 right + 20.0
             } else {
                 ends(axis, fault).0
             };
-            let words = labels.put("p-bad p-over", x, &words)?;
-            let held = Group {
+            let label = labels.put("p-bad p-over", x, &text)?;
+            let drag_handle = Group {
                 data: Some(("data-fault", fault.origin.to_string())),
-                ..Group::of(vec![words])
+                ..Group::of(vec![label])
             };
-            Some(Element::group("p-held", held))
+            Some(Element::group("p-held", drag_handle))
         })
         .collect()
 }
@@ -187,14 +184,14 @@ mod tests {
         let shaded = layers(&spans);
         for moment in (0..210).map(|tenths| f64::from(tenths) / 10.0 + 0.05) {
             let count = |ranges: &[(f64, f64)]| {
-                let over = ranges
+                let covering_ranges = ranges
                     .iter()
                     .filter(|(from, to)| (*from..*to).contains(&moment));
-                over.count()
+                covering_ranges.count()
             };
-            let drawn: Vec<_> = shaded.iter().map(|(_, from, to)| (*from, *to)).collect();
+            let shaded_ranges: Vec<_> = shaded.iter().map(|(_, from, to)| (*from, *to)).collect();
             assert_eq!(
-                count(&drawn),
+                count(&shaded_ranges),
                 count(&spans).min(MAX_LAYERS),
                 "{moment}: {shaded:?}"
             );

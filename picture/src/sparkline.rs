@@ -8,7 +8,7 @@ use crate::spans;
 use netsplit_base::unit::Unit;
 
 /// Padding for the stroke width.
-const EDGE: f64 = 2.0;
+const PADDING: f64 = 2.0;
 
 /// Draws a sparkline. The cursor and faults are given as fractions of the run, from 0 to 1.
 pub fn draw(
@@ -20,21 +20,24 @@ pub fn draw(
 ) -> Scene {
     let mut scene = Scene::new("p-sparkline", width, height);
     "Trend over the run".clone_into(&mut scene.label);
-    let heights = (EDGE, height - EDGE);
-    let x = |share: f64| EDGE + (width - 2.0 * EDGE) * share.clamp(0.0, 1.0);
+    let y_range = (PADDING, height - PADDING);
+    let x = |fraction: f64| PADDING + (width - 2.0 * PADDING) * fraction.clamp(0.0, 1.0);
     for (_, from, to) in spans::layers(faults) {
         let rect = Rect::new(x(from), 0.0, (x(to) - x(from)).max(1.0), height);
         scene.push(Element::rect("p-span", rect, 0.0));
     }
-    let scale = Scale::over(Unit::Times, values.iter().copied(), false, heights);
+    let scale = Scale::over(Unit::Times, values.iter().copied(), false, y_range);
     let point = |bin: usize, value: f64| {
-        let share = bin as f64 / (values.len() as f64 - 1.0).max(1.0);
-        Point::new(x(share), scale.y(value))
+        let fraction = bin as f64 / (values.len() as f64 - 1.0).max(1.0);
+        Point::new(x(fraction), scale.y(value))
     };
     let data = thin_line(values, 2 * width.max(8.0) as usize, point);
     scene.push(Element::path("p-trace p-stroke-1", data));
-    if let Some(share) = cursor_share.filter(|share| (0.0..=1.0).contains(share)) {
-        let (top, bottom) = (Point::new(x(share), 0.0), Point::new(x(share), height));
+    if let Some(fraction) = cursor_share.filter(|fraction| (0.0..=1.0).contains(fraction)) {
+        let (top, bottom) = (
+            Point::new(x(fraction), 0.0),
+            Point::new(x(fraction), height),
+        );
         scene.push(Element::line("p-cursor", top, bottom).keyed("cursor"));
     }
     scene

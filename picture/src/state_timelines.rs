@@ -26,52 +26,64 @@ pub fn draw(
     faults: &[FaultSpan],
     cursor: Option<f64>,
 ) -> Scene {
-    let axis = TimeAxis::between(width, left(state_timelines, width), 0.0, duration);
-    let low = state_timelines.rows.len() as f64 * ROW_HEIGHT + 2.0;
-    let mut scene = Scene::new("p-states", width, low + AXIS_HEIGHT);
+    let axis = TimeAxis::between(
+        width,
+        label_column_width(state_timelines, width),
+        0.0,
+        duration,
+    );
+    let bottom = state_timelines.rows.len() as f64 * ROW_HEIGHT + 2.0;
+    let mut scene = Scene::new("p-states", width, bottom + AXIS_HEIGHT);
     scene.label = format!("{} over time", shown(&state_timelines.title, 80));
     scene
         .elements
-        .extend(spans::shades("p-span", &axis, faults, 0.0, low));
+        .extend(spans::shades("p-span", &axis, faults, 0.0, bottom));
     for (index, row) in state_timelines.rows.iter().enumerate() {
         let top = index as f64 * ROW_HEIGHT;
         scene.elements.push(label(row, &axis, top));
         scene
             .elements
-            .extend(row.spans.iter().map(|span| state(span, &axis, top)));
-        scene
-            .elements
-            .extend(row.spans.iter().filter_map(|span| words(span, &axis, top)));
+            .extend(row.spans.iter().map(|span| state_bar(span, &axis, top)));
+        scene.elements.extend(
+            row.spans
+                .iter()
+                .filter_map(|span| state_label(span, &axis, top)),
+        );
     }
-    let ends = (Point::new(axis.left, low), Point::new(axis.right, low));
+    let ends = (
+        Point::new(axis.left, bottom),
+        Point::new(axis.right, bottom),
+    );
     scene.push(Element::line("p-axis", ends.0, ends.1));
-    scene.elements.extend(axis.words(low + 14.0));
-    let inside = |at: &f64| (0.0..=duration).contains(at);
-    if let Some(at) = cursor.filter(inside) {
+    scene.elements.extend(axis.words(bottom + 14.0));
+    let is_within_run = |at: &f64| (0.0..=duration).contains(at);
+    if let Some(at) = cursor.filter(is_within_run) {
         let x = axis.x(at);
-        let line = Element::line("p-cursor", Point::new(x, 0.0), Point::new(x, low));
+        let line = Element::line("p-cursor", Point::new(x, 0.0), Point::new(x, bottom));
         scene.push(line.keyed("cursor"));
     }
     scene
 }
 
 /// The width of the label column. It is the same for all state timelines, unless that would truncate labels on a phone.
-fn left(state_timelines: &StateTimeline, width: f64) -> f64 {
+fn label_column_width(state_timelines: &StateTimeline, width: f64) -> f64 {
     let labels = state_timelines.rows.iter().map(|row| &row.label);
-    let widest = labels.map(|label| Face::Small.width(&name(label)) + LABEL_PADDING);
-    let usual = (width * 0.16).clamp(LEFT, 132.0);
-    widest.fold(usual, f64::max).min(usual.max(width * 0.3))
+    let label_widths = labels.map(|label| Face::Small.width(&name(label)) + LABEL_PADDING);
+    let default_width = (width * 0.16).clamp(LEFT, 132.0);
+    label_widths
+        .fold(default_width, f64::max)
+        .min(default_width.max(width * 0.3))
 }
 
 fn label(row: &StateTimelineRow, axis: &TimeAxis, top: f64) -> Element {
-    let words = Face::Small
+    let text = Face::Small
         .fit(&name(&row.label), axis.left - LABEL_PADDING)
         .into_owned();
     let at = Point::new(axis.left - 7.0, top + ROW_HEIGHT / 2.0 + 4.0);
-    Element::words("p-live", Face::Small, at, Anchor::End, words)
+    Element::words("p-live", Face::Small, at, Anchor::End, text)
 }
 
-fn place(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
+fn span_rect(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
     let (from, to) = (axis.x(span.from), axis.x(span.to));
     Rect::new(
         from,
@@ -81,19 +93,19 @@ fn place(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
     )
 }
 
-fn state(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {
-    let says = shown(&span.says, 80);
-    let title = format!("{says}, from {:.2} s to {:.2} s", span.from, span.to);
-    Element::rect(class(span.tone), place(span, axis, top), 2.0).titled(title)
+fn state_bar(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {
+    let description = shown(&span.says, 80);
+    let title = format!("{description}, from {:.2} s to {:.2} s", span.from, span.to);
+    Element::rect(class(span.tone), span_rect(span, axis, top), 2.0).titled(title)
 }
 
 /// The state's label, if it fits in the span.
-fn words(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Option<Element> {
-    let place = place(span, axis, top);
-    let words = shown(&span.says, 60);
-    let fits = Face::Small.width(&words) + 8.0 <= place.width;
-    let at = Point::new(place.x + 4.0, place.center().y + 3.9);
-    fits.then(|| Element::words("p-live", Face::Small, at, Anchor::Start, words))
+fn state_label(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Option<Element> {
+    let span_rect = span_rect(span, axis, top);
+    let text = shown(&span.says, 60);
+    let fits = Face::Small.width(&text) + 8.0 <= span_rect.width;
+    let at = Point::new(span_rect.x + 4.0, span_rect.center().y + 3.9);
+    fits.then(|| Element::words("p-live", Face::Small, at, Anchor::Start, text))
 }
 
 fn class(tone: Tone) -> &'static str {

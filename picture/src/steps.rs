@@ -5,22 +5,22 @@ use std::cell::Cell;
 
 #[cfg(test)]
 thread_local! {
-    static TAKEN: Cell<usize> = const { Cell::new(0) };
+    static STEP_COUNT: Cell<usize> = const { Cell::new(0) };
 }
 
 /// Counts steps; does nothing outside tests.
 #[inline]
 pub(crate) fn count(steps: usize) {
     #[cfg(test)]
-    TAKEN.set(TAKEN.get() + steps);
+    STEP_COUNT.set(STEP_COUNT.get() + steps);
     #[cfg(not(test))]
     let _ = steps;
 }
 
 /// The number of layout steps that a closure takes.
 #[cfg(test)]
-pub(crate) fn of(act: impl FnOnce()) -> usize {
-    let before = TAKEN.get();
-    act();
-    TAKEN.get() - before
+pub(crate) fn of(action: impl FnOnce()) -> usize {
+    let before = STEP_COUNT.get();
+    action();
+    STEP_COUNT.get() - before
 }

@@ -36,7 +36,7 @@ impl StretchOptions<'_> {
         TimeAxis::between(self.width, left, self.from, self.to)
     }
 
-    /// The rectangle of all rows of this height.
+    /// The plot area for rows whose total height is `height`.
     pub(crate) fn plot(&self, height: f64) -> Rect {
         let axis = self.axis();
         Rect::new(axis.left, HEAD, axis.right - axis.left, height)
@@ -47,15 +47,15 @@ impl StretchOptions<'_> {
         from <= self.to && to >= self.from
     }
 
-    /// Background of the rows: faults and the grid of time.
+    /// Draws the background of the rows: fault spans, time grid lines and axis labels.
     pub(crate) fn background(&self, plot: Rect) -> Vec<Element> {
         let axis = self.axis();
         let mut elements =
             spans::shades("p-span", &axis, &self.shown_faults(), plot.y, plot.bottom());
         for (seconds, _) in axis.ticks() {
             let x = axis.x(seconds);
-            let (top, low) = (Point::new(x, plot.y), Point::new(x, plot.bottom()));
-            elements.push(Element::line("p-grid", top, low));
+            let (top, bottom) = (Point::new(x, plot.y), Point::new(x, plot.bottom()));
+            elements.push(Element::line("p-grid", top, bottom));
         }
         elements.extend(axis.words(plot.bottom() + 16.0));
         elements
@@ -67,19 +67,19 @@ impl StretchOptions<'_> {
     }
 
     fn shown_faults(&self) -> Vec<FaultSpan> {
-        let shown = |fault: &&FaultSpan| self.shows(fault.from, fault.to);
-        self.faults.iter().filter(shown).cloned().collect()
+        let is_visible = |fault: &&FaultSpan| self.shows(fault.from, fault.to);
+        self.faults.iter().filter(is_visible).cloned().collect()
     }
 
     /// The cursor line, if it is within the time range.
     pub(crate) fn cursor_line(&self, plot: Rect) -> Option<Element> {
         let at = self.cursor.filter(|at| self.shows(*at, *at))?;
         let x = self.axis().x(at);
-        let (top, low) = (
+        let (top, bottom) = (
             Point::new(x, plot.y - 5.0),
             Point::new(x, plot.bottom() + 3.0),
         );
-        Some(Element::line("p-cursor", top, low).keyed("cursor"))
+        Some(Element::line("p-cursor", top, bottom).keyed("cursor"))
     }
 }
 

@@ -9,21 +9,21 @@ use crate::theme::{self, Theme};
 
 /// Renders the scene as an inline `svg` element, which relies on the host page's style sheet.
 pub fn to_text(scene: &Scene) -> String {
-    written(scene, 1.0, |out| shapes(out, scene))
+    render_root(scene, 1.0, |out| shapes(out, scene))
 }
 
 /// Renders a standalone SVG file, with a background and an embedded style sheet.
 ///
 /// CSS variables are replaced by their values, because typesetting tools do not support them.
 pub fn standalone(scene: &Scene, theme: Theme) -> String {
-    styled(scene, &theme::resolved(theme), 1.0, |out| {
+    render_with_style(scene, &theme::resolved(theme), 1.0, |out| {
         shapes(out, scene);
     })
 }
 
 /// Like [`standalone`], but follows the browser's light or dark colour scheme.
 pub fn in_both_themes(scene: &Scene) -> String {
-    styled(scene, &both_themes(), 1.0, |out| shapes(out, scene))
+    render_with_style(scene, &both_themes(), 1.0, |out| shapes(out, scene))
 }
 
 /// Renders a looping SVG animation, which shows frame `still` where animation is disabled. A single frame gives a static picture. Without a
@@ -32,21 +32,21 @@ pub fn in_both_themes(scene: &Scene) -> String {
 pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) -> String {
     let style = theme.map_or_else(both_themes, theme::resolved);
     if let [scene] = frames {
-        return styled(scene, &style, scale, |out| shapes(out, scene));
+        return render_with_style(scene, &style, scale, |out| shapes(out, scene));
     }
     let style = style + &animation::style(frames.len(), still);
-    styled(&frames[still], &style, scale, |out| {
+    render_with_style(&frames[still], &style, scale, |out| {
         animation::write(out, frames, still);
     })
 }
 
-/// Makes an SVG file obey the fragments `#still`, `#dark` and `#dark-still` in its address. Not every browser tells an image about the
-/// colour scheme of its page, or about reduced motion.
+/// Makes an SVG file respond to the URL fragments `#still`, `#dark` and `#dark-still`. They are needed because some browsers do not pass the page's
+/// colour scheme or reduced-motion preference to an image.
 pub(crate) fn with_fragments(file: &str) -> String {
-    let open = file.trim_end().strip_suffix("</svg>").unwrap_or(file);
+    let unclosed_svg = file.trim_end().strip_suffix("</svg>").unwrap_or(file);
     let dark = theme::resolved(Theme::Dark);
     format!(
-        "{open}<g id=\"still\"/><g id=\"dark\"/><g id=\"dark-still\"/><style>@media screen {{\n\
+        "{unclosed_svg}<g id=\"still\"/><g id=\"dark\"/><g id=\"dark-still\"/><style>@media screen {{\n\
          :root:has([id$=still]:target) .p-film {{ animation: none }}\n\
          :where(:root:has([id^=dark]:target)) {{\n{dark}\n}}\n}}</style></svg>\n"
     )
@@ -57,18 +57,23 @@ fn both_themes() -> String {
     format!("{light}\n@media (prefers-color-scheme: dark) {{\n{dark}\n}}")
 }
 
-fn styled(scene: &Scene, style: &str, scale: f64, content: impl FnOnce(&mut String)) -> String {
-    written(scene, scale, |out| {
+fn render_with_style(
+    scene: &Scene,
+    style: &str,
+    scale: f64,
+    content: impl FnOnce(&mut String),
+) -> String {
+    render_root(scene, scale, |out| {
         out.push_str("<style>");
         out.push_str(style);
         out.push_str("</style>\n");
-        let sheet = Rect::new(0.0, 0.0, scene.width, scene.height);
-        element(out, &Element::rect("p-ground", sheet, 0.0));
+        let canvas = Rect::new(0.0, 0.0, scene.width, scene.height);
+        element(out, &Element::rect("p-ground", canvas, 0.0));
         content(out);
     })
 }
 
-fn written(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> String {
+fn render_root(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> String {
     let mut root = scene.attributes();
     for (name, value) in &mut root {
         match *name {
@@ -147,23 +152,23 @@ mod tests {
     use crate::lettering::Face;
     use crate::scene::Anchor;
 
-    fn greeting() -> Scene {
+    fn scene_with_markup() -> Scene {
         let mut scene = Scene::new("p-test", 100.0, 50.0);
         scene.label = "a \"label\"".to_owned();
-        let words = Element::words(
+        let text = Element::words(
             "",
             Face::Name,
             Point::new(1.0, 1.0 / 3.0),
             Anchor::Middle,
             "<b>\u{1}&",
         );
-        scene.push(words.titled("it's"));
+        scene.push(text.titled("it's"));
         scene
     }
 
     #[test]
     fn markup_in_names_stays_text() {
-        let text = to_text(&greeting());
+        let text = to_text(&scene_with_markup());
         assert!(text.contains("&lt;b&gt;&amp;</text>"));
         assert!(text.contains("aria-label=\"a &quot;label&quot;\""));
         assert!(text.contains("<title>it&#39;s</title>"));
@@ -174,7 +179,7 @@ mod tests {
     #[test]
     fn a_standalone_file_has_no_css_variables() {
         for theme in [Theme::Light, Theme::Dark] {
-            let text = standalone(&greeting(), theme);
+            let text = standalone(&scene_with_markup(), theme);
             assert!(text.contains("<style>"));
             assert!(!text.contains("var("));
             assert!(text.contains("p-ground"));

@@ -2,8 +2,8 @@
 
 use crate::STYLE;
 
-/// Comment in the style sheet between the variables and the classes.
-const CLASSES: &str = "/* Shapes. */";
+/// The comment that separates the variables from the classes in the style sheet.
+const CLASSES_MARKER: &str = "/* Shapes. */";
 
 /// A colour theme.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,7 +23,7 @@ impl Theme {
         }
     }
 
-    /// The theme's CSS variables as `(name, value)` pairs, longest name first.
+    /// The theme's CSS variables as `(name, value)` pairs, in style sheet order.
     pub fn variables(self) -> Vec<(&'static str, &'static str)> {
         let rule = STYLE.split_once(self.selector()).map_or("", |(_, r)| r);
         let body = rule.split('}').next().unwrap_or_default();
@@ -37,7 +37,9 @@ impl Theme {
 
 /// The style sheet's rules, with every CSS variable replaced by its value in `theme`.
 pub fn resolved(theme: Theme) -> String {
-    let classes = STYLE.split_once(CLASSES).map_or(STYLE, |(_, rest)| rest);
+    let classes = STYLE
+        .split_once(CLASSES_MARKER)
+        .map_or(STYLE, |(_, rest)| rest);
     let mut text = classes.trim().to_owned();
     for (name, value) in theme.variables() {
         text = text.replace(&format!("var({name})"), value);
@@ -53,11 +55,11 @@ mod tests {
     fn luminance(color: &str) -> f64 {
         let channel = |at: usize| {
             let byte = u8::from_str_radix(&color[at..at + 2], 16).unwrap();
-            let share = f64::from(byte) / 255.0;
-            if share <= 0.040_45 {
-                share / 12.92
+            let intensity = f64::from(byte) / 255.0;
+            if intensity <= 0.040_45 {
+                intensity / 12.92
             } else {
-                libm::pow((share + 0.055) / 1.055, 2.4)
+                libm::pow((intensity + 0.055) / 1.055, 2.4)
             }
         };
         0.2126 * channel(1) + 0.7152 * channel(3) + 0.0722 * channel(5)
@@ -75,24 +77,27 @@ mod tests {
 
     #[test]
     fn text_can_be_read_in_both_themes() {
-        let grounds = ["--bg", "--panel", "--grid"];
+        let backgrounds = ["--bg", "--panel", "--grid"];
         let mut pairs: Vec<(&str, &str)> = Vec::new();
         for text in ["--ink", "--soft", "--faint", "--again", "--net", "--olive"] {
-            pairs.extend(grounds.map(|ground| (text, ground)));
+            pairs.extend(backgrounds.map(|background| (text, background)));
         }
-        for (text, soft) in [
+        for (text, tint) in [
             ("--accent", "--accent-soft"),
             ("--ok", "--ok-soft"),
             ("--warn", "--warn-soft"),
             ("--bad", "--bad-soft"),
         ] {
-            pairs.extend([(text, "--bg"), (text, "--panel"), (text, soft)]);
-            pairs.push(("--ink", soft));
+            pairs.extend([(text, "--bg"), (text, "--panel"), (text, tint)]);
+            pairs.push(("--ink", tint));
         }
         for theme in [Theme::Light, Theme::Dark] {
-            for (text, ground) in &pairs {
-                let ratio = contrast(theme, text, ground);
-                assert!(ratio >= 4.5, "{theme:?}: {text} on {ground} is {ratio:.2}");
+            for (text, background) in &pairs {
+                let ratio = contrast(theme, text, background);
+                assert!(
+                    ratio >= 4.5,
+                    "{theme:?}: {text} on {background} is {ratio:.2}"
+                );
             }
         }
     }

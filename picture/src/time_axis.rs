@@ -59,48 +59,54 @@ impl TimeAxis {
 
     /// The x coordinate of a time, without clamping.
     pub(crate) fn x_unclamped(&self, seconds: f64) -> f64 {
-        let share = if seconds.is_finite() {
+        let fraction = if seconds.is_finite() {
             (seconds - self.from) / self.duration
         } else {
             0.0
         };
-        self.left + (self.right - self.left) * share
+        self.left + (self.right - self.left) * fraction
     }
 
     /// The time at an x coordinate, clamped to the visible range.
     pub fn seconds(&self, x: f64) -> f64 {
-        let share = (x - self.left) / (self.right - self.left);
-        self.from + share.clamp(0.0, 1.0) * self.duration
+        let fraction = (x - self.left) / (self.right - self.left);
+        self.from + fraction.clamp(0.0, 1.0) * self.duration
     }
 
     /// Round tick times and their labels, spaced so that the labels do not overlap.
     pub fn ticks(&self) -> Vec<(f64, String)> {
-        let room = self.right - self.left;
-        let widest = Face::Small.width(&format_time(self.to(), self.duration / 10.0)) + 22.0;
-        let max_ticks = (room / widest).floor().clamp(1.0, 12.0);
+        let axis_width = self.right - self.left;
+        let label_spacing = Face::Small.width(&format_time(self.to(), self.duration / 10.0)) + 22.0;
+        let max_ticks = (axis_width / label_spacing).floor().clamp(1.0, 12.0);
         let step = round_step(self.duration / max_ticks);
-        let first = (self.from / step - 1e-9).ceil();
-        let count = ((self.to() / step + 1e-9).floor() - first).clamp(0.0, 20.0) as u32;
+        let first_multiple = (self.from / step - 1e-9).ceil();
+        let count = ((self.to() / step + 1e-9).floor() - first_multiple).clamp(0.0, 20.0) as u32;
         (0..=count)
-            .map(|index| (first + f64::from(index)) * step)
+            .map(|index| (first_multiple + f64::from(index)) * step)
             .map(|seconds| (seconds, format_time(seconds, step)))
             .collect()
     }
 
     /// The tick labels on this baseline, kept within the picture.
-    pub(crate) fn words(&self, base: f64) -> Vec<Element> {
-        let word = |(seconds, words): (f64, String)| {
+    pub(crate) fn words(&self, baseline: f64) -> Vec<Element> {
+        let tick_label = |(seconds, text): (f64, String)| {
             let x = self.x(seconds);
-            let half = Face::Small.width(&words) / 2.0;
-            let spills = x + half > self.right + RIGHT - 1.0;
-            let (anchor, x) = if spills {
+            let half_width = Face::Small.width(&text) / 2.0;
+            let overflows = x + half_width > self.right + RIGHT - 1.0;
+            let (anchor, x) = if overflows {
                 (Anchor::End, self.right + RIGHT - 1.0)
             } else {
                 (Anchor::Middle, x)
             };
-            Element::words("p-faint", Face::Small, Point::new(x, base), anchor, words)
+            Element::words(
+                "p-faint",
+                Face::Small,
+                Point::new(x, baseline),
+                anchor,
+                text,
+            )
         };
-        self.ticks().into_iter().map(word).collect()
+        self.ticks().into_iter().map(tick_label).collect()
     }
 }
 
@@ -110,7 +116,7 @@ fn format_time(seconds: f64, step: f64) -> String {
         s if s >= 1.0 => format!("{seconds:.0} s"),
         s if s >= 0.1 => format!("{seconds:.1} s"),
         s if s >= 0.01 => format!("{seconds:.2} s"),
-        // Far from the start of a run, milliseconds alone would be long numbers.
+        // After the first second, a value in milliseconds would be too long, so use seconds.
         s if seconds >= 1.0 => {
             let digits = (-libm::log10(s)).ceil().clamp(3.0, 9.0) as usize;
             format!("{seconds:.digits$} s")
@@ -128,11 +134,11 @@ fn format_time(seconds: f64, step: f64) -> String {
 
 /// The smallest round tick step of at least `min_step` seconds: decimal below a minute, and in minutes above.
 fn round_step(min_step: f64) -> f64 {
-    const LONG: [f64; 9] = [
+    const LONG_STEPS: [f64; 9] = [
         30.0, 60.0, 120.0, 300.0, 600.0, 1200.0, 1800.0, 3600.0, 7200.0,
     ];
     if min_step > 20.0 {
-        let step = LONG.into_iter().find(|step| *step >= min_step);
+        let step = LONG_STEPS.into_iter().find(|step| *step >= min_step);
         return step.unwrap_or_else(|| (min_step / 7200.0).ceil() * 7200.0);
     }
     nice(min_step)
@@ -179,10 +185,10 @@ mod tests {
             assert_ne!(pair[0].1, pair[1].1);
         }
         for (from, to) in [(12.4311, 12.4319), (0.369, 0.3735), (0.0002, 0.0012)] {
-            let fine = TimeAxis::between(500.0, 90.0, from, to).ticks();
+            let fine_ticks = TimeAxis::between(500.0, 90.0, from, to).ticks();
             assert!(
-                fine.windows(2).all(|pair| pair[0].1 != pair[1].1),
-                "{fine:?}"
+                fine_ticks.windows(2).all(|pair| pair[0].1 != pair[1].1),
+                "{fine_ticks:?}"
             );
         }
     }
@@ -195,8 +201,11 @@ mod tests {
                 let ticks = axis.ticks();
                 assert!(ticks.len() >= 2 || width < 200.0, "{duration} {width}");
                 for pair in ticks.windows(2) {
-                    let room = axis.x(pair[1].0) - axis.x(pair[0].0);
-                    assert!(room >= Face::Small.width(&pair[1].1), "{duration} {width}");
+                    let spacing = axis.x(pair[1].0) - axis.x(pair[0].0);
+                    assert!(
+                        spacing >= Face::Small.width(&pair[1].1),
+                        "{duration} {width}"
+                    );
                 }
             }
         }

@@ -13,7 +13,7 @@ use crate::time_axis::{RIGHT, TimeAxis};
 const BAR_HEIGHT: f64 = 8.0;
 /// Space below the bar for ticks and their labels.
 const AXIS_HEIGHT: f64 = 24.0;
-/// More faults than this share one row of labels.
+/// The maximum number of faults whose labels use two rows. With more faults, all labels share one row.
 const MAX_FAULTS_IN_TWO_ROWS: usize = 3;
 
 /// The size and content of a run's playback timeline.
@@ -43,32 +43,33 @@ pub fn draw(options: &TimelineOptions<'_>) -> Scene {
     let top = (options.height - AXIS_HEIGHT - BAR_HEIGHT).max(BAR_HEIGHT);
     let bar = Rect::new(axis.left, top, axis.right - axis.left, BAR_HEIGHT);
     let mut scene = Scene::new("p-timeline", options.width, options.height);
-    let active = options.faults.iter().filter(|fault| fault.is_ever_active());
-    let active = active.count();
+    let active_faults = options.faults.iter().filter(|fault| fault.is_ever_active());
+    let fault_count = active_faults.count();
     scene.label = format!(
         "Timeline at {:.3} s of {} s, {}",
         options.cursor,
         print(axis.duration),
-        plural(active, "fault")
+        plural(fault_count, "fault")
     );
     scene.elements.extend(track(&axis, bar, options));
     scene.elements.extend(ticks(&axis, bar));
-    scene.elements.extend(points(&axis, bar, options));
+    scene.elements.extend(event_markers(&axis, bar, options));
     // The playhead passes behind the labels.
     scene.push(playhead(&axis, bar, options.cursor));
-    let labels = labels(&axis, top, options.width, active);
-    // Of many labels only some fit. A fault at the cursor goes first, or its neighbour's label would seem to describe it.
-    let is_first = |fault: &FaultSpan| {
-        active > MAX_FAULTS_IN_TWO_ROWS && (fault.from..fault.to).contains(&options.cursor)
+    let labels = labels(&axis, top, options.width, fault_count);
+    // With many faults, only some labels fit. Label the faults at the cursor first, so that a neighbour's label is not mistaken for theirs.
+    let has_priority = |fault: &FaultSpan| {
+        fault_count > MAX_FAULTS_IN_TWO_ROWS && (fault.from..fault.to).contains(&options.cursor)
     };
-    let (mut faults, others): (Vec<_>, Vec<_>) = options.faults.iter().cloned().partition(is_first);
+    let (mut faults, others): (Vec<_>, Vec<_>) =
+        options.faults.iter().cloned().partition(has_priority);
     faults.extend(others);
     let faults = spans::labels_above(&axis, &faults, labels);
     scene.elements.extend(faults);
     scene
 }
 
-/// The rows for fault labels, the lowest first. Many faults get one row: in two, no label could be matched to its span.
+/// The rows for fault labels, lowest first. Many faults get a single row, because two crowded rows make it hard to match labels to spans.
 fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
     let rows: Vec<f64> = [top - 9.0, top - 22.0]
         .into_iter()
@@ -83,10 +84,10 @@ fn labels(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> Labels {
 }
 
 fn track(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
-    let past = Rect::new(bar.x, bar.y, axis.x(options.cursor) - bar.x, BAR_HEIGHT);
+    let elapsed_bar = Rect::new(bar.x, bar.y, axis.x(options.cursor) - bar.x, BAR_HEIGHT);
     let mut elements = vec![
         Element::rect("p-track", bar, BAR_HEIGHT / 2.0),
-        Element::rect("p-past", past, BAR_HEIGHT / 2.0).keyed("past"),
+        Element::rect("p-past", elapsed_bar, BAR_HEIGHT / 2.0).keyed("past"),
     ];
     elements.extend(spans::shades(
         "p-fault",
@@ -102,11 +103,11 @@ fn track(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Eleme
 /// A bracket under the bar that marks the measurement window.
 fn window(axis: &TimeAxis, bar: Rect, window: (f64, f64)) -> Option<Element> {
     let (from, to) = (axis.x(window.0), axis.x(window.1));
-    let whole = from <= bar.x && to >= bar.right();
+    let covers_whole_run = from <= bar.x && to >= bar.right();
     let (from, to) = (print(from), print(to));
-    let (high, low) = (print(bar.bottom() + 1.0), print(bar.bottom() + 3.0));
-    let data = format!("M{from} {high}V{low}H{to}V{high}");
-    (window.0 < window.1 && !whole).then(|| {
+    let (top, bottom) = (print(bar.bottom() + 1.0), print(bar.bottom() + 3.0));
+    let data = format!("M{from} {top}V{bottom}H{to}V{top}");
+    (window.0 < window.1 && !covers_whole_run).then(|| {
         Element::path("p-window", data).titled(
             "Measurement window: metrics include only requests that arrive in this time range.",
         )
@@ -125,20 +126,20 @@ fn ticks(axis: &TimeAxis, bar: Rect) -> Vec<Element> {
 }
 
 /// Diamonds for cues, and triangles for verdict evidence.
-fn points(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
+fn event_markers(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> Vec<Element> {
     let middle = bar.center().y;
-    let inside = |at: &f64| (0.0..=axis.duration).contains(at);
-    let cues = options.cues.iter().filter(|cue| inside(&cue.0));
-    let cues = cues.map(|(at, words)| {
-        let title = format!("{}, at {at:.2} s", shown(words, 80));
+    let is_within_run = |at: &f64| (0.0..=axis.duration).contains(at);
+    let cues = options.cues.iter().filter(|cue| is_within_run(&cue.0));
+    let cues = cues.map(|(at, caption)| {
+        let title = format!("{}, at {at:.2} s", shown(caption, 80));
         diamond(Point::new(axis.x(*at), middle)).titled(title)
     });
-    let proofs = options.evidence.iter().filter(|at| inside(at));
-    let proofs = proofs.map(|at| {
+    let evidence_times = options.evidence.iter().filter(|at| is_within_run(at));
+    let evidence_markers = evidence_times.map(|at| {
         let title = format!("Evidence, at {at:.2} s");
         triangle(Point::new(axis.x(*at), middle)).titled(title)
     });
-    cues.chain(proofs).collect()
+    cues.chain(evidence_markers).collect()
 }
 
 fn diamond(at: Point) -> Element {

@@ -8,7 +8,7 @@ use crate::lettering::{Face, shown};
 use crate::scene::{Anchor, Element};
 use crate::time_axis::{RIGHT, TimeAxis};
 
-/// The least height of a row.
+/// The minimum height of a row.
 pub(crate) const ROW: f64 = 14.0;
 /// Indentation of a nested row.
 const INDENT: f64 = 6.0;
@@ -16,7 +16,7 @@ const INDENT: f64 = 6.0;
 const MIN_BAR_WIDTH: f64 = 1.5;
 /// Space between a bar and its text.
 const GAP: f64 = 7.0;
-/// Characters of a text that are considered.
+/// The maximum number of characters shown for a row's label or text.
 const TEXT_LIMIT: usize = 80;
 
 /// Lays out rows: labels from `left` to the axis, then bars.
@@ -47,8 +47,8 @@ impl Rows {
         self.axis.right + RIGHT - 2.0
     }
 
-    /// Where the text of a row fits beside its bar.
-    fn beside(&self, lane: &Lane) -> Option<(f64, Anchor)> {
+    /// The x coordinate and anchor of a row's text beside its bar; `None` if it fits on neither side.
+    fn text_position(&self, lane: &Lane) -> Option<(f64, Anchor)> {
         let width = Face::Small.width(&shown(&lane.text, TEXT_LIMIT));
         let (before, after) = (self.axis.x(lane.from) - GAP, self.axis.x(end(lane)) + GAP);
         if after + width <= self.right() {
@@ -61,9 +61,9 @@ impl Rows {
     pub(crate) fn draw(&self, lane: &Lane, top: f64, height: f64) -> Vec<Element> {
         let (middle, text) = (top + height / 2.0, shown(&lane.text, TEXT_LIMIT));
         let thickness = if lane.calls.is_empty() { 10.0 } else { height };
-        let free = self.axis.left.min(self.left + label_width(lane));
-        let fitted = Face::Small.fit(&text, self.right() - free);
-        let (at, anchor, band) = if let Some((x, anchor)) = self.beside(lane) {
+        let min_text_x = self.axis.left.min(self.left + label_width(lane));
+        let fitted_text = Face::Small.fit(&text, self.right() - min_text_x);
+        let (at, anchor, band) = if let Some((x, anchor)) = self.text_position(lane) {
             let thickness = thickness.min(height - 2.0);
             (
                 Point::new(x, middle + 4.0),
@@ -75,7 +75,7 @@ impl Rows {
             let x = self
                 .axis
                 .x(lane.from)
-                .min(self.right() - Face::Small.width(&fitted));
+                .min(self.right() - Face::Small.width(&fitted_text));
             let y = middle - thickness / 2.0 + 6.0;
             (Point::new(x, y - 3.5), Anchor::Start, (y, thickness))
         };
@@ -86,7 +86,7 @@ impl Rows {
             Tone::Bad => "f-text-bad",
         };
         let mut elements = self.bars(lane, band);
-        elements.push(Element::words(class, Face::Small, at, anchor, fitted));
+        elements.push(Element::words(class, Face::Small, at, anchor, fitted_text));
         if !lane.label.is_empty() {
             let (at, label) = (
                 Point::new(self.left + indent(lane), middle + 4.0),
@@ -109,7 +109,7 @@ impl Rows {
             let x = self.axis.x(from);
             Rect::new(x, top, (self.axis.x(to) - x).max(MIN_BAR_WIDTH), height)
         };
-        let whole = rect(lane.from, lane.to, top, height);
+        let full_bar = rect(lane.from, lane.to, top, height);
         let title = format!("{}: from {:.6} s", shown(&lane.text, TEXT_LIMIT), lane.from);
         if self.is_point(lane) {
             let class = match lane.tone {
@@ -118,9 +118,9 @@ impl Rows {
                 Tone::Busy => "f-solid f-busy",
                 Tone::Bad => "f-solid f-bad",
             };
-            return vec![Element::circle(class, whole.center(), 3.5).titled(title)];
+            return vec![Element::circle(class, full_bar.center(), 3.5).titled(title)];
         }
-        let mut elements = vec![Element::rect("p-bar-up", whole, 0.0).titled(title)];
+        let mut elements = vec![Element::rect("p-bar-up", full_bar, 0.0).titled(title)];
         for &(from, to, spent) in lane
             .segments
             .iter()
@@ -133,23 +133,23 @@ impl Rows {
             ));
         }
         let pitch = height / lane.calls.len() as f64;
-        let strand = (pitch * 0.6).max(1.0);
+        let strand_height = (pitch * 0.6).max(1.0);
         for (index, segments) in lane.calls.iter().enumerate() {
-            let visible = segments
+            let visible_segments = segments
                 .iter()
                 .skip(1)
                 .filter(|segment| self.is_visible(segment));
-            for &(from, to, spent) in segments.iter().take(1).chain(visible) {
-                let bar = rect(from, to, top + index as f64 * pitch, strand);
+            for &(from, to, spent) in segments.iter().take(1).chain(visible_segments) {
+                let bar = rect(from, to, top + index as f64 * pitch, strand_height);
                 elements.push(Element::rect(class(spent), bar, 0.0));
             }
         }
         if lane.tone == Tone::Bad {
-            elements.push(Element::rect("f-line f-bad", whole, 0.0));
+            elements.push(Element::rect("f-line f-bad", full_bar, 0.0));
         }
-        // The caller stopped waiting here, and the callee continued.
-        if self.axis.x(end(lane)) > whole.right() + MIN_BAR_WIDTH {
-            let mark = Rect::new(whole.right() - 1.0, top - 2.0, 2.5, height + 4.0);
+        // Mark the point at which the caller stopped waiting while the callee kept working.
+        if self.axis.x(end(lane)) > full_bar.right() + MIN_BAR_WIDTH {
+            let mark = Rect::new(full_bar.right() - 1.0, top - 2.0, 2.5, height + 4.0);
             elements.push(Element::rect("p-failure", mark, 0.0));
         }
         elements

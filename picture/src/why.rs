@@ -15,47 +15,49 @@ use crate::time_axis::TimeAxis;
 use crate::waterfall::{Rows, class};
 
 /// Space on the left and on the right.
-const SPACE: f64 = 16.0;
+const SIDE_MARGIN: f64 = 16.0;
 /// Height of a bar.
 const BAR_HEIGHT: f64 = 20.0;
 /// Height of a row.
-const ROW: f64 = 20.0;
+const ROW_HEIGHT: f64 = 20.0;
 /// Width of a column of numbers.
 const NUMBER_WIDTH: f64 = 62.0;
 
 /// Draws the latency of slow and typical requests as stacked bars on one scale, with numbered components.
 pub fn bars(why: &Why, width: f64) -> Scene {
     let rows = 3.0 + why.parts.len() as f64;
-    let top = 2.0 * (ROW + BAR_HEIGHT + 6.0);
-    let mut scene = Scene::new("p-why", width, top + rows * ROW + 4.0);
+    let top = 2.0 * (ROW_HEIGHT + BAR_HEIGHT + 6.0);
+    let mut scene = Scene::new("p-why", width, top + rows * ROW_HEIGHT + 4.0);
     scene.label = format!(
         "{} {}",
         why.says,
         why.parts.iter().map(describe_part).collect::<String>()
     );
-    let scale = (width - 2.0 * SPACE).max(1.0) / why.slow.mean.max(why.usual.mean).max(1e-9);
-    let slow = |part: &Part| part.slow;
-    let usual = |part: &Part| part.usual;
+    let scale = (width - 2.0 * SIDE_MARGIN).max(1.0) / why.slow.mean.max(why.usual.mean).max(1e-9);
+    let slow_time = |part: &Part| part.slow;
+    let typical_time = |part: &Part| part.usual;
     let groups = [
-        ("Slowest 1 %", &why.slow, slow as fn(&Part) -> f64),
-        ("Usual", &why.usual, usual),
+        ("Slowest 1 %", &why.slow, slow_time as fn(&Part) -> f64),
+        ("Usual", &why.usual, typical_time),
     ];
-    for (place, (name, group, time)) in groups.into_iter().enumerate() {
-        let y = place as f64 * (ROW + BAR_HEIGHT + 6.0);
-        let at = Point::new(SPACE, y + 14.0);
-        let words = Face::Small
-            .fit(&heading(name, group), width - 2.0 * SPACE)
+    for (index, (name, group, time)) in groups.into_iter().enumerate() {
+        let y = index as f64 * (ROW_HEIGHT + BAR_HEIGHT + 6.0);
+        let at = Point::new(SIDE_MARGIN, y + 14.0);
+        let text = Face::Small
+            .fit(&heading(name, group), width - 2.0 * SIDE_MARGIN)
             .into_owned();
         scene.push(Element::words(
             "p-live",
             Face::Small,
             at,
             Anchor::Start,
-            words,
+            text,
         ));
-        scene.elements.extend(stack(why, time, scale, y + ROW));
+        scene
+            .elements
+            .extend(stack(why, time, scale, y + ROW_HEIGHT));
     }
-    scene.elements.extend(legend(why, width, top + ROW));
+    scene.elements.extend(legend(why, width, top + ROW_HEIGHT));
     scene
 }
 
@@ -72,7 +74,7 @@ fn describe_part(part: &Part) -> String {
 
 /// The stacked bar of one group. Components are numbered where there is room.
 fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element> {
-    let mut x = SPACE;
+    let mut x = SIDE_MARGIN;
     let mut elements = Vec::new();
     for (index, part) in why.parts.iter().enumerate() {
         let width = time(part) * scale;
@@ -88,15 +90,15 @@ fn stack(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> Vec<Element
         }
         let number = (index + 1).to_string();
         if width >= Face::Small.width(&number) + 12.0 {
-            elements.extend(numbered(rect.center(), number));
+            elements.extend(number_badge(rect.center(), number));
         }
     }
     elements
 }
 
 /// A number on a contrasting background.
-fn numbered(center: Point, number: String) -> [Element; 2] {
-    let words = Element::words(
+fn number_badge(center: Point, number: String) -> [Element; 2] {
+    let text = Element::words(
         "p-live",
         Face::Small,
         center.shifted(0.0, 4.0),
@@ -105,57 +107,63 @@ fn numbered(center: Point, number: String) -> [Element; 2] {
     );
     [
         Element::rect("p-ground", Rect::around(center, 14.0, 14.0), 3.0),
-        words,
+        text,
     ]
 }
 
-/// Up to this width, the legend omits the difference column to leave room for labels.
-const NARROW: f64 = 480.0;
+/// Below this width, the legend omits the difference column to leave room for labels.
+const MIN_FULL_LEGEND_WIDTH: f64 = 480.0;
 
 /// Lists each latency component with its mean in both groups and their difference.
 fn legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
-    let shown_columns = if width < NARROW { 2.0 } else { 3.0 };
-    let places = [1.0, 2.0, 3.0].into_iter();
-    let places = places.take_while(move |place| *place <= shown_columns);
-    let columns = places.map(move |place| width - SPACE - (shown_columns - place) * NUMBER_WIDTH);
+    let shown_columns = if width < MIN_FULL_LEGEND_WIDTH {
+        2.0
+    } else {
+        3.0
+    };
+    let column_numbers = [1.0, 2.0, 3.0].into_iter();
+    let column_numbers = column_numbers.take_while(move |column| *column <= shown_columns);
+    let columns = column_numbers
+        .map(move |column| width - SIDE_MARGIN - (shown_columns - column) * NUMBER_WIDTH);
     let line = |base: f64, cells: [String; 3]| {
-        let cell = move |(x, words): (f64, String)| {
+        let cell = move |(x, text): (f64, String)| {
             Element::words(
                 "p-live",
                 Face::Small,
                 Point::new(x, base),
                 Anchor::End,
-                words,
+                text,
             )
         };
         columns.clone().zip(cells).map(cell)
     };
     let mut elements: Vec<Element> =
         line(top, ["slow", "usual", "longer"].map(str::to_owned)).collect();
-    let room = width - 2.0 * SPACE - shown_columns * NUMBER_WIDTH - 10.0;
+    let label_width = width - 2.0 * SIDE_MARGIN - shown_columns * NUMBER_WIDTH - 10.0;
     for (index, part) in why.parts.iter().enumerate() {
-        let base = top + (index as f64 + 1.0) * ROW;
-        let at = Point::new(SPACE, base);
+        let base = top + (index as f64 + 1.0) * ROW_HEIGHT;
+        let at = Point::new(SIDE_MARGIN, base);
         elements.push(Element::rect(
             class(part.spent),
             Rect::new(at.x, base - 10.0, 4.0, 12.0),
             0.0,
         ));
-        let words = format!("{} {}", index + 1, shown(&part.says, 80));
-        let fitted = Face::Small.fit(&words, room).into_owned();
-        let words_at = at.shifted(10.0, 0.0);
+        let label = format!("{} {}", index + 1, shown(&part.says, 80));
+        let fitted_label = Face::Small.fit(&label, label_width).into_owned();
+        let label_at = at.shifted(10.0, 0.0);
         elements.push(
-            Element::words("p-live", Face::Small, words_at, Anchor::Start, fitted).titled(words),
+            Element::words("p-live", Face::Small, label_at, Anchor::Start, fitted_label)
+                .titled(label),
         );
         elements.extend(line(base, times(part.slow, part.usual)));
     }
-    let base = top + (why.parts.len() as f64 + 1.0) * ROW;
+    let base = top + (why.parts.len() as f64 + 1.0) * ROW_HEIGHT;
     let (left, right) = (
-        Point::new(SPACE, base - 14.0),
-        Point::new(width - SPACE, base - 14.0),
+        Point::new(SIDE_MARGIN, base - 14.0),
+        Point::new(width - SIDE_MARGIN, base - 14.0),
     );
     elements.push(Element::line("p-axis", left, right));
-    let at = Point::new(SPACE + 10.0, base);
+    let at = Point::new(SIDE_MARGIN + 10.0, base);
     elements.push(Element::words(
         "p-live",
         Face::Small,
@@ -173,7 +181,7 @@ fn times(slow: f64, usual: f64) -> [String; 3] {
 
 /// Draws a request as a waterfall: a row for each attempt, with its waits in the rows below.
 pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
-    let height = request.rows.len() as f64 * ROW;
+    let height = request.rows.len() as f64 * ROW_HEIGHT;
     let left = (width * 0.36).clamp(140.0, 250.0);
     // Background calls, and work for a caller that has given up, may outlast the request.
     let ends = request.rows.iter().map(|row| row.to.unwrap_or(row.from));
@@ -189,24 +197,29 @@ pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
         ));
     }
     scene.elements.extend(axis.words(height + 16.0));
-    let rows = Rows { left: SPACE, axis };
+    let rows = Rows {
+        left: SIDE_MARGIN,
+        axis,
+    };
     for (index, row) in request.rows.iter().enumerate() {
-        scene
-            .elements
-            .extend(rows.draw(&lane(row, axis.to()), index as f64 * ROW, ROW));
+        scene.elements.extend(rows.draw(
+            &lane(row, axis.to()),
+            index as f64 * ROW_HEIGHT,
+            ROW_HEIGHT,
+        ));
     }
     scene
 }
 
-/// An unfinished row lasts until `end`.
+/// Converts a row to a waterfall lane. An unfinished row extends to `end`.
 fn lane(row: &Row, end: f64) -> Lane {
     let mut lane = Lane::default();
     (lane.depth, lane.from, lane.to) = (row.depth, row.from, row.to.unwrap_or(end));
     lane.label.clone_from(&row.says);
     lane.segments
         .extend(row.spent.map(|spent| (lane.from, lane.to, spent)));
-    let lasts = row.lasts().map(|lasts| Unit::Seconds.print(lasts));
-    lane.text = lasts.unwrap_or_else(|| "unfinished".to_owned());
+    let duration = row.lasts().map(|seconds| Unit::Seconds.print(seconds));
+    lane.text = duration.unwrap_or_else(|| "unfinished".to_owned());
     if row.tone == Tone::Bad {
         lane.text = format!("{}, {}", lane.text, row.outcome);
         lane.tone = Tone::Bad;

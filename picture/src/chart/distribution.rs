@@ -24,57 +24,61 @@ pub fn histogram(
     height: f64,
     marks: &[(String, f64)],
 ) -> Scene {
-    let sheet = PlotArea::new([Some(data), other], width, height, marks);
-    let others = other.iter().flat_map(|other| &other.counts);
-    let counts = data.counts.iter().chain(others).map(|count| *count as f64);
-    let scale = Scale::over(Unit::Count, counts, false, sheet.heights());
-    let mut scene = sheet.scene("Histogram of latencies", &scale);
+    let area = PlotArea::new([Some(data), other], width, height, marks);
+    let baseline_counts = other.iter().flat_map(|other| &other.counts);
+    let counts = data
+        .counts
+        .iter()
+        .chain(baseline_counts)
+        .map(|count| *count as f64);
+    let scale = Scale::over(Unit::Count, counts, false, area.y_range());
+    let mut scene = area.scene("Histogram of latencies", &scale);
     scene.interactive = true;
-    let highest = data.counts.iter().copied().max().unwrap_or_default();
+    let max_count = data.counts.iter().copied().max().unwrap_or_default();
     for (index, count) in data.counts.iter().enumerate() {
         if let (Some(from), Some(to)) = (data.bounds.get(index), data.bounds.get(index + 1))
             && *count > 0
         {
-            let (left, right) = (sheet.x(*from), sheet.x(*to));
+            let (left, right) = (area.x(*from), area.x(*to));
             let top = scale.y(*count as f64).min(scale.base() - 1.0);
-            let wide = (right - left - 0.6).max(0.6);
-            let rect = Rect::new(left, top, wide, scale.base() - top);
+            let column_width = (right - left - 0.6).max(0.6);
+            let rect = Rect::new(left, top, column_width, scale.base() - top);
             let title = format!(
                 "{count} requests took {} to {}",
                 Unit::Seconds.print(*from),
                 Unit::Seconds.print(*to)
             );
             let column = Element::rect("p-column", rect, 0.0);
-            scene.push(button(column, index, title, *count == highest));
+            scene.push(button(column, index, title, *count == max_count));
         }
     }
     if let Some(other) = other {
         let bins = other.counts.iter().zip(other.bounds.windows(2));
         let steps = bins.flat_map(|(count, bounds)| {
             let y = scale.y(*count as f64);
-            [bounds[0], bounds[1]].map(|bound| Point::new(sheet.x(bound), y))
+            [bounds[0], bounds[1]].map(|bound| Point::new(area.x(bound), y))
         });
         scene.push(baseline(steps.collect()));
     }
-    scene.elements.extend(sheet.marks(marks));
+    scene.elements.extend(area.marks(marks));
     scene
 }
 
-/// Wraps a histogram column in a button. `stop` makes it the tab stop.
-fn button(column: Element, index: usize, title: String, stop: bool) -> Element {
+/// Wraps a histogram column in a button.
+fn button(column: Element, index: usize, title: String, is_tab_stop: bool) -> Element {
     let group = Group {
         data: Some(("data-column", index.to_string())),
         role: Some("button"),
         label: Some(title.clone()),
-        tabindex: Some(if stop { 0 } else { -1 }),
+        tabindex: Some(if is_tab_stop { 0 } else { -1 }),
         ..Group::of(vec![column])
     };
     Element::group("", group).titled(title)
 }
 
 /// The line of the baseline run.
-fn baseline(run: Vec<Point>) -> Element {
-    Element::path("p-trace p-baseline p-stroke-1", trace::outline(&[run]))
+fn baseline(points: Vec<Point>) -> Element {
+    Element::path("p-trace p-baseline p-stroke-1", trace::outline(&[points]))
 }
 
 /// Draws a latency CDF on a logarithmic axis, optionally with a second run for comparison. `marks` are `(label, seconds)` markers, such as p99.
@@ -85,24 +89,27 @@ pub fn cdf(
     height: f64,
     marks: &[(String, f64)],
 ) -> Scene {
-    let sheet = PlotArea::new([Some(data), other], width, height, marks);
-    let scale = Scale::over(Unit::Share, [0.0, 1.0].into_iter(), false, sheet.heights());
-    let mut scene = sheet.scene("Cumulative latency distribution", &scale);
-    if let Some(run) = other.and_then(|other| sheet.cdf_points(other, &scale)) {
-        scene.push(baseline(run));
+    let area = PlotArea::new([Some(data), other], width, height, marks);
+    let scale = Scale::over(Unit::Share, [0.0, 1.0].into_iter(), false, area.y_range());
+    let mut scene = area.scene("Cumulative latency distribution", &scale);
+    if let Some(points) = other.and_then(|other| area.cdf_points(other, &scale)) {
+        scene.push(baseline(points));
     }
-    if let Some(run) = sheet.cdf_points(data, &scale) {
-        scene.push(Element::path("p-trace p-stroke-1", trace::outline(&[run])));
+    if let Some(points) = area.cdf_points(data, &scale) {
+        scene.push(Element::path(
+            "p-trace p-stroke-1",
+            trace::outline(&[points]),
+        ));
     }
-    scene.elements.extend(sheet.marks(marks));
+    scene.elements.extend(area.marks(marks));
     scene
 }
 
 /// Plots one quantity against another, on a logarithmic x axis. For ratios, the y axis spans 0 to 100%.
 pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
-    let at: Vec<f64> = data.points.iter().map(|point| point.0).collect();
-    let sheet = PlotArea::over(data.x, &at, width, height);
-    let ends: &[f64] = if data.unit == Unit::Share {
+    let x_values: Vec<f64> = data.points.iter().map(|point| point.0).collect();
+    let area = PlotArea::over(data.x, &x_values, width, height);
+    let fixed_bounds: &[f64] = if data.unit == Unit::Share {
         &[0.0, 1.0]
     } else {
         &[]
@@ -113,19 +120,19 @@ pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let values = values.chain(expected.iter().copied());
     let scale = Scale::over(
         data.unit,
-        values.chain(ends.iter().copied()),
+        values.chain(fixed_bounds.iter().copied()),
         false,
-        sheet.heights(),
+        area.y_range(),
     );
-    let mut scene = sheet.scene(&data.title, &scale);
+    let mut scene = area.scene(&data.title, &scale);
     let mut draw = |class: &'static str, values: &mut dyn Iterator<Item = f64>| {
-        let points = at.iter().copied().zip(values);
-        let finite = points.filter(|(at, value)| at.is_finite() && value.is_finite());
-        let run: Vec<Point> = finite
-            .map(|(at, value)| Point::new(sheet.x(at), scale.y(value)))
+        let points = x_values.iter().copied().zip(values);
+        let finite_points = points.filter(|(at, value)| at.is_finite() && value.is_finite());
+        let polyline: Vec<Point> = finite_points
+            .map(|(at, value)| Point::new(area.x(at), scale.y(value)))
             .collect();
-        if !run.is_empty() {
-            scene.push(Element::path(class, trace::outline(&[run])));
+        if !polyline.is_empty() {
+            scene.push(Element::path(class, trace::outline(&[polyline])));
         }
     };
     draw(
@@ -139,7 +146,7 @@ pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     scene
 }
 
-/// The plot and its logarithmic axis, mostly of latencies.
+/// The plot rectangle and its logarithmic x axis, which usually shows latency.
 pub(super) struct PlotArea {
     unit: Unit,
     width: f64,
@@ -157,28 +164,28 @@ impl PlotArea {
         height: f64,
         marks: &[(String, f64)],
     ) -> Self {
-        let full =
+        let has_samples =
             |data: &Histogram, bin: usize| data.counts.get(bin).is_some_and(|count| *count > 0);
         let bounds = data.into_iter().flatten().flat_map(|data| {
             let bins = data.bounds.windows(2).enumerate();
-            bins.filter(move |(bin, _)| full(data, *bin))
+            bins.filter(move |(bin, _)| has_samples(data, *bin))
                 .flat_map(|(_, bounds)| bounds)
         });
-        let marked = marks.iter().map(|mark| mark.1);
-        let values: Vec<f64> = bounds.copied().chain(marked).collect();
+        let mark_values = marks.iter().map(|mark| mark.1);
+        let values: Vec<f64> = bounds.copied().chain(mark_values).collect();
         Self::over(Unit::Seconds, &values, width, height)
     }
 
     /// A plot whose axis covers all the values.
     pub(super) fn over(unit: Unit, values: &[f64], width: f64, height: f64) -> Self {
-        let valid = || {
+        let positive_values = || {
             values
                 .iter()
                 .copied()
                 .filter(|value| value.is_finite() && *value > 0.0)
         };
-        let lower = valid().fold(f64::INFINITY, f64::min);
-        let upper = valid().fold(0.0, f64::max);
+        let lower = positive_values().fold(f64::INFINITY, f64::min);
+        let upper = positive_values().fold(0.0, f64::max);
         let (lower, upper) = if lower.is_finite() {
             (lower / 1.15, (upper * 1.15).max(lower * 1.5))
         } else {
@@ -199,18 +206,18 @@ impl PlotArea {
     /// The cumulative distribution as a line; `None` if the histogram is empty.
     fn cdf_points(&self, data: &Histogram, scale: &Scale) -> Option<Vec<Point>> {
         let total: u64 = data.counts.iter().sum();
-        let first = data.bounds.first().filter(|_| total > 0)?;
-        let mut run = vec![Point::new(self.x(*first), scale.y(0.0))];
+        let first_bound = data.bounds.first().filter(|_| total > 0)?;
+        let mut points = vec![Point::new(self.x(*first_bound), scale.y(0.0))];
         let mut sum = 0;
         for (count, bound) in data.counts.iter().zip(data.bounds.iter().skip(1)) {
             sum += count;
-            let share = sum as f64 / total as f64;
-            run.push(Point::new(self.x(*bound), scale.y(share)));
+            let fraction = sum as f64 / total as f64;
+            points.push(Point::new(self.x(*bound), scale.y(fraction)));
         }
-        Some(run)
+        Some(points)
     }
 
-    pub(super) fn heights(&self) -> (f64, f64) {
+    pub(super) fn y_range(&self) -> (f64, f64) {
         (self.plot.y, self.plot.bottom())
     }
 
@@ -228,67 +235,67 @@ impl PlotArea {
         scene
     }
 
-    /// Ticks at 1, 2 and 5 times each power of ten, as far as their labels fit. A range with fewer than two gets linear ticks.
+    /// Draws ticks at 1, 2 and 5 times each power of ten, wherever their labels fit. A range with fewer than two such values gets linear ticks.
     fn axis(&self) -> Vec<Element> {
         let low = libm::floor(libm::log10(self.lower)) as i32;
         let high = libm::ceil(libm::log10(self.upper)) as i32;
         let mut ticks: Vec<f64> = Vec::new();
-        // Rounder numbers get a place first.
+        // Rounder numbers are placed first, so they win when labels collide.
         for factor in [1.0, 2.0, 5.0] {
             ticks.extend((low..=high).map(|decade| factor * libm::pow(10.0, f64::from(decade))));
         }
         ticks.retain(|tick| (self.lower..=self.upper).contains(tick));
         if ticks.len() < 2 {
             let step = nice((self.upper - self.lower) / 6.0);
-            let first = (self.lower / step).ceil();
-            let steps = (0..=6).map(|index| (first + f64::from(index)) * step);
+            let first_multiple = (self.lower / step).ceil();
+            let steps = (0..=6).map(|index| (first_multiple + f64::from(index)) * step);
             ticks = steps.filter(|tick| *tick <= self.upper).collect();
         }
         let mut elements = Vec::new();
-        let mut taken: Vec<(f64, f64)> = Vec::new();
+        let mut occupied_ranges: Vec<(f64, f64)> = Vec::new();
         for tick in ticks {
-            elements.extend(self.tick(tick, &mut taken));
+            elements.extend(self.tick(tick, &mut occupied_ranges));
         }
         elements
     }
 
-    fn tick(&self, tick: f64, taken: &mut Vec<(f64, f64)>) -> Vec<Element> {
+    fn tick(&self, tick: f64, occupied_ranges: &mut Vec<(f64, f64)>) -> Vec<Element> {
         let (x, base) = (self.x(tick), self.plot.bottom());
-        let words = format_with_unit(self.unit, tick);
-        let half = Face::Small.width(&words) / 2.0;
-        let free = taken
+        let text = format_with_unit(self.unit, tick);
+        let half_width = Face::Small.width(&text) / 2.0;
+        let is_free = occupied_ranges
             .iter()
-            .all(|(a, b)| x + half + 8.0 < *a || x - half - 8.0 > *b);
-        if !free || x + half > self.width {
+            .all(|(a, b)| x + half_width + 8.0 < *a || x - half_width - 8.0 > *b);
+        if !is_free || x + half_width > self.width {
             return Vec::new();
         }
-        taken.push((x - half, x + half));
+        occupied_ranges.push((x - half_width, x + half_width));
         let stroke = Element::line("p-tick", Point::new(x, base), Point::new(x, base + 3.0));
         let at = Point::new(x, base + 15.0);
-        let words = Element::words("p-faint", Face::Small, at, Anchor::Middle, words);
-        vec![stroke, words]
+        let label = Element::words("p-faint", Face::Small, at, Anchor::Middle, text);
+        vec![stroke, label]
     }
 
     /// A labelled line for each mark. Nearby marks share a label.
     fn marks(&self, marks: &[(String, f64)]) -> Vec<Element> {
-        let mut known: Vec<(f64, String)> = Vec::new();
+        let mut positioned_labels: Vec<(f64, String)> = Vec::new();
         let mut elements = Vec::new();
-        for (words, seconds) in marks.iter().filter(|mark| mark.1.is_finite()) {
+        for (text, seconds) in marks.iter().filter(|mark| mark.1.is_finite()) {
             let x = self.x(*seconds);
             let (top, bottom) = (
                 Point::new(x, TOP_MARGIN - 4.0),
                 Point::new(x, self.plot.bottom()),
             );
-            let title = format!("{}: {}", name(words), Unit::Seconds.print(*seconds));
+            let title = format!("{}: {}", name(text), Unit::Seconds.print(*seconds));
             elements.push(Element::line("p-mark", top, bottom).titled(title));
-            known.push((x, name(words)));
+            positioned_labels.push((x, name(text)));
         }
-        sort::by(&mut known, |a, b| a.0.total_cmp(&b.0));
+        sort::by(&mut positioned_labels, |a, b| a.0.total_cmp(&b.0));
         let mut labels =
             crate::spans::Labels::new(&[TOP_MARGIN - 7.0], self.plot.x, self.width - 2.0);
-        for (x, words) in merge_labels(known) {
-            let half = Face::Notice.width(&words) / 2.0;
-            elements.extend(labels.put("", x - half, &words));
+        for (x, text) in merge_labels(positioned_labels) {
+            let half_width = Face::Notice.width(&text) / 2.0;
+            elements.extend(labels.put("", x - half_width, &text));
         }
         elements
     }
@@ -297,13 +304,13 @@ impl PlotArea {
 /// Merges labels that would overlap.
 fn merge_labels(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
     let mut merged: Vec<(f64, String)> = Vec::new();
-    for (x, words) in marks {
+    for (x, text) in marks {
         match merged.last_mut() {
-            Some((last, known)) if collide((*last, known), (x, &words)) => {
-                *last = f64::midpoint(*last, x);
-                *known = format!("{known}, {words}");
+            Some((last_x, last_text)) if collide((*last_x, last_text), (x, &text)) => {
+                *last_x = f64::midpoint(*last_x, x);
+                *last_text = format!("{last_text}, {text}");
             }
-            _ => merged.push((x, words)),
+            _ => merged.push((x, text)),
         }
     }
     merged
@@ -311,11 +318,11 @@ fn merge_labels(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
 
 /// True if labels centred on these positions would overlap.
 fn collide((left_x, left_text): (f64, &str), (right_x, right_text): (f64, &str)) -> bool {
-    let room = f64::midpoint(
+    let min_distance = f64::midpoint(
         Face::Notice.width(left_text),
         Face::Notice.width(right_text),
     );
-    right_x - left_x < room + 9.0
+    right_x - left_x < min_distance + 9.0
 }
 
 #[cfg(test)]
@@ -326,7 +333,7 @@ mod tests {
     fn a_narrow_range_has_several_ticks() {
         for range in [[0.11, 0.132], [0.3, 0.3], [6.0, 8.0]] {
             let axis = PlotArea::over(Unit::Seconds, &range, 600.0, 160.0).axis();
-            // A tick is a stroke and a label.
+            // Each tick consists of two elements: a stroke and a label.
             assert!(axis.len() / 2 >= 2, "{range:?}");
         }
     }

@@ -11,12 +11,17 @@ pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-heat", width, height);
     "Heat map over time; darker cells have larger values".clone_into(&mut scene.label);
     let cells = (width.max(1.0) as usize / 2).clamp(1, values.len().max(1));
-    let wide = width / cells as f64;
+    let cell_width = width / cells as f64;
     let levels: Vec<Option<u8>> = (0..cells).map(|cell| level(values, cell, cells)).collect();
     let mut start = 0;
     for run in levels.chunk_by(|a, b| a == b) {
         if let Some(level) = run[0] {
-            let rect = Rect::new(start as f64 * wide, 0.0, run.len() as f64 * wide, height);
+            let rect = Rect::new(
+                start as f64 * cell_width,
+                0.0,
+                run.len() as f64 * cell_width,
+                height,
+            );
             scene.push(Element::rect(format!("p-heat-{level}"), rect, 0.0));
         }
         start += run.len();
@@ -24,16 +29,16 @@ pub fn heat_strip(values: &[f64], width: f64, height: f64) -> Scene {
     scene
 }
 
-/// The darkness of the largest value in a cell.
+/// The shade of a cell, based on its largest value.
 fn level(values: &[f64], cell: usize, cells: usize) -> Option<u8> {
     let (from, to) = (
         cell * values.len() / cells,
         (cell + 1) * values.len() / cells,
     );
-    let finite = values
+    let finite_values = values
         .get(from..to)?
         .iter()
         .filter(|value| value.is_finite());
-    let largest = finite.copied().reduce(f64::max)?;
+    let largest = finite_values.copied().reduce(f64::max)?;
     Some((largest.clamp(0.0, 1.0) * SHADES).ceil() as u8)
 }

@@ -7,29 +7,29 @@ use crate::geometry::Point;
 use crate::lettering::{self, Face};
 use crate::scene::{Anchor, Element};
 
-/// Space on the left, and between two entries.
-const SPACE: f64 = 14.0;
-/// Base line of the title.
-const TITLE: f64 = 22.0;
+/// The left margin, and the gap between two legend entries.
+const SPACING: f64 = 14.0;
+/// The y coordinate of the title's baseline.
+const TITLE_BASELINE: f64 = 22.0;
 /// Height of a row of the legend.
-const ROW: f64 = 18.0;
+const ROW_HEIGHT: f64 = 18.0;
 
-/// Title and legend, and the height that they take.
+/// Draws the title and legend, and returns them with their total height.
 pub(super) fn head(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, f64) {
-    let room = options.width - 2.0 * SPACE;
+    let available_width = options.width - 2.0 * SPACING;
     let title = lettering::shown(&chart.title, 80);
-    let title = Face::Title.fit(&title, room).into_owned();
-    let mut at = Point::new(SPACE, TITLE + ROW);
-    let start = Point::new(SPACE, TITLE);
+    let title = Face::Title.fit(&title, available_width).into_owned();
+    let mut at = Point::new(SPACING, TITLE_BASELINE + ROW_HEIGHT);
+    let start = Point::new(SPACING, TITLE_BASELINE);
     let mut elements = vec![Element::words("", Face::Title, start, Anchor::Start, title)];
-    for (index, words) in entries(chart, options) {
-        let words = Face::Small.fit(&words, room - 22.0).into_owned();
-        let width = 22.0 + Face::Small.width(&words);
-        if at.x > SPACE && at.x + width > options.width - SPACE {
-            at = Point::new(SPACE, at.y + ROW);
+    for (index, label) in entries(chart, options) {
+        let label = Face::Small.fit(&label, available_width - 22.0).into_owned();
+        let width = 22.0 + Face::Small.width(&label);
+        if at.x > SPACING && at.x + width > options.width - SPACING {
+            at = Point::new(SPACING, at.y + ROW_HEIGHT);
         }
-        elements.extend(entry(index, color(chart, index), at, words));
-        at.x += width + SPACE;
+        elements.extend(entry(index, color(chart, index), at, label));
+        at.x += width + SPACING;
     }
     (elements, at.y)
 }
@@ -42,28 +42,28 @@ fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
             .as_ref()
             .and_then(|values| values.get(index).copied().flatten())
     };
-    let words = |(index, line): (usize, &Line)| {
+    let labelled_series = |(index, line): (usize, &Line)| {
         let name = lettering::name(&line.name);
-        let words = match value(index) {
+        let label = match value(index) {
             Some(value) => format!("{name} {}", chart.unit.print(value)),
             None => name,
         };
-        (index, words)
+        (index, label)
     };
-    let shown = chart.lines.iter().enumerate();
-    shown
+    let series = chart.lines.iter().enumerate();
+    series
         .filter(|(index, _)| !options.hidden.contains(index))
-        .map(words)
+        .map(labelled_series)
         .collect()
 }
 
-pub(super) fn entry(index: usize, color: usize, at: Point, words: String) -> [Element; 3] {
+pub(super) fn entry(index: usize, color: usize, at: Point, label: String) -> [Element; 3] {
     let class = format!("p-trace p-stroke-{color}");
     let middle = at.shifted(8.0, -4.0);
     let (from, to) = (middle.shifted(-8.0, 0.0), middle.shifted(8.0, 0.0));
     [
         Element::line(class, from, to),
         trace::marker(index, color, middle),
-        Element::words("", Face::Small, at.shifted(22.0, 0.0), Anchor::Start, words),
+        Element::words("", Face::Small, at.shifted(22.0, 0.0), Anchor::Start, label),
     ]
 }

@@ -8,9 +8,9 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
 
-/// Space for the values beside the cells.
-const LEFT: f64 = 64.0;
-/// Space for the values below the cells.
+/// Space for the row labels, to the left of the cells.
+const LEFT_MARGIN: f64 = 64.0;
+/// Space for the column labels, below the cells.
 const BOTTOM_MARGIN: f64 = 20.0;
 /// Number of shades, limited so that cell labels stay legible.
 const SHADES: f64 = 4.0;
@@ -40,42 +40,52 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     scene.label = format!("{} at each pair of values", name(data.metric));
     scene.interactive = true;
     let (columns, rows) = (data.across.len().max(1), data.up.len().max(1));
-    let cell = (
-        (width - LEFT).max(1.0) / columns as f64,
+    let cell_size = (
+        (width - LEFT_MARGIN).max(1.0) / columns as f64,
         (height - BOTTOM_MARGIN).max(1.0) / rows as f64,
     );
     let corner = |column: usize, row: usize| {
-        let above = (rows - 1 - row) as f64;
-        Point::new(LEFT + column as f64 * cell.0, above * cell.1)
+        let rows_above = (rows - 1 - row) as f64;
+        Point::new(
+            LEFT_MARGIN + column as f64 * cell_size.0,
+            rows_above * cell_size.1,
+        )
     };
-    scene.elements.extend(names(data, cell, corner));
+    scene.elements.extend(axis_labels(data, cell_size, corner));
     let darkness = darkness(data);
-    for (place, mean) in data.means.iter().enumerate() {
-        let (column, row) = (place % columns, place / columns);
+    for (index, mean) in data.means.iter().enumerate() {
+        let (column, row) = (index % columns, index / columns);
         let at = corner(column, row);
-        let room = Rect::new(at.x + 1.0, at.y + 1.0, cell.0 - 2.0, cell.1 - 2.0);
+        let bounds = Rect::new(at.x + 1.0, at.y + 1.0, cell_size.0 - 2.0, cell_size.1 - 2.0);
         let level = mean.map(|mean| darkness(mean.mean));
-        scene.push(pair(data, (column, row), room, *mean, level));
+        scene.push(cell_button(data, (column, row), bounds, *mean, level));
     }
     scene
 }
 
 /// The row and column labels.
-fn names(data: &Map<'_>, cell: (f64, f64), corner: impl Fn(usize, usize) -> Point) -> Vec<Element> {
-    let words = |at, anchor, text: &str, width| {
+fn axis_labels(
+    data: &Map<'_>,
+    cell_size: (f64, f64),
+    corner: impl Fn(usize, usize) -> Point,
+) -> Vec<Element> {
+    let label = |at, anchor, text: &str, width| {
         let text = Face::Small.fit(&name(text), width).into_owned();
         Element::words("p-faint", Face::Small, at, anchor, text)
     };
-    let across = data.across.iter().enumerate().map(|(column, value)| {
+    let column_labels = data.across.iter().enumerate().map(|(column, value)| {
         let at = corner(column, 0);
-        let below = Point::new(at.x + cell.0 / 2.0, at.y + cell.1 + 15.0);
-        words(below, Anchor::Middle, value, cell.0 - 4.0)
+        let below = Point::new(at.x + cell_size.0 / 2.0, at.y + cell_size.1 + 15.0);
+        label(below, Anchor::Middle, value, cell_size.0 - 4.0)
     });
-    let up = data.up.iter().enumerate().map(|(row, value)| {
-        let at = Point::new(LEFT - 8.0, corner(0, row).y + cell.1 / 2.0 + 4.0);
-        words(at, Anchor::End, value, LEFT - 10.0)
+    let row_labels = data.up.iter().enumerate().map(|(row, value)| {
+        let at = Point::new(
+            LEFT_MARGIN - 8.0,
+            corner(0, row).y + cell_size.1 / 2.0 + 4.0,
+        );
+        label(at, Anchor::End, value, LEFT_MARGIN - 10.0)
     });
-    across.chain(up).collect()
+    column_labels.chain(row_labels).collect()
 }
 
 /// Maps a value to its shade, relative to all the means.
@@ -86,62 +96,74 @@ fn darkness(data: &Map<'_>) -> impl Fn(f64) -> u8 + use<> {
     });
     move |mean| {
         let range = max - min;
-        let share = if range > 0.0 {
+        let fraction = if range > 0.0 {
             (mean - min) / range
         } else {
             0.0
         };
-        (share * SHADES).round() as u8
+        (fraction * SHADES).round() as u8
     }
 }
 
-fn pair(
+fn cell_button(
     data: &Map<'_>,
     (column, row): (usize, usize),
-    room: Rect,
+    bounds: Rect,
     mean: Option<Estimate>,
     level: Option<u8>,
 ) -> Element {
-    let (across, up) = (&data.across[column], &data.up[row]);
+    let (column_value, row_value) = (&data.across[column], &data.up[row]);
     let print = |mean: Estimate| data.unit.print(mean.mean);
-    let measured = mean.map_or_else(|| "not measured yet".to_owned(), print);
-    let missed = mean.is_some_and(|mean| data.limits.iter().any(|limit| !limit.holds(mean.mean)));
-    let verdict = if missed { ", an SLO failed" } else { "" };
-    let says = format!("{across} and {up}: {measured}{verdict}");
-    let is_here = data.here == (Some(column as f64), Some(row as f64));
+    let mean_text = mean.map_or_else(|| "not measured yet".to_owned(), print);
+    let fails_slo =
+        mean.is_some_and(|mean| data.limits.iter().any(|limit| !limit.holds(mean.mean)));
+    let verdict = if fails_slo { ", an SLO failed" } else { "" };
+    let description = format!("{column_value} and {row_value}: {mean_text}{verdict}");
+    let is_current = data.here == (Some(column as f64), Some(row as f64));
     let mut children = vec![Element::rect(
         format!("p-heat-{}", level.unwrap_or(0)),
-        room,
+        bounds,
         3.0,
     )];
-    if missed {
+    if fails_slo {
         let (from, to) = (
-            Point::new(room.x, room.bottom()),
-            Point::new(room.right(), room.y),
+            Point::new(bounds.x, bounds.bottom()),
+            Point::new(bounds.right(), bounds.y),
         );
         children.push(Element::line("p-mark", from, to));
     }
     if let Some(mean) = mean {
-        let words = Face::Small.fit(&print(mean), room.width - 4.0).into_owned();
-        let middle = Point::new(room.x + room.width / 2.0, room.y + room.height / 2.0 + 4.0);
+        let text = Face::Small
+            .fit(&print(mean), bounds.width - 4.0)
+            .into_owned();
+        let middle = Point::new(
+            bounds.x + bounds.width / 2.0,
+            bounds.y + bounds.height / 2.0 + 4.0,
+        );
         children.push(Element::words(
             "p-over",
             Face::Small,
             middle,
             Anchor::Middle,
-            words,
+            text,
         ));
     }
-    children.push(Element::rect("p-touch", room, 3.0));
+    children.push(Element::rect("p-touch", bounds, 3.0));
     let group = Group {
-        data: Some(("data-value", format!("{across}|{up}"))),
+        data: Some(("data-value", format!("{column_value}|{row_value}"))),
         role: Some("button"),
-        label: Some(says.clone()),
-        tabindex: Some(if is_here || column + row == 0 { 0 } else { -1 }),
-        pressed: Some(is_here),
+        label: Some(description.clone()),
+        tabindex: Some(if is_current || column + row == 0 {
+            0
+        } else {
+            -1
+        }),
+        pressed: Some(is_current),
         children,
         ..Group::default()
     };
     let key = format!("{column}|{row}");
-    Element::group("p-press", group).keyed(&key).titled(says)
+    Element::group("p-press", group)
+        .keyed(&key)
+        .titled(description)
 }

@@ -35,7 +35,7 @@ const TOP_MARGIN: f64 = 8.0;
 /// Space below the plot for the time axis labels.
 const BOTTOM_MARGIN: f64 = 20.0;
 /// The colours of lines that are neither good nor bad.
-const NEUTRAL: [usize; 5] = [1, 2, 4, 5, 6];
+const NEUTRAL_COLORS: [usize; 5] = [1, 2, 4, 5, 6];
 const GREEN: usize = 3;
 const RED: usize = 7;
 
@@ -101,11 +101,11 @@ pub fn draw(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
 /// Draws a standalone chart with its title and legend. The scene is taller than `options.height`, to make room for them.
 pub fn figure(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
     let (head, height) = legend::head(chart, options);
-    let taller = ChartOptions {
+    let enlarged_options = ChartOptions {
         height: options.height + height,
         ..*options
     };
-    let mut scene = draw_plot(chart, &taller, TOP_MARGIN + height);
+    let mut scene = draw_plot(chart, &enlarged_options, TOP_MARGIN + height);
     scene.elements.extend(head);
     scene
 }
@@ -146,8 +146,8 @@ fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
 
 /// The value of each series at time `seconds`, for the legend; `None` for a series without data at that time.
 pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
-    let place = chart.place(seconds);
-    let value = |values: &Vec<f64>| values.get(place?).copied();
+    let bin = chart.place(seconds);
+    let value = |values: &Vec<f64>| values.get(bin?).copied();
     chart
         .lines
         .iter()
@@ -161,13 +161,13 @@ pub fn color(chart: &Chart, line: usize) -> usize {
     match chart.lines.get(line).map(|line| line.name.as_str()) {
         Some("success") => GREEN,
         Some("failure" | "stale" | "down" | "in doubt" | "declared failed") => RED,
-        _ => NEUTRAL[line % NEUTRAL.len()],
+        _ => NEUTRAL_COLORS[line % NEUTRAL_COLORS.len()],
     }
 }
 
 fn label(chart: &Chart, options: &ChartOptions<'_>) -> String {
-    let shown = chart.lines.iter().enumerate();
-    let names: Vec<String> = shown
+    let series = chart.lines.iter().enumerate();
+    let names: Vec<String> = series
         .filter(|(index, _)| !options.hidden.contains(index))
         .map(|(_, line)| crate::lettering::name(&line.name))
         .collect();
@@ -182,12 +182,13 @@ fn background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<El
         axis.x(options.window.0),
         axis.x(options.window.1.min(axis.duration)),
     );
-    let before = Rect::new(plot.x, plot.y, start - plot.x, plot.height);
-    let after = Rect::new(end, plot.y, plot.right() - end, plot.height);
-    for rest in [before, after] {
-        if rest.width >= 1.0 && options.window.0 < options.window.1 {
+    let warm_up = Rect::new(plot.x, plot.y, start - plot.x, plot.height);
+    let cool_down = Rect::new(end, plot.y, plot.right() - end, plot.height);
+    for unmeasured_area in [warm_up, cool_down] {
+        if unmeasured_area.width >= 1.0 && options.window.0 < options.window.1 {
             elements.push(
-                Element::path("p-hatch", hatch(rest)).titled("Not measured: warm-up or cool-down."),
+                Element::path("p-hatch", hatch(unmeasured_area))
+                    .titled("Not measured: warm-up or cool-down."),
             );
         }
     }
@@ -200,7 +201,7 @@ fn hatch(rect: Rect) -> String {
     let mut data = String::new();
     let mut offset = 4.0;
     while offset < rect.width + rect.height {
-        // The line x + y = offset, where it enters and where it leaves.
+        // Find the y values at which the line x + y = offset enters and leaves the rectangle.
         let (low, high) = ((offset - rect.width).max(0.0), offset.min(rect.height));
         let _ = write!(
             data,
@@ -224,7 +225,7 @@ fn grid(axis: &TimeAxis, plot: Rect, scale: &Scale) -> Vec<Element> {
 /// The y-axis labels, their grid lines and the x-axis line.
 fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
     let mut elements = Vec::new();
-    for (value, words) in scale.ticks() {
+    for (value, text) in scale.ticks() {
         let y = scale.y(*value);
         let (from, to) = (Point::new(plot.x, y), Point::new(plot.right(), y));
         elements.push(Element::line("p-grid", from, to));
@@ -234,7 +235,7 @@ fn levels(plot: Rect, scale: &Scale) -> Vec<Element> {
             Face::Small,
             at,
             Anchor::End,
-            words.clone(),
+            text.clone(),
         ));
     }
     let corner = Point::new(plot.x, plot.bottom());
@@ -255,15 +256,15 @@ fn cursor(
     chart: &Chart,
     options: &ChartOptions<'_>,
 ) -> Vec<Element> {
-    let inside = |at: &f64| (0.0..=axis.duration).contains(at);
-    let Some(at) = options.cursor.filter(inside) else {
+    let is_within_run = |at: &f64| (0.0..=axis.duration).contains(at);
+    let Some(at) = options.cursor.filter(is_within_run) else {
         return Vec::new();
     };
     let x = axis.x(at);
     let (top, bottom) = (Point::new(x, plot.y - 4.0), Point::new(x, plot.bottom()));
     let mut elements = vec![Element::line("p-cursor", top, bottom).keyed("cursor")];
     for trace in traces {
-        if let Some(value) = chart.place(at).and_then(|place| trace.value(place)) {
+        if let Some(value) = chart.place(at).and_then(|bin| trace.value(bin)) {
             let center = Point::new(x, scale.y(value));
             elements.push(trace::marker(trace.line, trace.color, center));
         }

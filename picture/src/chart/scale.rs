@@ -6,7 +6,7 @@ use crate::lettering::Face;
 use crate::number::trimmed;
 use crate::time_axis::{LEFT, nice};
 
-/// Height that a tick needs.
+/// The minimum vertical space per tick, in pixels.
 const TICK_HEIGHT: f64 = 30.0;
 
 /// The y axis of a chart.
@@ -28,22 +28,25 @@ impl Scale {
         log: bool,
         (top, bottom): (f64, f64),
     ) -> Self {
-        let finite: Vec<f64> = values.filter(|value| value.is_finite()).collect();
+        let finite_values: Vec<f64> = values.filter(|value| value.is_finite()).collect();
         let max_ticks = ((bottom - top) / TICK_HEIGHT).floor().clamp(1.0, 5.0);
-        let positive = finite.iter().copied().filter(|value| *value > 0.0);
-        let floor = positive.fold(f64::INFINITY, f64::min);
-        let ceiling = finite.iter().copied().fold(f64::NEG_INFINITY, f64::max);
-        let (lower, upper, marks) = if log && floor.is_finite() {
-            logarithmic(floor, ceiling, max_ticks)
+        let positive = finite_values.iter().copied().filter(|value| *value > 0.0);
+        let min_positive = positive.fold(f64::INFINITY, f64::min);
+        let max_value = finite_values
+            .iter()
+            .copied()
+            .fold(f64::NEG_INFINITY, f64::max);
+        let (lower, upper, tick_values) = if log && min_positive.is_finite() {
+            logarithmic_axis(min_positive, max_value, max_ticks)
         } else {
-            let min = finite.iter().copied().fold(0.0, f64::min);
-            linear(unit, min, ceiling.max(0.0), max_ticks)
+            let min = finite_values.iter().copied().fold(0.0, f64::min);
+            linear_axis(unit, min, max_value.max(0.0), max_ticks)
         };
-        let ticks = tick_labels(unit, &marks, log);
+        let ticks = tick_labels(unit, &tick_values, log);
         Self {
             lower,
             upper,
-            log: log && floor.is_finite(),
+            log: log && min_positive.is_finite(),
             top,
             bottom,
             ticks,
@@ -57,18 +60,18 @@ impl Scale {
 
     /// Vertical position of a value, in pixels, within the plot.
     pub(crate) fn y(&self, value: f64) -> f64 {
-        let share = if self.log {
-            let place = |value: f64| libm::log10(value.max(self.lower));
-            (place(value) - place(self.lower)) / (place(self.upper) - place(self.lower))
+        let fraction = if self.log {
+            let log_of = |value: f64| libm::log10(value.max(self.lower));
+            (log_of(value) - log_of(self.lower)) / (log_of(self.upper) - log_of(self.lower))
         } else {
             (value - self.lower) / (self.upper - self.lower)
         };
-        let share = if share.is_finite() {
-            share.clamp(0.0, 1.0)
+        let fraction = if fraction.is_finite() {
+            fraction.clamp(0.0, 1.0)
         } else {
             0.0
         };
-        self.bottom - (self.bottom - self.top) * share
+        self.bottom - (self.bottom - self.top) * fraction
     }
 
     /// The y coordinate of the baseline of filled areas.
@@ -78,17 +81,19 @@ impl Scale {
 }
 
 /// The bounds and ticks of a linear axis that includes zero and the values.
-fn linear(unit: Unit, floor: f64, ceiling: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
-    let span = (ceiling - floor).max(min_range(unit));
+fn linear_axis(unit: Unit, min_value: f64, max_value: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
+    let span = (max_value - min_value).max(min_range(unit));
     let mut step = nice(span / max_ticks);
     if unit == Unit::Count {
         step = step.max(1.0);
     }
-    let first = (floor / step + 1e-9).floor();
-    let last = (ceiling / step - 1e-9).ceil().max(first + 1.0);
-    let count = (last - first) as u32;
-    let marks: Vec<f64> = (0..=count).map(|i| (first + f64::from(i)) * step).collect();
-    (first * step, last * step, marks)
+    let first_multiple = (min_value / step + 1e-9).floor();
+    let last_multiple = (max_value / step - 1e-9).ceil().max(first_multiple + 1.0);
+    let count = (last_multiple - first_multiple) as u32;
+    let marks: Vec<f64> = (0..=count)
+        .map(|i| (first_multiple + f64::from(i)) * step)
+        .collect();
+    (first_multiple * step, last_multiple * step, marks)
 }
 
 /// The minimum axis range, so that values near zero are not magnified.
@@ -101,21 +106,21 @@ fn min_range(unit: Unit) -> f64 {
 }
 
 /// Bounds and ticks at powers of ten, with 2 and 5 between them where there is room.
-fn logarithmic(floor: f64, ceiling: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
-    let low = libm::floor(libm::log10(floor) + 1e-9);
-    let high = libm::ceil(libm::log10(ceiling) - 1e-9).max(low + 1.0);
+fn logarithmic_axis(min_value: f64, max_value: f64, max_ticks: f64) -> (f64, f64, Vec<f64>) {
+    let low = libm::floor(libm::log10(min_value) + 1e-9);
+    let high = libm::ceil(libm::log10(max_value) - 1e-9).max(low + 1.0);
     let decades = (high - low) as i32;
-    let every = (f64::from(decades) / max_ticks).ceil().max(1.0) as i32;
+    let decades_per_tick = (f64::from(decades) / max_ticks).ceil().max(1.0) as i32;
     let mut marks = Vec::new();
-    for decade in (0..=decades).step_by(every as usize) {
+    for decade in (0..=decades).step_by(decades_per_tick as usize) {
         let power = libm::pow(10.0, low + f64::from(decade));
-        let between: &[f64] = if f64::from(decades * 3) <= max_ticks {
+        let factors: &[f64] = if f64::from(decades * 3) <= max_ticks {
             &[1.0, 2.0, 5.0]
         } else {
             &[1.0]
         };
         let upper = libm::pow(10.0, high) * (1.0 + 1e-9);
-        let multiples = between.iter().map(|factor| factor * power);
+        let multiples = factors.iter().map(|factor| factor * power);
         marks.extend(multiples.filter(|mark| *mark <= upper));
     }
     (libm::pow(10.0, low), libm::pow(10.0, high), marks)
@@ -125,26 +130,26 @@ fn logarithmic(floor: f64, ceiling: f64, max_ticks: f64) -> (f64, f64, Vec<f64>)
 fn tick_labels(unit: Unit, marks: &[f64], log: bool) -> Vec<(f64, String)> {
     let largest = marks.iter().copied().fold(0.0, |a: f64, b| a.max(b.abs()));
     let step = marks.get(1).map_or(largest, |second| second - marks[0]);
-    let top = marks.len().saturating_sub(1);
-    let words = |(index, mark): (usize, &f64)| {
-        let words = if log {
+    let top_index = marks.len().saturating_sub(1);
+    let label_tick = |(index, mark): (usize, &f64)| {
+        let text = if log {
             format_with_unit(unit, *mark)
         } else {
             let (number, suffix) = format_tick(unit, *mark, largest, step);
-            joined(&number, if index == top { suffix } else { "" })
+            with_suffix(&number, if index == top_index { suffix } else { "" })
         };
-        (*mark, Face::Small.fit(&words, LEFT - 8.0).into_owned())
+        (*mark, Face::Small.fit(&text, LEFT - 8.0).into_owned())
     };
-    marks.iter().enumerate().map(words).collect()
+    marks.iter().enumerate().map(label_tick).collect()
 }
 
 /// Formats a value with its own unit: `200 ms`, `1 s`.
 pub(crate) fn format_with_unit(unit: Unit, value: f64) -> String {
     let (number, suffix) = unit.parts(value);
-    joined(trimmed(&number), suffix)
+    with_suffix(trimmed(&number), suffix)
 }
 
-fn joined(number: &str, suffix: &str) -> String {
+fn with_suffix(number: &str, suffix: &str) -> String {
     if suffix.is_empty() {
         number.to_owned()
     } else {
@@ -163,7 +168,7 @@ fn format_tick(unit: Unit, value: f64, largest: f64, step: f64) -> (String, &'st
         Unit::Times => (1.0, "x"),
         Unit::Count | Unit::Dollars => (1.0, ""),
     };
-    let number = rounded(value * factor, step * factor);
+    let number = format_rounded(value * factor, step * factor);
     if unit == Unit::Dollars {
         return (format!("${number}"), suffix);
     }
@@ -171,16 +176,16 @@ fn format_tick(unit: Unit, value: f64, largest: f64, step: f64) -> (String, &'st
 }
 
 /// Formats a number to the precision of the step, with a k or M suffix if that is lossless.
-fn rounded(value: f64, step: f64) -> String {
+fn format_rounded(value: f64, step: f64) -> String {
     let (value, step, letter) = match step {
         s if s >= 500_000.0 => (value / 1e6, s / 1e6, "M"),
         s if s >= 1000.0 => (value / 1e3, s / 1e3, "k"),
         s => (value, s, ""),
     };
     let decimals = libm::ceil(-libm::log10(step) - 1e-9).clamp(0.0, 6.0) as usize;
-    let zero = value.abs() < step / 2.0;
-    let value = if zero { 0.0 } else { value };
-    let letter = if zero { "" } else { letter };
+    let is_zero = value.abs() < step / 2.0;
+    let value = if is_zero { 0.0 } else { value };
+    let letter = if is_zero { "" } else { letter };
     format!("{value:.decimals$}{letter}")
 }
 
@@ -188,7 +193,7 @@ fn rounded(value: f64, step: f64) -> String {
 mod tests {
     use super::*;
 
-    fn words(unit: Unit, values: &[f64], log: bool) -> Vec<String> {
+    fn labels_for(unit: Unit, values: &[f64], log: bool) -> Vec<String> {
         let scale = Scale::over(unit, values.iter().copied(), log, (0.0, 150.0));
         scale.ticks().iter().map(|tick| tick.1.clone()).collect()
     }
@@ -196,28 +201,28 @@ mod tests {
     #[test]
     fn ticks_are_round_and_show_the_unit_once() {
         assert_eq!(
-            words(Unit::Seconds, &[0.1, 0.41], false),
+            labels_for(Unit::Seconds, &[0.1, 0.41], false),
             ["0", "100", "200", "300", "400", "500 ms"]
         );
         assert_eq!(
-            words(Unit::PerSecond, &[12_000.0], false),
+            labels_for(Unit::PerSecond, &[12_000.0], false),
             ["0", "5k", "10k", "15k /s"]
         );
-        assert_eq!(words(Unit::Count, &[2.0], false), ["0", "1", "2"]);
+        assert_eq!(labels_for(Unit::Count, &[2.0], false), ["0", "1", "2"]);
     }
 
     #[test]
     fn logarithmic_ticks_each_have_a_unit() {
         assert_eq!(
-            words(Unit::Seconds, &[0.002, 3.0], true),
+            labels_for(Unit::Seconds, &[0.002, 3.0], true),
             ["1 ms", "10 ms", "100 ms", "1 s", "10 s"]
         );
     }
 
     #[test]
     fn empty_data_gets_a_default_axis() {
-        assert_eq!(words(Unit::Count, &[], false), ["0", "1"]);
-        assert_eq!(words(Unit::Count, &[f64::NAN, 0.0], true), ["0", "1"]);
+        assert_eq!(labels_for(Unit::Count, &[], false), ["0", "1"]);
+        assert_eq!(labels_for(Unit::Count, &[f64::NAN, 0.0], true), ["0", "1"]);
     }
 
     #[test]

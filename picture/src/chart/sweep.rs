@@ -12,12 +12,12 @@ use crate::time_axis::{LEFT, RIGHT};
 
 /// Space above the plot for an SLO label.
 const TOP_MARGIN: f64 = 16.0;
-/// Space below the plot, for the values.
+/// Space below the plot for the x-axis labels.
 const BOTTOM_MARGIN: f64 = 20.0;
-/// Space between an end of the plot and the value there.
+/// Horizontal padding between each edge of the plot and the nearest data point.
 const MARGIN: f64 = 14.0;
-/// Ratio of the largest mean to the smallest from which the axis is logarithmic.
-const LOG_RATIO: f64 = 50.0;
+/// The y axis is logarithmic if the largest mean exceeds the smallest by more than this factor.
+const LOG_SCALE_THRESHOLD: f64 = 50.0;
 
 /// Sweep data: a metric's mean for each value of a setting.
 #[derive(Clone, Copy, Debug)]
@@ -39,18 +39,18 @@ pub struct Sweep<'a> {
 
 /// Plots a parameter sweep: a metric's mean against the values of one setting. The user can select each value.
 pub fn sweep(data: &Sweep<'_>, width: f64, height: f64) -> Scene {
-    let sheet = PlotArea::new(data, width, height);
+    let area = PlotArea::new(data, width, height);
     let mut scene = Scene::new("p-chart", width, height);
     scene.label = format!("{} at each value", name(data.metric));
     scene.interactive = true;
-    scene.elements.extend(sheet.grid());
-    scene.elements.extend(sheet.band());
-    scene.elements.extend(sheet.limits());
-    scene.elements.extend(sheet.current_marker());
-    let line = trace::outline(&sheet.runs(|mean| mean.mean));
+    scene.elements.extend(area.grid());
+    scene.elements.extend(area.band());
+    scene.elements.extend(area.limits());
+    scene.elements.extend(area.current_marker());
+    let line = trace::outline(&area.runs(|mean| mean.mean));
     scene.push(Element::path("p-trace p-stroke-1", line));
-    scene.elements.extend(sheet.tips());
-    scene.elements.extend(sheet.value_buttons());
+    scene.elements.extend(area.crossing_markers());
+    scene.elements.extend(area.value_buttons());
     scene
 }
 
@@ -66,18 +66,18 @@ impl<'a> PlotArea<'a> {
         let bottom = (height - BOTTOM_MARGIN).max(TOP_MARGIN + 10.0);
         let plot = Rect::new(LEFT, TOP_MARGIN, right - LEFT, bottom - TOP_MARGIN);
         let means = data.means.iter().flatten();
-        let positive = means
+        let positive_means = means
             .clone()
             .map(|mean| mean.mean)
             .filter(|mean| *mean > 0.0);
-        let min = positive.clone().fold(f64::INFINITY, f64::min);
-        let max = positive.fold(0.0, f64::max);
-        let ends = means.flat_map(|mean| [mean.mean, upper(mean, data.unit)]);
+        let min = positive_means.clone().fold(f64::INFINITY, f64::min);
+        let max = positive_means.fold(0.0, f64::max);
+        let plotted_values = means.flat_map(|mean| [mean.mean, upper(mean, data.unit)]);
         let bounds = data.limits.iter().map(|limit| limit.bound);
-        let is_log = max > LOG_RATIO * min;
+        let is_log = max > LOG_SCALE_THRESHOLD * min;
         let scale = Scale::over(
             data.unit,
-            ends.chain(bounds),
+            plotted_values.chain(bounds),
             is_log,
             (plot.y, plot.bottom()),
         );
@@ -85,21 +85,21 @@ impl<'a> PlotArea<'a> {
     }
 
     /// The x coordinate of a fractional index.
-    fn x(&self, place: f64) -> f64 {
-        let last = self.data.values.len().max(2) as f64 - 1.0;
-        self.plot.x + MARGIN + (self.plot.width - 2.0 * MARGIN) * place / last
+    fn x(&self, index: f64) -> f64 {
+        let last_index = self.data.values.len().max(2) as f64 - 1.0;
+        self.plot.x + MARGIN + (self.plot.width - 2.0 * MARGIN) * index / last_index
     }
 
-    fn point(&self, place: usize, value: f64) -> Point {
-        Point::new(self.x(place as f64), self.scale.y(value))
+    fn point(&self, index: usize, value: f64) -> Point {
+        Point::new(self.x(index as f64), self.scale.y(value))
     }
 
     /// The line's points, split into segments wherever a mean is missing.
     fn runs(&self, value: impl Fn(&Estimate) -> f64) -> Vec<Vec<Point>> {
         let mut runs = vec![Vec::new()];
-        for (place, mean) in self.data.means.iter().enumerate() {
+        for (index, mean) in self.data.means.iter().enumerate() {
             match (mean, runs.last_mut()) {
-                (Some(mean), Some(run)) => run.push(self.point(place, value(mean))),
+                (Some(mean), Some(run)) => run.push(self.point(index, value(mean))),
                 _ => runs.push(Vec::new()),
             }
         }
@@ -115,21 +115,21 @@ impl<'a> PlotArea<'a> {
 
     /// The x-axis labels that fit without overlapping.
     fn axis_labels(&self) -> Vec<Element> {
-        let mut free = 0.0;
+        let mut next_free_x = 0.0;
         let mut elements = Vec::new();
-        for (place, value) in self.data.values.iter().enumerate() {
-            let words = name(value);
-            let (x, half) = (self.x(place as f64), Face::Small.width(&words) / 2.0);
-            if x - half >= free && x + half <= self.plot.right() + RIGHT {
+        for (index, value) in self.data.values.iter().enumerate() {
+            let text = name(value);
+            let (x, half_width) = (self.x(index as f64), Face::Small.width(&text) / 2.0);
+            if x - half_width >= next_free_x && x + half_width <= self.plot.right() + RIGHT {
                 let at = Point::new(x, self.plot.bottom() + 15.0);
                 elements.push(Element::words(
                     "p-faint",
                     Face::Small,
                     at,
                     Anchor::Middle,
-                    words,
+                    text,
                 ));
-                free = x + half + 8.0;
+                next_free_x = x + half_width + 8.0;
             }
         }
         elements
@@ -147,20 +147,20 @@ impl<'a> PlotArea<'a> {
     }
 
     fn limits(&self) -> Vec<Element> {
-        let drawn = |limit: &Limit| {
+        let draw_limit = |limit: &Limit| {
             let y = self.scale.y(limit.bound);
             let (from, to) = (Point::new(self.plot.x, y), Point::new(self.plot.right(), y));
-            // On the other side of the line than the first mean.
-            let first = self.data.means.iter().flatten().next();
-            let is_above = first.is_none_or(|mean| mean.mean < limit.bound);
+            // Put the label on the opposite side of the threshold line from the first mean.
+            let first_mean = self.data.means.iter().flatten().next();
+            let is_above = first_mean.is_none_or(|mean| mean.mean < limit.bound);
             let at = Point::new(self.plot.x + 4.0, if is_above { y - 5.0 } else { y + 14.0 });
-            let words = name(&limit.want);
+            let text = name(&limit.want);
             [
                 Element::line("p-mark", from, to),
-                Element::words("p-over", Face::Small, at, Anchor::Start, words),
+                Element::words("p-over", Face::Small, at, Anchor::Start, text),
             ]
         };
-        self.data.limits.iter().flat_map(drawn).collect()
+        self.data.limits.iter().flat_map(draw_limit).collect()
     }
 
     fn current_marker(&self) -> Option<Element> {
@@ -170,8 +170,8 @@ impl<'a> PlotArea<'a> {
         Some(line.titled("Current value"))
     }
 
-    /// A mark on the line wherever it crosses an objective.
-    fn tips(&self) -> Vec<Element> {
+    /// Draws a marker wherever the line crosses an SLO threshold.
+    fn crossing_markers(&self) -> Vec<Element> {
         let mark = |limit: &Limit, (before, after): (usize, usize)| {
             let means = self.data.means;
             let (from, to) = (
@@ -179,52 +179,63 @@ impl<'a> PlotArea<'a> {
                 self.point(after, means[after]?.mean),
             );
             let y = self.scale.y(limit.bound);
-            let share = if from.y == to.y {
+            let fraction = if from.y == to.y {
                 0.5
             } else {
                 (y - from.y) / (to.y - from.y)
             };
-            let center = from.towards(to, share.clamp(0.0, 1.0));
+            let center = from.towards(to, fraction.clamp(0.0, 1.0));
             let values = (&self.data.values[before], &self.data.values[after]);
-            let says = format!(
+            let tooltip = format!(
                 "{} changes outcome between {} and {}",
                 limit.want, values.0, values.1
             );
-            Some(Element::circle("p-proof", center, 5.0).titled(says))
+            Some(Element::circle("p-proof", center, 5.0).titled(tooltip))
         };
         let limits = self.data.limits.iter();
-        let tips = limits.flat_map(|limit| {
-            let tips = limit.tips(self.data.means).into_iter();
-            tips.filter_map(move |tip| mark(limit, tip))
+        let markers = limits.flat_map(|limit| {
+            let crossings = limit.tips(self.data.means).into_iter();
+            crossings.filter_map(move |crossing| mark(limit, crossing))
         });
-        tips.collect()
+        markers.collect()
     }
 
     /// A full-height button for each value. The current value is the tab stop.
     fn value_buttons(&self) -> Vec<Element> {
-        let here = self.data.here.unwrap_or_default();
-        let half = (self.x(1.0) - self.x(0.0)) / 2.0;
-        let choice = |(place, value): (usize, &String)| {
-            let x = self.x(place as f64);
-            let room = Rect::new(x - half, self.plot.y, 2.0 * half, self.plot.height);
-            let mean = self.data.means.get(place).copied().flatten();
-            let marker = mean.map(|mean| trace::marker(0, 1, self.point(place, mean.mean)));
-            let says = format!("{value}: {}", self.describe_mean(mean));
+        let current_index = self.data.here.unwrap_or_default();
+        let half_width = (self.x(1.0) - self.x(0.0)) / 2.0;
+        let button = |(index, value): (usize, &String)| {
+            let x = self.x(index as f64);
+            let hit_area = Rect::new(
+                x - half_width,
+                self.plot.y,
+                2.0 * half_width,
+                self.plot.height,
+            );
+            let mean = self.data.means.get(index).copied().flatten();
+            let marker = mean.map(|mean| trace::marker(0, 1, self.point(index, mean.mean)));
+            let description = format!("{value}: {}", self.describe_mean(mean));
             let group = Group {
                 data: Some(("data-value", value.clone())),
                 role: Some("button"),
-                label: Some(says.clone()),
-                tabindex: Some(if here.round() == place as f64 { 0 } else { -1 }),
-                pressed: Some(here == place as f64),
-                children: [Element::rect("p-touch", room, 0.0)]
+                label: Some(description.clone()),
+                tabindex: Some(if current_index.round() == index as f64 {
+                    0
+                } else {
+                    -1
+                }),
+                pressed: Some(current_index == index as f64),
+                children: [Element::rect("p-touch", hit_area, 0.0)]
                     .into_iter()
                     .chain(marker)
                     .collect(),
                 ..Group::default()
             };
-            Element::group("p-press", group).keyed(value).titled(says)
+            Element::group("p-press", group)
+                .keyed(value)
+                .titled(description)
         };
-        self.data.values.iter().enumerate().map(choice).collect()
+        self.data.values.iter().enumerate().map(button).collect()
     }
 
     fn describe_mean(&self, mean: Option<Estimate>) -> String {
@@ -249,12 +260,12 @@ fn margin(mean: &Estimate) -> f64 {
     mean.margin.unwrap_or_default()
 }
 
-/// A chart knows the unit of its metric, but not the id.
+/// The range of valid values for a metric. It is derived from the unit alone, because a chart does not have the metric's id.
 fn domain(unit: Unit) -> Domain {
     Domain::of("", unit)
 }
 
-/// The upper end of an interval.
+/// The upper bound of a mean's confidence interval.
 fn upper(mean: &Estimate, unit: Unit) -> f64 {
     let interval = mean.interval(domain(unit));
     interval.map_or(mean.mean, |(_, high)| high)

@@ -11,13 +11,13 @@ use crate::number::trimmed;
 pub fn table(chart: &Chart) -> Vec<Vec<String>> {
     let names = chart.lines.iter().map(|line| name(&line.name));
     let mut rows = vec![["at".to_owned()].into_iter().chain(names).collect()];
-    rows.extend((0..bins(chart)).map(|bin| {
-        let moment = Unit::Seconds.print(bin as f64 * chart.bin);
+    rows.extend((0..bin_count(chart)).map(|bin| {
+        let time = Unit::Seconds.print(bin as f64 * chart.bin);
         let values = chart.lines.iter().map(|line| match line.values.get(bin) {
             Some(value) if value.is_finite() => chart.unit.print(*value),
             _ => String::new(),
         });
-        [moment].into_iter().chain(values).collect()
+        [time].into_iter().chain(values).collect()
     }));
     rows
 }
@@ -33,7 +33,7 @@ pub fn csv(chart: &Chart) -> String {
         .collect::<Vec<String>>()
         .join(",");
     text.push_str("\r\n");
-    for bin in 0..bins(chart) {
+    for bin in 0..bin_count(chart) {
         let start = format!("{:.6}", bin as f64 * chart.bin);
         text.push_str(trimmed(&start));
         for line in &chart.lines {
@@ -46,7 +46,7 @@ pub fn csv(chart: &Chart) -> String {
     text
 }
 
-fn bins(chart: &Chart) -> usize {
+fn bin_count(chart: &Chart) -> usize {
     let lengths = chart.lines.iter().map(|line| line.values.len());
     lengths.max().unwrap_or(0)
 }

@@ -31,16 +31,16 @@ pub(super) struct Trace {
 /// The visible series, stacked if the chart's style requires it.
 pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
     let bin = if chart.bin > 0.0 { chart.bin } else { 1.0 };
-    let moments = (options.duration / bin).ceil().clamp(0.0, 1e9) as usize + 1;
+    let sample_count = (options.duration / bin).ceil().clamp(0.0, 1e9) as usize + 1;
     let max_points = (2.0 * options.width.clamp(16.0, 1e6)) as usize;
-    let shown = chart.lines.iter().enumerate();
-    let mut traces: Vec<Trace> = shown
+    let series = chart.lines.iter().enumerate();
+    let mut traces: Vec<Trace> = series
         .filter(|(index, _)| !options.hidden.contains(index))
         .map(|(line, shape)| Trace {
             line,
             color: color(chart, line),
             bin,
-            values: shape.values.iter().copied().take(moments).collect(),
+            values: shape.values.iter().copied().take(sample_count).collect(),
             floor: Vec::new(),
             max_points: max_points.min(MAX_POINTS),
         })
@@ -53,8 +53,8 @@ pub(super) fn traces(chart: &Chart, options: &ChartOptions<'_>) -> Vec<Trace> {
 
 /// Stacks each series on the preceding ones. Missing values count as zero.
 fn stack(traces: &mut [Trace]) {
-    let longest = traces.iter().map(|trace| trace.values.len()).max();
-    let mut sum = vec![0.0; longest.unwrap_or(0)];
+    let max_length = traces.iter().map(|trace| trace.values.len()).max();
+    let mut sum = vec![0.0; max_length.unwrap_or(0)];
     for trace in traces {
         trace.floor.clone_from(&sum);
         for (total, value) in sum.iter_mut().zip(&trace.values) {
@@ -67,21 +67,21 @@ fn stack(traces: &mut [Trace]) {
 impl Trace {
     /// The minimum and maximum of the series.
     pub(super) fn extent(&self) -> [f64; 2] {
-        let finite = || {
+        let finite_values = || {
             self.values
                 .iter()
                 .copied()
                 .filter(|value| value.is_finite())
         };
         [
-            finite().fold(f64::INFINITY, f64::min),
-            finite().fold(f64::NEG_INFINITY, f64::max),
+            finite_values().fold(f64::INFINITY, f64::min),
+            finite_values().fold(f64::NEG_INFINITY, f64::max),
         ]
     }
 
     /// The value at an index, if it is finite.
-    pub(super) fn value(&self, place: usize) -> Option<f64> {
-        let value = self.values.get(place);
+    pub(super) fn value(&self, index: usize) -> Option<f64> {
+        let value = self.values.get(index);
         value.copied().filter(|value| value.is_finite())
     }
 
@@ -129,8 +129,8 @@ pub(crate) fn thin_line(
 
 fn runs(values: &[f64], max_points: usize, point: impl Fn(usize, f64) -> Point) -> Vec<Vec<Point>> {
     let mut runs: Vec<Vec<Point>> = vec![Vec::new()];
-    for kept in downsample(values, max_points) {
-        match (kept, runs.last_mut()) {
+    for sample in downsample(values, max_points) {
+        match (sample, runs.last_mut()) {
             (Some((bin, value)), Some(run)) => run.push(point(bin, value)),
             _ => runs.push(Vec::new()),
         }
@@ -147,22 +147,22 @@ fn downsample(values: &[f64], max_points: usize) -> Vec<Option<(usize, f64)>> {
             .map(|(bin, value)| value.is_finite().then_some((bin, value)))
             .collect();
     }
-    let size = values.len().div_ceil((max_points / 2).max(1));
+    let bucket_size = values.len().div_ceil((max_points / 2).max(1));
     values
-        .chunks(size)
+        .chunks(bucket_size)
         .enumerate()
-        .flat_map(|(index, bucket)| peaks(index * size, bucket))
+        .flat_map(|(index, bucket)| peaks(index * bucket_size, bucket))
         .collect()
 }
 
 /// The minimum and maximum of a bucket, in time order.
-fn peaks(first: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
-    let finite = || {
+fn peaks(first_bin: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
+    let finite_samples = || {
         let samples = bucket.iter().copied().enumerate();
         samples.filter(|(_, value)| value.is_finite())
     };
-    let low = finite().min_by(|a, b| a.1.total_cmp(&b.1));
-    let high = finite().max_by(|a, b| a.1.total_cmp(&b.1));
+    let low = finite_samples().min_by(|a, b| a.1.total_cmp(&b.1));
+    let high = finite_samples().max_by(|a, b| a.1.total_cmp(&b.1));
     let (Some(low), Some(high)) = (low, high) else {
         return vec![None];
     };
@@ -171,11 +171,11 @@ fn peaks(first: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>> {
     } else {
         (high, low)
     };
-    let mut kept = vec![Some((first + earlier.0, earlier.1))];
+    let mut extremes = vec![Some((first_bin + earlier.0, earlier.1))];
     if later.0 != earlier.0 {
-        kept.push(Some((first + later.0, later.1)));
+        extremes.push(Some((first_bin + later.0, later.1)));
     }
-    kept
+    extremes
 }
 
 /// SVG path data of polylines. A single point is drawn as a dot by its round cap.
@@ -210,13 +210,13 @@ fn area(runs: &[Vec<Point>], base: f64) -> String {
 
 /// Path data of the area between two lines.
 pub(super) fn between(upper: &[Vec<Point>], lower: &[Vec<Point>]) -> String {
-    let forth = upper.iter().flatten().copied();
-    let back = lower.iter().flatten().rev().copied();
-    let ring: Vec<Point> = forth.chain(back).collect();
-    if ring.len() < 3 {
+    let upper_edge = upper.iter().flatten().copied();
+    let lower_edge = lower.iter().flatten().rev().copied();
+    let polygon: Vec<Point> = upper_edge.chain(lower_edge).collect();
+    if polygon.len() < 3 {
         return String::new();
     }
-    format!("{}Z", outline(&[ring]))
+    format!("{}Z", outline(&[polygon]))
 }
 
 /// The cursor marker of a series. Its shape identifies the series without relying on colour.
@@ -250,10 +250,10 @@ mod tests {
         let mut values = vec![1.0; 10_000];
         values[5000] = 99.0;
         values[6000..7000].fill(f64::NAN);
-        let kept = downsample(&values, 200);
-        assert!(kept.len() <= 200);
-        assert!(kept.contains(&Some((5000, 99.0))));
-        assert!(kept.contains(&None));
+        let samples = downsample(&values, 200);
+        assert!(samples.len() <= 200);
+        assert!(samples.contains(&Some((5000, 99.0))));
+        assert!(samples.contains(&None));
         assert_eq!(downsample(&values[..3], 200).len(), 3);
     }
 

@@ -111,7 +111,7 @@ pub fn outline(kind: &str, middle: Point) -> Option<String> {
     scaled_outline(kind, middle, 1.0)
 }
 
-/// Scales relative path data. The rotation and the flags of an arc are no lengths.
+/// Scales relative path data. An arc's rotation and flags are not lengths, so they stay unchanged.
 fn scaled(data: &str, scale: f64) -> String {
     let commands = data
         .matches(char::is_alphabetic)
@@ -154,9 +154,9 @@ pub(crate) fn scaled_outline(kind: &str, middle: Point, scale: f64) -> Option<St
         "registry" => REGISTRY,
         _ => return None,
     };
-    let words = strokes.iter().map(|(dx, dy, rest)| {
+    let subpaths = strokes.iter().map(|(dx, dy, commands)| {
         let (x, y) = (print(middle.x + dx * scale), print(middle.y + dy * scale));
-        format!("M{x} {y}{}", scaled(rest, scale))
+        format!("M{x} {y}{}", scaled(commands, scale))
     });
-    Some(words.collect())
+    Some(subpaths.collect())
 }

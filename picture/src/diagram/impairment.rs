@@ -16,12 +16,12 @@ use crate::scene::{Anchor, Element};
 /// Width and height of an icon.
 const ICON_SIZE: f64 = 14.0;
 /// Space between two entries of the legend.
-const SPACE: f64 = 14.0;
+const LEGEND_GAP: f64 = 14.0;
 
 /// The icon of the first impairment, if any.
 pub(super) fn sign(impairments: &[Impairment], center: Point) -> Vec<Element> {
     let first = impairments.first();
-    first.map_or_else(Vec::new, |first| of(first.kind, center))
+    first.map_or_else(Vec::new, |impairment| of(impairment.kind, center))
 }
 
 /// The icon of an impairment kind.
@@ -66,37 +66,37 @@ fn label(kind: Kind) -> &'static str {
 pub(super) fn legend(view: &View<'_>) -> Vec<Element> {
     let mut at = Point::new(10.0, view.layout.height - 5.0);
     // Leave room at the lower right for the note about omitted messages.
-    let taken = message::sampling_note(view).map_or(10.0, |_| 200.0);
-    let room = view.layout.width - taken;
+    let reserved_width = message::sampling_note(view).map_or(10.0, |_| 200.0);
+    let max_x = view.layout.width - reserved_width;
     let mut elements = Vec::new();
     let entries = entries(view)
         .into_iter()
-        .map(|(words, sample)| (words.to_owned(), sample));
-    for (words, sample) in entries.chain(marked_cell(view)) {
-        let wide = ICON_SIZE + 4.0 + Face::Detail.width(&words);
-        if at.x + wide > room {
+        .map(|(text, sample)| (text.to_owned(), sample));
+    for (text, sample) in entries.chain(marked_cell(view)) {
+        let entry_width = ICON_SIZE + 4.0 + Face::Detail.width(&text);
+        if at.x + entry_width > max_x {
             break;
         }
         elements.extend(sample(at.shifted(ICON_SIZE / 2.0, -4.0)));
         let start = at.shifted(ICON_SIZE + 4.0, 0.0);
-        let words = Element::words("p-faint", Face::Detail, start, Anchor::Start, words);
-        elements.push(words);
-        at.x += wide + SPACE;
+        let caption = Element::words("p-faint", Face::Detail, start, Anchor::Start, text);
+        elements.push(caption);
+        at.x += entry_width + LEGEND_GAP;
     }
     elements
 }
 
-type Sample = Box<dyn Fn(Point) -> Vec<Element>>;
+type DrawSymbol = Box<dyn Fn(Point) -> Vec<Element>>;
 
 /// The legend entry for the first process cell that has a badge.
-fn marked_cell(view: &View<'_>) -> Option<(String, Sample)> {
-    let crowds = view
+fn marked_cell(view: &View<'_>) -> Option<(String, DrawSymbol)> {
+    let cell_nodes = view
         .layout
         .boxes
         .iter()
         .filter(|node| node.crowd.form == Form::Cells);
-    let mut seats = crowds.flat_map(|node| &node.crowd.seats);
-    let mark = seats.find_map(|position| {
+    let mut positions = cell_nodes.flat_map(|node| &node.crowd.seats);
+    let mark = positions.find_map(|position| {
         view.frame
             .processes
             .get(position.process as usize)?
@@ -107,9 +107,9 @@ fn marked_cell(view: &View<'_>) -> Option<(String, Sample)> {
     Some((super::sign::word(mark), Box::new(sample)))
 }
 
-fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
-    let mut entries: Vec<(&'static str, Sample)> = Vec::new();
-    for (status, words) in [
+fn entries(view: &View<'_>) -> Vec<(&'static str, DrawSymbol)> {
+    let mut entries: Vec<(&'static str, DrawSymbol)> = Vec::new();
+    for (status, text) in [
         ("paused", "paused"),
         ("crashed", "crashed"),
         ("host down", "host down"),
@@ -120,10 +120,7 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
             .iter()
             .any(|process| process.status == status)
         {
-            entries.push((
-                words,
-                Box::new(move |at| super::process::sample(status, at)),
-            ));
+            entries.push((text, Box::new(move |at| super::process::sample(status, at))));
         }
     }
     let processes = view
@@ -137,12 +134,12 @@ fn entries(view: &View<'_>) -> Vec<(&'static str, Sample)> {
         .iter()
         .flat_map(|route| &route.impairments);
     let kinds = processes.chain(routes).map(|impairment| impairment.kind);
-    let mut there = [false; 4];
+    let mut is_present = [false; 4];
     for kind in kinds {
-        there[kind as usize] = true;
+        is_present[kind as usize] = true;
     }
     for kind in [Kind::Slow, Kind::Faulty, Kind::Clock, Kind::Lossy] {
-        if there[kind as usize] {
+        if is_present[kind as usize] {
             entries.push((label(kind), Box::new(move |at| of(kind, at))));
         }
     }

@@ -8,32 +8,32 @@ use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
 
 /// The row height and the width of the symbol column, in pixels.
-const ROW: (f64, f64) = (36.0, 46.0);
+const ROW_SIZE: (f64, f64) = (36.0, 46.0);
 
 /// The width of the legend in pixels.
 const WIDTH: f64 = 300.0;
 
-type Sign = Box<dyn Fn(Point) -> Vec<Element>>;
+type DrawSymbol = Box<dyn Fn(Point) -> Vec<Element>>;
 
 /// Draws a legend of every diagram symbol, one per row.
 pub fn key() -> Scene {
     let rows = rows();
-    let mut scene = Scene::new("p-key", WIDTH, ROW.0 * rows.len() as f64);
-    let labels: Vec<_> = rows.iter().map(|(words, _)| *words).collect();
+    let mut scene = Scene::new("p-key", WIDTH, ROW_SIZE.0 * rows.len() as f64);
+    let labels: Vec<_> = rows.iter().map(|(label, _)| *label).collect();
     scene.label = format!("Diagram legend: {}", labels.join("; "));
-    for (index, (words, sign)) in rows.into_iter().enumerate() {
-        let at = Point::new(ROW.1 / 2.0, ROW.0 * (index as f64 + 0.5));
-        scene.elements.extend(sign(at));
-        let at = Point::new(ROW.1, at.y + 4.5);
-        scene.push(Element::words("", Face::Detail, at, Anchor::Start, words));
+    for (index, (label, draw_symbol)) in rows.into_iter().enumerate() {
+        let at = Point::new(ROW_SIZE.1 / 2.0, ROW_SIZE.0 * (index as f64 + 0.5));
+        scene.elements.extend(draw_symbol(at));
+        let at = Point::new(ROW_SIZE.1, at.y + 4.5);
+        scene.push(Element::words("", Face::Detail, at, Anchor::Start, label));
     }
     scene
 }
 
-fn rows() -> Vec<(&'static str, Sign)> {
+fn rows() -> Vec<(&'static str, DrawSymbol)> {
     let message =
-        |kind: &'static str| -> Sign { Box::new(move |at| vec![message::shape(kind, at)]) };
-    let process = |status: &'static str, queued, utilisation| -> Sign {
+        |kind: &'static str| -> DrawSymbol { Box::new(move |at| vec![message::shape(kind, at)]) };
+    let process = |status: &'static str, queued, utilisation| -> DrawSymbol {
         let state = ProcessFrame {
             status: status.to_owned(),
             queued,
@@ -42,7 +42,7 @@ fn rows() -> Vec<(&'static str, Sign)> {
         };
         Box::new(move |at| process::plain(at, &state))
     };
-    let impaired = |kind| -> Sign { Box::new(move |at| impairment::of(kind, at)) };
+    let impairment_icon = |kind| -> DrawSymbol { Box::new(move |at| impairment::of(kind, at)) };
     vec![
         ("read request in flight", message("read")),
         ("write request in flight", message("write")),
@@ -60,10 +60,10 @@ fn rows() -> Vec<(&'static str, Sign)> {
             process("crashed", 0, 0.0),
         ),
         ("host down; requests time out", process("host down", 0, 0.0)),
-        ("slowed down", impaired(Kind::Slow)),
-        ("returns errors", impaired(Kind::Faulty)),
-        ("clock skew", impaired(Kind::Clock)),
-        ("packet loss", impaired(Kind::Lossy)),
+        ("slowed down", impairment_icon(Kind::Slow)),
+        ("returns errors", impairment_icon(Kind::Faulty)),
+        ("clock skew", impairment_icon(Kind::Clock)),
+        ("packet loss", impairment_icon(Kind::Lossy)),
         ("network partition", Box::new(impairment::cut)),
     ]
 }
@@ -75,8 +75,8 @@ mod tests {
     #[test]
     fn each_symbol_stays_within_its_row() {
         let scene = key();
-        let words = scene.elements.iter().filter_map(Element::text);
-        let label_count = words.filter(|words| words.len() > 3).count();
-        assert_eq!(label_count as f64 * ROW.0, scene.height);
+        let texts = scene.elements.iter().filter_map(Element::text);
+        let label_count = texts.filter(|text| text.len() > 3).count();
+        assert_eq!(label_count as f64 * ROW_SIZE.0, scene.height);
     }
 }

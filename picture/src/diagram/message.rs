@@ -13,31 +13,31 @@ use crate::scene::{Anchor, Element};
 
 /// Maximum number of messages to draw.
 const MAX_MESSAGES: usize = 150;
-/// Distance of messages from the middle of the curve.
+/// The sideways offset of messages from their curve, in pixels.
 const LANE_OFFSET: f64 = 4.0;
 
-/// The messages that are drawn.
+/// Draws the messages in flight.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
-    drawn(view)
+    sampled_messages(view)
         .into_iter()
         .filter_map(|flight| element(view, flight))
         .collect()
 }
 
-/// Says how many messages are drawn, if not all are.
+/// A note that says how many messages are drawn; `None` if all of them are.
 pub(super) fn sampling_note(view: &View<'_>) -> Option<Element> {
     let total = view.frame.messages.len();
-    let words = format!("{MAX_MESSAGES} of {total} messages drawn");
+    let text = format!("{MAX_MESSAGES} of {total} messages drawn");
     let at = Point::new(view.layout.width - 10.0, view.layout.height - 5.0);
     (total > MAX_MESSAGES).then(|| {
-        Element::words("p-faint", Face::Detail, at, Anchor::End, words)
+        Element::words("p-faint", Face::Detail, at, Anchor::End, text)
             .keyed("thinning")
             .titled("The diagram shows the messages of only a sample of requests, chosen regardless of success or failure.")
     })
 }
 
 /// The messages to draw. Above the limit, they are sampled independently of their outcome.
-fn drawn<'a>(view: &View<'a>) -> Vec<&'a Flight> {
+fn sampled_messages<'a>(view: &View<'a>) -> Vec<&'a Flight> {
     let mut flights: Vec<&Flight> = view.frame.messages.iter().collect();
     if flights.len() > MAX_MESSAGES {
         sort::by_key(&mut flights, |flight| {
@@ -72,7 +72,7 @@ fn element(view: &View<'_>, flight: &Flight) -> Option<Element> {
     )
 }
 
-/// The shape of a message of that kind.
+/// The marker for a message of the given kind.
 pub(super) fn shape(kind: &str, at: Point) -> Element {
     match kind {
         "read" => Element::circle("p-message p-read", at, 3.6),
@@ -96,33 +96,33 @@ fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
         Direction::Across => LANE_OFFSET,
         Direction::Down => -LANE_OFFSET,
     };
-    let forth = sender.node == route.from;
-    let (share, aside) = if forth {
+    let is_forward = sender.node == route.from;
+    let (fraction, offset) = if is_forward {
         (progress, -lane)
     } else {
         (1.0 - progress, lane)
     };
-    Some(wire.curve.beside(share, aside))
+    Some(wire.curve.beside(fraction, offset))
 }
 
 /// The path of the triangle that stands for a retry or a hedge.
-pub(crate) fn retry_shape(at: Point, reach: f64) -> String {
+pub(crate) fn retry_shape(at: Point, radius: f64) -> String {
     let [x, top, half, height, base] =
-        [at.x, at.y - reach, reach, 1.7 * reach, 2.0 * reach].map(print);
+        [at.x, at.y - radius, radius, 1.7 * radius, 2.0 * radius].map(print);
     format!("M{x} {top}l{half} {height}h-{base}Z")
 }
 
-fn diamond(at: Point, reach: f64) -> String {
+fn diamond(at: Point, radius: f64) -> String {
     let (x, y) = (at.x, at.y);
     format!(
         "M{} {}L{} {}L{} {}L{} {}Z",
         print(x),
-        print(y - reach),
-        print(x + reach),
+        print(y - radius),
+        print(x + radius),
         print(y),
         print(x),
-        print(y + reach),
-        print(x - reach),
+        print(y + radius),
+        print(x - radius),
         print(y)
     )
 }

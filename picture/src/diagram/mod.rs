@@ -99,7 +99,7 @@ struct View<'a> {
     marks: &'a Marks,
 }
 
-/// A part that is selectable in an interactive diagram.
+/// A node, process or call, which the user can select in an interactive diagram.
 struct Part {
     class: &'static str,
     data: (&'static str, String),
@@ -110,7 +110,7 @@ struct Part {
 }
 
 impl View<'_> {
-    /// Kind of the node of a process.
+    /// The kind of the node that a process belongs to.
     fn kind_of(&self, process: u32) -> &str {
         let shape = self.topology.processes.get(process as usize);
         let node = shape.and_then(|shape| self.topology.nodes.get(shape.node as usize));
@@ -121,11 +121,11 @@ impl View<'_> {
     /// accessible name has the same information.
     fn part(&self, part: Part, children: Vec<Element>) -> Element {
         let key = format!("{}:{}", part.data.0, part.data.1);
-        let chosen = if part.selected { " is-selected" } else { "" };
-        let class = format!("{}{chosen}", part.class);
+        let selected_class = if part.selected { " is-selected" } else { "" };
+        let class = format!("{}{selected_class}", part.class);
         let title = part.label.clone();
         let children = if self.marks.interactive {
-            pressable(part.label, part.stop, part.selected, children)
+            wrap_in_button(part.label, part.stop, part.selected, children)
         } else {
             children
         };
@@ -135,25 +135,30 @@ impl View<'_> {
     }
 }
 
-fn pressable(label: String, stop: bool, pressed: bool, children: Vec<Element>) -> Vec<Element> {
-    // The name of a zone is a group of one text.
+fn wrap_in_button(
+    label: String,
+    is_tab_stop: bool,
+    is_pressed: bool,
+    children: Vec<Element>,
+) -> Vec<Element> {
+    // A zone name is a group that contains a single text element.
     let is_text = |child: &Element| {
         child.text().is_some() || matches!(child.children(), [only] if only.text().is_some())
     };
-    let (words, shapes): (Vec<_>, Vec<_>) = children.into_iter().partition(is_text);
+    let (texts, shapes): (Vec<_>, Vec<_>) = children.into_iter().partition(is_text);
     let button = Group {
         role: Some("button"),
         label: Some(label),
-        tabindex: Some(if stop { 0 } else { -1 }),
-        pressed: Some(pressed),
+        tabindex: Some(if is_tab_stop { 0 } else { -1 }),
+        pressed: Some(is_pressed),
         ..Group::of(shapes)
     };
-    let words = Group {
+    let text_group = Group {
         hidden: true,
-        ..Group::of(words)
+        ..Group::of(texts)
     };
     vec![
         Element::group("p-press", button),
-        Element::group("p-words", words),
+        Element::group("p-words", text_group),
     ]
 }

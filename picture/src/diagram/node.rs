@@ -1,4 +1,4 @@
-//! Boxes: a node with its label, its details and its live numbers.
+//! Draws each node as a box with its label, configuration details and live metrics.
 
 use std::iter;
 
@@ -16,8 +16,8 @@ use crate::scene::{Anchor, Element};
 /// Space between the left side of a box and its text.
 const INDENT: f64 = 12.0;
 
-/// The classes of a compact node's name, which is 13 pixels high.
-const COMPACT_NAME: &str = "p-live f-size-13";
+/// The CSS classes of a compact node's name, which uses a 13-pixel font.
+const COMPACT_NAME_CLASSES: &str = "p-live f-size-13";
 
 /// The box of each node.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
@@ -38,7 +38,7 @@ fn part(view: &View<'_>, shape: &NodeShape, node: &NodeBox, rate: f64) -> Elemen
         stop: true,
     };
     if node.is_compact() {
-        return view.part(part, compact(view, shape, node, &load));
+        return view.part(part, compact_box(view, shape, node, &load));
     }
     let mut children = vec![Element::rect("p-box", node.rect, 10.0)];
     children.extend(text(shape, node, &load));
@@ -53,8 +53,8 @@ fn part(view: &View<'_>, shape: &NodeShape, node: &NodeBox, rate: f64) -> Elemen
     view.part(part, children)
 }
 
-/// A name above a bar. The bar shows the utilisation from the left, and the replicas that are not up from the right.
-fn compact(view: &View<'_>, shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
+/// Draws a compact node: its name above a bar. Utilisation fills the bar from the left, and unavailable replicas fill it from the right.
+fn compact_box(view: &View<'_>, shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
     let bar = node.crowd.bar;
     let at = Point::new(node.rect.center().x, node.rect.y + 16.0);
     let is_strained = load.waiting > 0 || load.impaired > 0;
@@ -63,12 +63,12 @@ fn compact(view: &View<'_>, shape: &NodeShape, node: &NodeBox, load: &Load) -> V
     } else {
         ("p-bar", "p-bar-busy")
     };
-    let down = bar.width * (load.all - load.up) as f64 / load.all.max(1) as f64;
-    let busy = (bar.width - down) * load.busy;
+    let down_width = bar.width * (load.all - load.up) as f64 / load.all.max(1) as f64;
+    let busy_width = (bar.width - down_width) * load.busy;
     let mut elements = vec![
         Element::rect("p-box", node.rect, 6.0),
         Element::words(
-            COMPACT_NAME,
+            COMPACT_NAME_CLASSES,
             Face::Detail,
             at,
             Anchor::Middle,
@@ -77,8 +77,8 @@ fn compact(view: &View<'_>, shape: &NodeShape, node: &NodeBox, load: &Load) -> V
     ];
     for (class, x, width) in [
         (track, bar.x, bar.width),
-        (fill, bar.x, busy),
-        ("p-bar-down", bar.right() - down, down),
+        (fill, bar.x, busy_width),
+        ("p-bar-down", bar.right() - down_width, down_width),
     ] {
         if width > 0.0 {
             elements.push(Element::rect(class, Rect { x, width, ..bar }, 1.5));
@@ -101,63 +101,66 @@ fn class(load: &Load) -> &'static str {
 
 fn text(shape: &NodeShape, node: &NodeBox, load: &Load) -> Vec<Element> {
     let at = |y: f64| Point::new(node.rect.x + INDENT, node.rect.y + y);
-    let line = |class: &'static str, face: Face, y: f64, words: &str| {
-        let words = face.fit(words, node.text_width).into_owned();
-        Element::words(class, face, at(y), Anchor::Start, words)
+    let line = |class: &'static str, face: Face, y: f64, content: &str| {
+        let fitted_text = face.fit(content, node.text_width).into_owned();
+        Element::words(class, face, at(y), Anchor::Start, fitted_text)
     };
     let label = Element::words("", Face::Name, at(22.0), Anchor::Start, node.label.clone());
-    // Broken processes matter more than the details of the configuration.
+    // If some replicas are unavailable, show the count in place of the configuration details.
     let details = if load.up < load.all && load.up > 0 {
-        let up = format!("{} of {} up", load.up, load.all);
-        vec![line("p-bad", Face::Detail, 40.0, &up)]
+        let up_text = format!("{} of {} up", load.up, load.all);
+        vec![line("p-bad", Face::Detail, 40.0, &up_text)]
     } else {
         let details = node.details.iter().zip(0..);
-        let line = |(words, place): (&String, u32)| {
-            line("", Face::Detail, 40.0 + LINE * f64::from(place), words)
+        let line = |(detail, row): (&String, u32)| {
+            line("", Face::Detail, 40.0 + LINE * f64::from(row), detail)
         };
         details.map(line).collect()
     };
-    let numbers = words::live(shape, load);
-    let fits = |words: &&String| Face::Detail.width(words) <= node.text_width;
-    let words = numbers.iter().find(fits).or(numbers.last());
+    let metric_variants = words::live(shape, load);
+    let fits = |variant: &&String| Face::Detail.width(variant) <= node.text_width;
+    let best_fit = metric_variants.iter().find(fits).or(metric_variants.last());
     let class = if load.all > 0 && load.up == 0 {
         "p-live p-bad"
     } else {
         "p-live"
     };
-    let words = words.map_or("", String::as_str);
-    let live = line(
+    let metrics = best_fit.map_or("", String::as_str);
+    let metrics_line = line(
         class,
         Face::Detail,
         40.0 + LINE * node.details.len() as f64,
-        words,
+        metrics,
     );
-    iter::once(label).chain(details).chain([live]).collect()
+    iter::once(label)
+        .chain(details)
+        .chain([metrics_line])
+        .collect()
 }
 
 fn zones(view: &View<'_>, node: &NodeBox) -> Vec<Element> {
     let zones = node.crowd.zones.iter();
-    let grounds = zones.map(|zone| Element::rect("p-zone", zone.rect, 7.0));
+    let backgrounds = zones.map(|zone| Element::rect("p-zone", zone.rect, 7.0));
     // In a ring, peer links would cross the zone names, so the names are drawn later, on top.
     let names = if node.crowd.told.is_some() {
         Vec::new()
     } else {
         zone_names(view, node, "p-faint")
     };
-    grounds.chain(names).collect()
+    backgrounds.chain(names).collect()
 }
 
 /// Names of the zones in a box.
 pub(super) fn zone_names(view: &View<'_>, node: &NodeBox, class: &'static str) -> Vec<Element> {
     let zones = node.crowd.zones.iter();
     let name = |zone: &ZoneBox| {
-        let words = zone.label.clone();
-        let words = Element::words(class, Face::Detail, zone.at, Anchor::Start, words);
-        let mut seats = node.crowd.seats.iter();
-        let position = seats.find(|position| zone.rect.holds(position.center));
+        let label = zone.label.clone();
+        let label = Element::words(class, Face::Detail, zone.at, Anchor::Start, label);
+        let mut positions = node.crowd.seats.iter();
+        let position = positions.find(|position| zone.rect.holds(position.center));
         match position.and_then(|position| view.topology.processes.get(position.process as usize)) {
-            Some(process) => super::zone::name(view, &process.zone, words),
-            None => words,
+            Some(process) => super::zone::name(view, &process.zone, label),
+            None => label,
         }
     };
     zones.map(name).collect()
@@ -182,27 +185,27 @@ fn bar(rect: Rect, load: &Load) -> Vec<Element> {
         }
         x += width;
     }
-    let busy = rect.width * load.up as f64 / total * load.busy;
-    let busy = Rect::new(rect.x, rect.bottom() - 5.0, busy, 5.0);
-    elements.push(Element::rect("p-bar-busy", busy, 0.0));
+    let busy_width = rect.width * load.up as f64 / total * load.busy;
+    let busy_rect = Rect::new(rect.x, rect.bottom() - 5.0, busy_width, 5.0);
+    elements.push(Element::rect("p-bar-busy", busy_rect, 0.0));
     elements.push(bar_label(rect, load, down));
     elements
 }
 
 fn bar_label(rect: Rect, load: &Load, down: usize) -> Element {
-    let mut words = vec![format!("{} up", load.up)];
+    let mut counts = vec![format!("{} up", load.up)];
     if load.paused > 0 {
-        words.push(format!("{} paused", load.paused));
+        counts.push(format!("{} paused", load.paused));
     }
     if load.impaired > 0 {
-        words.push(format!("{} impaired", load.impaired));
+        counts.push(format!("{} impaired", load.impaired));
     }
     if down > 0 {
-        words.push(format!("{down} down"));
+        counts.push(format!("{down} down"));
     }
     let at = Point::new(rect.x, rect.bottom() + 14.0);
-    let words = words.join(", ");
-    let words = Face::Detail.fit(&words, rect.width).into_owned();
-    Element::words("p-faint", Face::Detail, at, Anchor::Start, words)
+    let label = counts.join(", ");
+    let label = Face::Detail.fit(&label, rect.width).into_owned();
+    Element::words("p-faint", Face::Detail, at, Anchor::Start, label)
         .titled(plural(load.all, "replica"))
 }

@@ -33,16 +33,16 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
 
 fn part(view: &View<'_>, node: &NodeBox, position: &ProcessPosition) -> Element {
     let form = node.crowd.form;
-    let unknown = ProcessFrame::default();
+    let default_state = ProcessFrame::default();
     let state = view.frame.processes.get(position.process as usize);
-    let state = state.unwrap_or(&unknown);
+    let state = state.unwrap_or(&default_state);
     let mut children = match form {
-        Form::Circles if node.crowd.lone().is_some() => lone(view, position, state),
+        Form::Circles if node.crowd.lone().is_some() => single_process(view, position, state),
         Form::Circles => circle(position, state),
         Form::Cells | Form::Bar => cell(position, state),
     };
     if view.marks.evidence_processes.contains(&position.process) {
-        children.insert(0, evidence(form, position.center));
+        children.insert(0, evidence_highlight(form, position.center));
     }
     let part = Part {
         class: class(&state.status),
@@ -71,24 +71,28 @@ fn is_down(state: &ProcessFrame) -> bool {
 }
 
 /// Draws a node's only process, with the node's icon instead of a number.
-fn lone(view: &View<'_>, position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
+fn single_process(
+    view: &View<'_>,
+    position: &ProcessPosition,
+    state: &ProcessFrame,
+) -> Vec<Element> {
     let mut elements = disc(position.center, state);
     let kind = view.kind_of(position.process);
     let sign = glyph(state, position.center, 4.8).or_else(|| icon(kind, position.center));
     elements.push(sign.unwrap_or_else(|| number(position, 4.0)));
-    elements.extend(badge(position.center, state));
+    elements.extend(queue_badge(position.center, state));
     elements.extend(mark(position, state));
-    elements.extend(impaired(position.center, state));
+    elements.extend(impairment_icon(position.center, state));
     elements
 }
 
 /// The impairment icon, at the lower left of a process.
-fn impaired(center: Point, state: &ProcessFrame) -> Vec<Element> {
+fn impairment_icon(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let at = center.shifted(2.0 - RADIUS, RADIUS - 2.0);
     impairment::sign(&state.impairments, at)
 }
 
-/// A process of that state, small, for the legend.
+/// Draws a small process symbol with the given status, for the legend.
 pub(super) fn sample(status: &str, at: Point) -> Vec<Element> {
     let state = ProcessFrame {
         status: status.to_owned(),
@@ -109,9 +113,9 @@ fn circle(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
         }
         None => elements.push(number(position, 4.0)),
     }
-    elements.extend(badge(center, state));
+    elements.extend(queue_badge(center, state));
     elements.extend(mark(position, state));
-    elements.extend(impaired(center, state));
+    elements.extend(impairment_icon(center, state));
     elements
 }
 
@@ -124,31 +128,31 @@ fn mark(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
         && mark.tone == Tone::Plain
         && sign::width(mark) > 2.0 * RADIUS + 8.0;
     let dy = if is_above { -RADIUS } else { RADIUS };
-    // A long word grows to the right of the first process, which stands near the edge of its box.
+    // The first process is near the left edge of its box, so a long badge is shifted to the right.
     let dx = f64::from(position.number == 1) * (sign::width(mark) / 2.0 - RADIUS - 12.0).max(0.0);
     sign::sign(mark, position.center.shifted(dx, dy))
 }
 
-/// A process without a number, for the key.
+/// Draws a process without its number, for the legend.
 pub(super) fn plain(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let mut elements = disc(center, state);
     elements.extend(glyph(state, center, 4.0));
-    elements.extend(badge(center, state));
+    elements.extend(queue_badge(center, state));
     vec![Element::group(class(&state.status), Group::of(elements))]
 }
 
 /// The circle of a process, with its utilisation arc.
 fn disc(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let mut elements = vec![Element::circle("p-body", center, RADIUS)];
-    let share = words::share(state.utilisation);
-    if share > 0.0 && !is_down(state) {
-        elements.push(Element::path("p-work", arc(center, RADIUS, share)));
+    let utilisation = words::share(state.utilisation);
+    if utilisation > 0.0 && !is_down(state) {
+        elements.push(Element::path("p-work", arc(center, RADIUS, utilisation)));
     }
     elements
 }
 
-fn number(position: &ProcessPosition, below: f64) -> Element {
-    let at = position.center.shifted(0.0, below);
+fn number(position: &ProcessPosition, y_offset: f64) -> Element {
+    let at = position.center.shifted(0.0, y_offset);
     Element::words(
         "p-number",
         Face::Digit,
@@ -159,9 +163,9 @@ fn number(position: &ProcessPosition, below: f64) -> Element {
 }
 
 /// The symbol of a status other than `up`.
-fn glyph(state: &ProcessFrame, center: Point, reach: f64) -> Option<Element> {
+fn glyph(state: &ProcessFrame, center: Point, radius: f64) -> Option<Element> {
     let at = |dx: f64, dy: f64| {
-        let point = center.shifted(dx * reach, dy * reach);
+        let point = center.shifted(dx * radius, dy * radius);
         format!("{} {}", print(point.x), print(point.y))
     };
     let data = match state.status.as_str() {
@@ -185,31 +189,31 @@ fn glyph(state: &ProcessFrame, center: Point, reach: f64) -> Option<Element> {
 }
 
 /// A clockwise arc from the top, over a fraction of the circle.
-fn arc(center: Point, radius: f64, share: f64) -> String {
-    let at = |share: f64| {
-        let angle = share * TAU;
+fn arc(center: Point, radius: f64, fraction: f64) -> String {
+    let point_at = |turns: f64| {
+        let angle = turns * TAU;
         let point = center.shifted(radius * libm::sin(angle), -radius * libm::cos(angle));
         format!("{} {}", print(point.x), print(point.y))
     };
     let radius = print(radius);
     // An SVG arc that ends at its start is not drawn, so a full circle needs two arcs.
-    let half = (share / 2.0).min(0.5);
+    let half = (fraction / 2.0).min(0.5);
     format!(
         "M{}A{radius} {radius} 0 0 1 {}A{radius} {radius} 0 0 1 {}",
-        at(0.0),
-        at(half),
-        at(share)
+        point_at(0.0),
+        point_at(half),
+        point_at(fraction)
     )
 }
 
 /// The length of the queue, at the upper right of a circle.
-fn badge(center: Point, state: &ProcessFrame) -> Vec<Element> {
+fn queue_badge(center: Point, state: &ProcessFrame) -> Vec<Element> {
     if state.queued == 0 {
         return Vec::new();
     }
-    let words = words::brief(u64::from(state.queued));
+    let text = words::brief(u64::from(state.queued));
     let center = center.shifted(RADIUS - 3.0, 2.0 - RADIUS);
-    let width = (Face::Digit.width(&words) + 5.0).max(14.0);
+    let width = (Face::Digit.width(&text) + 5.0).max(14.0);
     let rect = Rect::around(center, width, 14.0);
     vec![
         Element::rect("p-badge", rect, 7.0),
@@ -218,7 +222,7 @@ fn badge(center: Point, state: &ProcessFrame) -> Vec<Element> {
             Face::Digit,
             center.shifted(0.0, 4.2),
             Anchor::Middle,
-            words,
+            text,
         ),
     ]
 }
@@ -233,7 +237,7 @@ fn cell(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
     }
     let glyph = glyph(state, position.center, 4.0);
     elements.push(glyph.unwrap_or_else(|| number(position, 4.2)));
-    // A cell has no room for a word, so the legend has it.
+    // A cell is too small for the badge's text, so it gets an outline that the legend explains.
     elements.extend(
         state
             .mark
@@ -249,7 +253,7 @@ fn cell(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
     elements
 }
 
-fn evidence(form: Form, center: Point) -> Element {
+fn evidence_highlight(form: Form, center: Point) -> Element {
     match form {
         Form::Circles => Element::circle("p-evidence", center, RADIUS + 4.5),
         Form::Cells | Form::Bar => {

@@ -11,20 +11,20 @@ use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element};
 
-/// Distance of messages from the middle of a line, so that those in both directions pass each other.
+/// The sideways offset of messages from their link, so that messages in opposite directions do not collide.
 const LANE_OFFSET: f64 = 3.5;
 
 /// The peer links and zone labels of each ring.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
     let routes = view.topology.routes.iter().enumerate();
-    let within = routes.filter(|(_, route)| route.is_between_peers());
-    let open = view
+    let peer_routes = routes.filter(|(_, route)| route.is_between_peers());
+    let ring_nodes = view
         .layout
         .boxes
         .iter()
         .filter(|node| node.crowd.told.is_some());
-    let names = open.flat_map(|node| node::zone_names(view, node, "p-faint p-over"));
-    let lines = within.filter_map(|(index, route)| part(view, index as u32, route));
+    let names = ring_nodes.flat_map(|node| node::zone_names(view, node, "p-faint p-over"));
+    let lines = peer_routes.filter_map(|(index, route)| part(view, index as u32, route));
     lines.chain(names).collect()
 }
 
@@ -32,17 +32,17 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
     let links = view.topology.links.iter();
     // Both directions share a line, which is drawn as partitioned if either direction is.
     let pair = |link: &LinkShape| (link.from.min(link.to), link.from.max(link.to));
-    let cut = view.frame.cut.iter();
-    let cut: SortedSet<_> = cut
+    let partitioned_links = view.frame.cut.iter();
+    let partitioned_pairs: SortedSet<_> = partitioned_links
         .filter_map(|link| Some(pair(view.topology.links.get(*link as usize)?)))
         .collect();
-    let [mut whole, mut severed] = [const { String::new() }; 2];
+    let [mut healthy_path, mut partitioned_path] = [const { String::new() }; 2];
     for link in links.filter(|link| link.route == index && link.from < link.to) {
-        if let Some((from, to)) = ends(view, link) {
-            let lines = if cut.contains(&pair(link)) {
-                &mut severed
+        if let Some((from, to)) = endpoints(view, link) {
+            let lines = if partitioned_pairs.contains(&pair(link)) {
+                &mut partitioned_path
             } else {
-                &mut whole
+                &mut healthy_path
             };
             lines.push_str(&line(from, to));
         }
@@ -61,7 +61,7 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
         selected: view.marks.has_route(&route.name),
         stop: true,
     };
-    let lines = [("p-wire", whole), ("p-severed", severed)];
+    let lines = [("p-wire", healthy_path), ("p-severed", partitioned_path)];
     let lines = lines.into_iter().filter(|(_, data)| !data.is_empty());
     let lines = lines.map(|(class, data)| Element::path(class, data));
     Some(view.part(
@@ -73,19 +73,19 @@ fn part(view: &View<'_>, index: u32, route: &RouteShape) -> Option<Element> {
 /// The label with the peer message rate. It is also the click target for the links, which are too thin to hit.
 fn peer_rate_label(state: &RouteFrame, label_area: Rect) -> [Element; 2] {
     let rate = format!("{} peer messages", words::rate(state.rate));
-    let (class, says) = match words::cut(state) {
+    let (class, text) = match words::cut(state) {
         Some(cut) => ("p-bad", format!("{rate}, {cut}")),
         None => ("", rate),
     };
-    // The numbers matter more than the words between them.
-    let fits = Face::Detail.width(&says) <= label_area.width;
-    let says = if fits {
-        says
+    // If the label is too wide, drop the words and keep the numbers.
+    let fits = Face::Detail.width(&text) <= label_area.width;
+    let text = if fits {
+        text
     } else {
-        says.replace(" peer messages", "")
+        text.replace(" peer messages", "")
     };
-    let says = Face::Detail.fit(&says, label_area.width).into_owned();
-    let width = Face::Detail.width(&says) + 12.0;
+    let text = Face::Detail.fit(&text, label_area.width).into_owned();
+    let width = Face::Detail.width(&text) + 12.0;
     let at = label_area.center().shifted(0.0, 4.0);
     [
         Element::rect(
@@ -93,11 +93,11 @@ fn peer_rate_label(state: &RouteFrame, label_area: Rect) -> [Element; 2] {
             Rect::around(label_area.center(), width, label_area.height),
             4.0,
         ),
-        Element::words(class, Face::Detail, at, Anchor::Middle, says),
+        Element::words(class, Face::Detail, at, Anchor::Middle, text),
     ]
 }
 
-fn ends(view: &View<'_>, link: &LinkShape) -> Option<(Point, Point)> {
+fn endpoints(view: &View<'_>, link: &LinkShape) -> Option<(Point, Point)> {
     let node = view.topology.processes.get(link.from as usize)?.node;
     between(
         &view.layout.boxes.get(node as usize)?.crowd,
@@ -107,17 +107,17 @@ fn ends(view: &View<'_>, link: &LinkShape) -> Option<(Point, Point)> {
 }
 
 fn line(from: Point, to: Point) -> String {
-    let word = |point: Point| format!("{} {}", print(point.x), print(point.y));
-    format!("M{}L{}", word(from), word(to))
+    let coordinates = |point: Point| format!("{} {}", print(point.x), print(point.y));
+    format!("M{}L{}", coordinates(from), coordinates(to))
 }
 
 /// The position of a message between two processes of a ring.
 pub(super) fn place(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<Point> {
-    let (from, to) = ends(view, link)?;
+    let (from, to) = endpoints(view, link)?;
     let length = from.distance(to).max(1.0);
-    let aside = |way: f64| way / length * LANE_OFFSET;
+    let offset = |delta: f64| delta / length * LANE_OFFSET;
     // Messages travel between the circles' edges, so that they do not hide the process numbers.
-    let border = (RADIUS / length).min(0.4);
-    let at = from.towards(to, border + (1.0 - 2.0 * border) * progress);
-    Some(at.shifted(aside(from.y - to.y), aside(to.x - from.x)))
+    let inset = (RADIUS / length).min(0.4);
+    let at = from.towards(to, inset + (1.0 - 2.0 * inset) * progress);
+    Some(at.shifted(offset(from.y - to.y), offset(to.x - from.x)))
 }

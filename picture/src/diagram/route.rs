@@ -24,21 +24,22 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
 /// The label of each call that has room for one.
 pub(super) fn tags(view: &View<'_>) -> Vec<Element> {
     if view.layout.is_compact() || !words::has_rates(view.frame) {
-        return trouble_tags(view);
+        return failure_tags(view);
     }
-    let tagged = drawn_routes(view).filter_map(|(shape, state, wire)| {
+    let labels = drawn_routes(view).filter_map(|(shape, state, wire)| {
         let rate = (words::rate(state.rate), "", Face::Detail);
         let lines = [rate].into_iter().chain(failure_line(&state)).collect();
         Some(tag(shape, lines, wire.tag?))
     });
-    tagged.collect()
+    labels.collect()
 }
 
-/// Compact layouts reserve no room for tags. A call in trouble gets one at its curve, unless it would cover a box or another tag.
-fn trouble_tags(view: &View<'_>) -> Vec<Element> {
-    let sheet = Rect::new(0.0, 0.0, view.layout.width, view.layout.height);
-    let mut taken: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
-    let tagged = drawn_routes(view).filter_map(|(shape, state, wire)| {
+/// Labels only the calls with failures, a network partition or a tripped breaker, because compact layouts reserve no room for labels. A label that
+/// would cover a box or another label is omitted.
+fn failure_tags(view: &View<'_>) -> Vec<Element> {
+    let canvas = Rect::new(0.0, 0.0, view.layout.width, view.layout.height);
+    let mut occupied_rects: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
+    let labels = drawn_routes(view).filter_map(|(shape, state, wire)| {
         let breaker = state.mark.as_ref().filter(|mark| mark.letter != "R");
         let breaker = breaker.map(|mark| {
             (
@@ -49,19 +50,20 @@ fn trouble_tags(view: &View<'_>) -> Vec<Element> {
         });
         let line = breaker.or_else(|| failure_line(&state))?;
         let width = line.2.width(&line.0) + 4.0;
-        let mut spots = [0.0, -12.0, 12.0, -24.0, 24.0].into_iter().flat_map(|dy| {
-            [0.5, 0.35, 0.65, 0.2, 0.8].map(|share| {
-                Rect::around(wire.at(share).shifted(0.0, dy), width, LINE_HEIGHT + 2.0)
+        let mut candidates = [0.0, -12.0, 12.0, -24.0, 24.0].into_iter().flat_map(|dy| {
+            [0.5, 0.35, 0.65, 0.2, 0.8].map(|fraction| {
+                Rect::around(wire.at(fraction).shifted(0.0, dy), width, LINE_HEIGHT + 2.0)
             })
         });
-        let rect = spots.find(|spot| {
-            sheet.united(*spot) == sheet && !taken.iter().any(|other| other.overlaps(spot))
+        let rect = candidates.find(|candidate| {
+            canvas.united(*candidate) == canvas
+                && !occupied_rects.iter().any(|other| other.overlaps(candidate))
         })?;
-        taken.push(rect);
+        occupied_rects.push(rect);
         let towards = (0.0, 0.0);
         Some(tag(shape, vec![line], Tag { rect, towards }))
     });
-    tagged.collect()
+    labels.collect()
 }
 
 /// Each route that has a curve, with its state.
@@ -87,26 +89,26 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
     };
     let data = wire.curve.data();
     let weight = if view.layout.is_compact() { 0.7 } else { 1.0 };
-    let thick = weight * thickness(state.rate);
-    let mut children = vec![Element::stroke("p-wire", data.clone(), thick)];
-    let failed = words::share(state.failed);
-    if failed > 0.0 {
-        let core = (thick * failed).max(1.2);
+    let stroke_width = weight * thickness(state.rate);
+    let mut children = vec![Element::stroke("p-wire", data.clone(), stroke_width)];
+    let failure_ratio = words::share(state.failed);
+    if failure_ratio > 0.0 {
+        let failure_width = (stroke_width * failure_ratio).max(1.2);
         let class = if is_retried(state) {
             "p-failed is-retried"
         } else {
             "p-failed"
         };
-        children.push(Element::stroke(class, data.clone(), core));
+        children.push(Element::stroke(class, data.clone(), failure_width));
     }
-    children.push(arrowhead(wire, thick));
+    children.push(arrowhead(wire, stroke_width));
     if words::share(state.cut) > 0.0 {
-        children.extend(cut_mark(wire));
+        children.extend(partition_mark(wire));
     }
     children.extend(impairment::sign(&state.impairments, wire.at(0.42)));
-    // A compact layout has no room for a badge, so its tag says the same.
+    // A compact layout has no room for a badge, so the call's label shows the status instead.
     if let Some(mark) = state.mark.as_ref().filter(|_| !view.layout.is_compact()) {
-        children.extend(sign::sign(mark, near_caller(wire, sign::width(mark))));
+        children.extend(sign::sign(mark, badge_position(wire, sign::width(mark))));
     }
     if view.marks.interactive {
         children.push(Element::path("p-hit", data));
@@ -115,10 +117,10 @@ fn part(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wire) ->
 }
 
 /// The position of the caller's status badge, near the start of the curve.
-fn near_caller(wire: &Wire, width: f64) -> Point {
-    let off = (12.0 + (width / 2.0 - 8.0) * wire.curve.direction(0.0).x.abs())
+fn badge_position(wire: &Wire, width: f64) -> Point {
+    let fraction = (12.0 + (width / 2.0 - 8.0) * wire.curve.direction(0.0).x.abs())
         / wire.curve.length().max(1.0);
-    wire.at(off.min(0.4))
+    wire.at(fraction.min(0.4))
 }
 
 fn class(state: &RouteFrame) -> &'static str {
@@ -136,33 +138,38 @@ fn thickness(rate: f64) -> f64 {
 }
 
 /// The arrowhead at the callee.
-fn arrowhead(wire: &Wire, thick: f64) -> Element {
-    let reach = 5.0 + thick / 2.0;
+fn arrowhead(wire: &Wire, stroke_width: f64) -> Element {
+    let length = 5.0 + stroke_width / 2.0;
     let direction = wire.curve.direction(1.0);
     let tip = wire.at(1.0);
-    let back = tip.shifted(-direction.x * reach, -direction.y * reach);
-    let aside = |side: f64| {
-        let half = side * reach * 0.62;
-        back.shifted(-direction.y * half, direction.x * half)
+    let base = tip.shifted(-direction.x * length, -direction.y * length);
+    let corner = |side: f64| {
+        let half_width = side * length * 0.62;
+        base.shifted(-direction.y * half_width, direction.x * half_width)
     };
-    let word = |point: Point| format!("{} {}", print(point.x), print(point.y));
-    let data = format!("M{}L{}L{}Z", word(aside(-1.0)), word(tip), word(aside(1.0)));
+    let coordinates = |point: Point| format!("{} {}", print(point.x), print(point.y));
+    let data = format!(
+        "M{}L{}L{}Z",
+        coordinates(corner(-1.0)),
+        coordinates(tip),
+        coordinates(corner(1.0))
+    );
     Element::path("p-head", data)
 }
 
-/// Two strokes across a gap in the middle of a curve.
-fn cut_mark(wire: &Wire) -> Vec<Element> {
+/// Draws the network partition symbol: two strokes across a gap in the middle of a curve.
+fn partition_mark(wire: &Wire) -> Vec<Element> {
     // Both strokes use the same tangent, so they stay parallel on a tight bend.
-    let (along, ends) = (wire.curve.direction(0.5), [-8.0, 8.0]);
-    let across = |apart: f64| {
+    let (tangent, ends) = (wire.curve.direction(0.5), [-8.0, 8.0]);
+    let cross_stroke = |offset: f64| {
         let [a, b] = ends.map(|end| {
-            let beside = wire.curve.beside(0.5, end);
-            beside.shifted(along.x * apart, along.y * apart)
+            let point = wire.curve.beside(0.5, end);
+            point.shifted(tangent.x * offset, tangent.y * offset)
         });
         Element::line("p-break", a, b)
     };
     let gap = Element::circle("p-gap", wire.at(0.5), 5.0);
-    vec![gap, across(-3.0), across(3.0)]
+    vec![gap, cross_stroke(-3.0), cross_stroke(3.0)]
 }
 
 /// True if retries hide the call's failed attempts from the clients.
@@ -171,7 +178,7 @@ fn is_retried(state: &RouteFrame) -> bool {
     mark.is_some_and(|mark| mark.letter == "R" && mark.tone == Tone::Busy)
 }
 
-/// A line of a tag: its text, class and face.
+/// One line of a call's label: its text, CSS class and font.
 type Line = (String, &'static str, Face);
 
 /// The line about a network partition or failures, if there are any.
@@ -187,17 +194,17 @@ fn failure_line(state: &RouteFrame) -> Option<Line> {
     Some((words::cut(state).or(failed)?, "p-bad", Face::Notice))
 }
 
-/// The lines of a tag; a lone line stands next to the curve.
+/// Draws a call's label. A label smaller than its reserved area is aligned towards the curve.
 fn tag(shape: &RouteShape, lines: Vec<Line>, tag: Tag) -> Element {
-    let widths = lines.iter().map(|(words, _, face)| face.width(words));
+    let widths = lines.iter().map(|(text, _, face)| face.width(text));
     let height = LINE_HEIGHT * lines.len() as f64;
     let rect = align_to_curve(tag, widths.fold(0.0, f64::max) + 4.0, height + 2.0);
     // An opaque background keeps curves and messages from crossing the text.
     let mut children = vec![Element::rect("p-under", rect, 4.0)];
-    for (line, (words, class, face)) in lines.into_iter().enumerate() {
-        let base = rect.y + LINE_HEIGHT * (line as f64 + 1.0) - 2.5;
-        let at = Point::new(rect.center().x, base);
-        children.push(Element::words(class, face, at, Anchor::Middle, words));
+    for (line, (text, class, face)) in lines.into_iter().enumerate() {
+        let baseline = rect.y + LINE_HEIGHT * (line as f64 + 1.0) - 2.5;
+        let at = Point::new(rect.center().x, baseline);
+        children.push(Element::words(class, face, at, Anchor::Middle, text));
     }
     Element::group("p-tag", Group::of(children)).keyed(format!("tag:{}", shape.name))
 }

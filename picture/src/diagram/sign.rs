@@ -23,13 +23,13 @@ pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
         Rect::around(center, width(mark), HEIGHT),
         HEIGHT / 2.0,
     );
-    let base = center.shifted(0.0, 3.8);
+    let baseline = center.shifted(0.0, 3.8);
     vec![
         body,
         Element::words(
             "p-sign-letter",
             Face::Small,
-            base,
+            baseline,
             Anchor::Middle,
             word(mark),
         ),
@@ -42,12 +42,12 @@ pub(super) fn width(mark: &Mark) -> f64 {
 
 /// The text of a badge: the first word of the mark's description, unless its letter maps to a better word.
 pub(super) fn word(mark: &Mark) -> String {
-    let first = mark.says.split([' ', ':', ';', ',']).next();
+    let first_word = mark.says.split([' ', ':', ';', ',']).next();
     let word = match mark.letter.chars().next() {
         Some('L') => "leader",
         Some('O') => "open",
         Some('H') => "half-open",
-        _ => first.unwrap_or_default(),
+        _ => first_word.unwrap_or_default(),
     };
     shown(word, 12)
 }

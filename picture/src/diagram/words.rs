@@ -10,7 +10,7 @@ use crate::number::{percent, plural, trimmed};
 /// Aggregate status and load of a node's processes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Load {
-    /// Number of replicas in the frame. Absent ones, monitors, coordinators and spares do not count.
+    /// Number of replicas in the frame, excluding absent replicas, monitors, coordinators and spares.
     pub(super) all: usize,
     /// Replicas that do not exist at the moment.
     pub(super) absent: usize,
@@ -32,30 +32,33 @@ pub(super) struct Load {
 
 /// Load of a node that makes `rate` attempts per second.
 pub(super) fn load(frame: &Frame, node: &NodeShape, rate: f64) -> Load {
-    let first = (node.first as usize).min(frame.processes.len());
-    let last = (first + node.replicas as usize).min(frame.processes.len());
-    let processes = &frame.processes[first..last];
+    let start = (node.first as usize).min(frame.processes.len());
+    let end = (start + node.replicas as usize).min(frame.processes.len());
+    let processes = &frame.processes[start..end];
     let replicas = &processes[..processes.len().min(node.members() as usize)];
-    let up = replicas.iter().filter(|process| process.status == "up");
-    let busy: f64 = up.clone().map(|process| share(process.utilisation)).sum();
+    let running_replicas = replicas.iter().filter(|process| process.status == "up");
+    let total_utilisation: f64 = running_replicas
+        .clone()
+        .map(|process| share(process.utilisation))
+        .sum();
     let absent = replicas.iter().filter(|p| p.status == "absent").count();
     Load {
         all: replicas.len() - absent,
         absent,
-        up: up.clone().count(),
+        up: running_replicas.clone().count(),
         impaired: processes
             .iter()
             .filter(|p| !p.impairments.is_empty())
             .count(),
         paused: replicas.iter().filter(|p| p.status == "paused").count(),
-        busy: busy / (up.count().max(1) as f64),
+        busy: total_utilisation / (running_replicas.count().max(1) as f64),
         working: processes.iter().map(|p| u64::from(p.busy)).sum(),
         waiting: processes.iter().map(|p| u64::from(p.queued)).sum(),
         rate: has_rates(frame).then_some(rate),
     }
 }
 
-/// False at the start of a run, where a rate of zero means that nothing has been measured yet.
+/// True once rates have been measured. At the start of a run, a rate of zero only means that there is no data yet.
 pub(super) fn has_rates(frame: &Frame) -> bool {
     frame.at >= frame.window || frame.routes.iter().any(|route| route.rate > 0.0)
 }
@@ -93,8 +96,8 @@ pub(super) fn positive(value: f64) -> f64 {
 pub(super) fn rate(value: f64) -> String {
     let value = positive(value);
     match value {
-        v if v >= 999_500.0 => short(v / 1e6, "M /s"),
-        v if v >= 99_950.0 => short(v / 1e3, "k /s"),
+        v if v >= 999_500.0 => format_scaled(v / 1e6, "M /s"),
+        v if v >= 99_950.0 => format_scaled(v / 1e3, "k /s"),
         v => {
             let (number, unit) = Unit::PerSecond.parts(v);
             format!("{} {unit}", trimmed(&number))
@@ -106,8 +109,8 @@ pub(super) fn rate(value: f64) -> String {
 pub(super) fn count(value: u64) -> String {
     match value {
         0..10_000 => Unit::Count.print(value as f64),
-        10_000..1_000_000 => short(value as f64 / 1e3, "k"),
-        _ => short(value as f64 / 1e6, "M"),
+        10_000..1_000_000 => format_scaled(value as f64 / 1e3, "k"),
+        _ => format_scaled(value as f64 / 1e6, "M"),
     }
 }
 
@@ -120,7 +123,7 @@ pub(super) fn brief(value: u64) -> String {
     }
 }
 
-fn short(value: f64, unit: &str) -> String {
+fn format_scaled(value: f64, unit: &str) -> String {
     let decimals = usize::from(value < 9.95);
     format!("{value:.decimals$}{unit}")
 }
@@ -128,8 +131,8 @@ fn short(value: f64, unit: &str) -> String {
 /// Alternative texts for a node's live metrics, from longest to shortest.
 pub(super) fn live(node: &NodeShape, load: &Load) -> Vec<String> {
     if load.all > 0 && load.up == 0 {
-        let paused = load.paused == load.all;
-        return vec![if paused { "paused" } else { "down" }.to_owned()];
+        let all_paused = load.paused == load.all;
+        return vec![if all_paused { "paused" } else { "down" }.to_owned()];
     }
     if node.kind == "client" {
         let rate = load.rate.map_or("\u{2013} /s".to_owned(), rate);
@@ -162,9 +165,9 @@ pub(super) fn node(shape: &NodeShape, load: &Load) -> String {
     parts.extend(Some(name(&shape.kind)).filter(|kind| !kind.is_empty()));
     let replicas = (shape.members() as usize).saturating_sub(load.absent);
     parts.push(plural(replicas, "replica"));
-    let others = &shape.auxiliaries;
-    if others.count > 0 {
-        parts.push(plural(others.count as usize, &others.role));
+    let auxiliaries = &shape.auxiliaries;
+    if auxiliaries.count > 0 {
+        parts.push(plural(auxiliaries.count as usize, &auxiliaries.role));
     }
     parts.extend(live(shape, load).into_iter().next());
     if load.up < load.all {
@@ -213,19 +216,19 @@ pub(super) fn process(topology: &Topology, index: u32, state: &ProcessFrame) -> 
 
 /// Names of the caller and the callee.
 pub(super) fn ends(topology: &Topology, route: &RouteShape) -> (String, String) {
-    let end = |index: u32| {
+    let node_name = |index: u32| {
         let shape = topology.nodes.get(index as usize);
         shape.map_or_else(String::new, display_name)
     };
-    (end(route.from), end(route.to))
+    (node_name(route.from), node_name(route.to))
 }
 
 /// The accessible description of a route.
 pub(super) fn route(topology: &Topology, shape: &RouteShape, state: &RouteFrame) -> String {
     let (from, to) = ends(topology, shape);
     let mut parts = vec![format!("{from} calls {to}"), rate(state.rate)];
-    parts.extend(failed(state).map(|words| format!("{words} of attempts failed")));
-    parts.extend(cut(state).map(|words| format!("links {words}")));
+    parts.extend(failed(state).map(|percentage| format!("{percentage} of attempts failed")));
+    parts.extend(cut(state).map(|status| format!("links {status}")));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
     parts.extend(
         state
@@ -241,7 +244,7 @@ pub(super) fn failed(state: &RouteFrame) -> Option<String> {
     (share(state.failed) > 0.0).then(|| percent(share(state.failed)))
 }
 
-/// `partitioned`, with the percentage of links if only some are.
+/// The text `partitioned`, with a percentage if only some of the route's links are affected; `None` if none is.
 pub(super) fn cut(state: &RouteFrame) -> Option<String> {
     match share(state.cut) {
         c if c <= 0.0 => None,
@@ -253,12 +256,12 @@ pub(super) fn cut(state: &RouteFrame) -> Option<String> {
 /// The accessible description of a message.
 pub(super) fn message(topology: &Topology, flight: &Flight) -> String {
     let link = topology.links.get(flight.link as usize);
-    let end = |index: Option<u32>| {
+    let process_name = |index: Option<u32>| {
         let process = index.and_then(|index| topology.processes.get(index as usize));
         process.map_or_else(String::new, |shape| name(&shape.label))
     };
-    let from = end(link.map(|link| link.from));
-    let to = end(link.map(|link| link.to));
+    let from = process_name(link.map(|link| link.from));
+    let to = process_name(link.map(|link| link.to));
     let kind = name(&flight.kind);
     // Heartbeats and other protocol messages belong to no request.
     if flight.request == u32::MAX {

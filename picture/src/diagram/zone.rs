@@ -11,8 +11,8 @@ use crate::scene::{Anchor, Element, Group};
 /// Space between a frame and the boxes in it.
 const PADDING: f64 = 5.0;
 
-/// With more nodes than this, each keeps a frame of its own: joining frames takes quadratic time.
-const MAX_JOINED: usize = 40;
+/// The maximum number of nodes for which frames are merged, which takes quadratic time. In a larger system each node has its own frame.
+const MAX_NODES_TO_MERGE: usize = 40;
 
 /// The frames with their labels.
 pub(super) fn all(view: &View<'_>) -> Vec<Element> {
@@ -20,31 +20,31 @@ pub(super) fn all(view: &View<'_>) -> Vec<Element> {
         return Vec::new();
     }
     let nodes = view.topology.nodes.iter().zip(&view.layout.boxes);
-    let areas = nodes.map(|(node, laid_out)| {
+    let areas = nodes.map(|(node, node_box)| {
         let zone = layout::only_zone(view.topology, node);
-        (zone, zone.map_or(laid_out.rect, |_| frame(laid_out.rect)))
+        (zone, zone.map_or(node_box.rect, |_| frame(node_box.rect)))
     });
     let mut elements = Vec::new();
-    for (zone, rect) in joined(areas.collect()) {
+    for (zone, rect) in merge_frames(areas.collect()) {
         let Some(zone) = zone else { continue };
         let label = format!("zone {}", lettering::shown(zone, 24));
         let label = Face::Small.fit(&label, rect.width - 16.0).into_owned();
         let at = Point::new(rect.x + 8.0, rect.y + 12.0);
         elements.push(Element::rect("p-zone", rect, 12.0));
-        let words = Element::words("", Face::Small, at, Anchor::Start, label);
-        elements.push(name(view, zone, words));
+        let text = Element::words("", Face::Small, at, Anchor::Start, label);
+        elements.push(name(view, zone, text));
     }
     elements
 }
 
 /// The label of a zone. In an interactive diagram it carries the zone's name for click handling.
-pub(super) fn name(view: &View<'_>, zone: &str, words: Element) -> Element {
+pub(super) fn name(view: &View<'_>, zone: &str, label: Element) -> Element {
     if !view.marks.interactive {
-        return words;
+        return label;
     }
     let group = Group {
         data: Some(("data-zone", zone.to_owned())),
-        children: vec![words],
+        children: vec![label],
         ..Group::default()
     };
     Element::group("", group)
@@ -55,19 +55,19 @@ fn frame(node: Rect) -> Rect {
     node.united(heading).grown(PADDING)
 }
 
-/// Joins frames of one zone wherever the result covers nothing that is outside the zone.
-fn joined(mut areas: Vec<(Option<&str>, Rect)>) -> Vec<(Option<&str>, Rect)> {
-    if areas.len() > MAX_JOINED {
+/// Merges frames of the same zone, unless the merged frame would cover a node outside that zone.
+fn merge_frames(mut areas: Vec<(Option<&str>, Rect)>) -> Vec<(Option<&str>, Rect)> {
+    if areas.len() > MAX_NODES_TO_MERGE {
         return areas;
     }
     let mut index = 0;
     while let Some(&(zone, rect)) = areas.get(index) {
         let is_clear = |union: &Rect| {
-            let mut foreign = areas.iter().filter(|other| other.0 != zone);
-            !foreign.any(|other| other.1.overlaps(union))
+            let mut other_zones = areas.iter().filter(|other| other.0 != zone);
+            !other_zones.any(|other| other.1.overlaps(union))
         };
-        let later = areas[index + 1..].iter();
-        let same_zone = later.filter(|other| zone.is_some() && other.0 == zone);
+        let later_areas = areas[index + 1..].iter();
+        let same_zone = later_areas.filter(|other| zone.is_some() && other.0 == zone);
         let mut unions = same_zone.map(|other| rect.united(other.1));
         let Some(union) = unions.find(is_clear) else {
             index += 1;
@@ -79,8 +79,8 @@ fn joined(mut areas: Vec<(Option<&str>, Rect)>) -> Vec<(Option<&str>, Rect)> {
                 .iter()
                 .all(|(x, y)| union.grown(0.01).holds(Point::new(*x, *y)))
         };
-        let joined_before = areas[..index].iter().filter(|other| is_inside(&other.1));
-        index -= joined_before.count();
+        let absorbed_earlier = areas[..index].iter().filter(|other| is_inside(&other.1));
+        index -= absorbed_earlier.count();
         areas.retain(|other| !is_inside(&other.1));
         areas.insert(index, (zone, union));
     }
@@ -91,26 +91,27 @@ fn joined(mut areas: Vec<(Option<&str>, Rect)>) -> Vec<(Option<&str>, Rect)> {
 mod tests {
     use super::*;
 
-    fn row(zones: &[Option<&'static str>]) -> Vec<(Option<&'static str>, f64)> {
-        let area = |(place, zone): (usize, Option<&'static str>)| {
-            (zone, Rect::new(place as f64 * 200.0, 0.0, 100.0, 50.0))
+    fn frame_widths(zones: &[Option<&'static str>]) -> Vec<(Option<&'static str>, f64)> {
+        let area = |(index, zone): (usize, Option<&'static str>)| {
+            (zone, Rect::new(index as f64 * 200.0, 0.0, 100.0, 50.0))
         };
-        let frames = joined(zones.iter().copied().enumerate().map(area).collect()).into_iter();
+        let frames =
+            merge_frames(zones.iter().copied().enumerate().map(area).collect()).into_iter();
         frames.map(|(zone, rect)| (zone, rect.width)).collect()
     }
 
     #[test]
     fn neighbours_in_one_zone_share_a_frame() {
         let (eu, us) = (Some("eu/a"), Some("us/a"));
-        assert_eq!(row(&[eu, eu, eu, us]), [(eu, 500.0), (us, 100.0)]);
+        assert_eq!(frame_widths(&[eu, eu, eu, us]), [(eu, 500.0), (us, 100.0)]);
     }
 
     #[test]
     fn a_frame_never_covers_a_node_outside_its_zone() {
         let eu = Some("eu/a");
         for other in [Some("us/a"), None] {
-            let apart = [(eu, 100.0), (other, 100.0), (eu, 100.0)];
-            assert_eq!(row(&[eu, other, eu]), apart);
+            let separate_frames = [(eu, 100.0), (other, 100.0), (eu, 100.0)];
+            assert_eq!(frame_widths(&[eu, other, eu]), separate_frames);
         }
     }
 }

@@ -12,15 +12,15 @@ const SWEEPS: usize = 24;
 
 /// Assigns each item its centre within its layer.
 pub(super) fn align(grid: &mut Grid) {
-    let longest = longest(grid);
+    let max_length = longest(grid);
     let pitch = pitch(grid);
     let bounds = if grid.placed {
         (f64::NEG_INFINITY, f64::INFINITY)
     } else {
-        (-longest / 2.0, longest / 2.0)
+        (-max_length / 2.0, max_length / 2.0)
     };
-    let both = grid.links.iter().flat_map(|(a, b)| [(*a, *b), (*b, *a)]);
-    let neighbours = Neighbours::new(grid.items.len(), both);
+    let undirected_links = grid.links.iter().flat_map(|(a, b)| [(*a, *b), (*b, *a)]);
+    let neighbours = Neighbours::new(grid.items.len(), undirected_links);
     for layer in 0..grid.layers.len() {
         place_layer(grid, layer, bounds, |_, _| 0.0);
     }
@@ -35,21 +35,21 @@ pub(super) fn align(grid: &mut Grid) {
     }
 }
 
-/// The length of the longest layer, if packed.
+/// The length of the longest layer when its items are packed with minimum gaps.
 pub(super) fn longest(grid: &Grid) -> f64 {
     (0..grid.layers.len())
         .map(|layer| offsets(grid, layer).1)
         .fold(0.0, f64::max)
 }
 
-/// The distance between two rows that the scenario specifies.
+/// The distance between adjacent rows, used when the scenario assigns nodes to rows.
 fn pitch(grid: &Grid) -> f64 {
     let boxes = grid.items.iter().filter(|item| item.is_box);
     let tallest = boxes.map(|item| item.cross).fold(0.0, f64::max);
     tallest + grid.gaps.boxes
 }
 
-/// The target centre of an item: that of its row, or the mean of its neighbours.
+/// The target centre of an item: the centre of its assigned row, or else the mean centre of its neighbours.
 fn target(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 {
     if let (true, Some(row)) = (grid.placed, grid.items[item].row) {
         return row * pitch;
@@ -58,16 +58,16 @@ fn target(grid: &Grid, neighbours: &Neighbours, item: usize, pitch: f64) -> f64 
     mean.unwrap_or(grid.items[item].middle)
 }
 
-/// Middle of each item if the layer is packed from 0, and the length of the packed layer.
+/// Packs a layer tightly, starting at 0. Returns the centre of each item and the total length.
 fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
     let items = &grid.layers[layer].items;
     steps::count(items.len());
-    let mut middles = Vec::with_capacity(items.len());
+    let mut centers = Vec::with_capacity(items.len());
     let mut end: f64 = 0.0;
-    for (place, item) in items.iter().enumerate() {
+    for (index, item) in items.iter().enumerate() {
         let vertex = &grid.items[*item];
-        if place > 0 {
-            let above = &grid.items[items[place - 1]];
+        if index > 0 {
+            let above = &grid.items[items[index - 1]];
             end += if above.below.is_some() {
                 grid.gaps.stacked
             } else if vertex.is_box && above.is_box {
@@ -76,10 +76,10 @@ fn offsets(grid: &Grid, layer: usize) -> (Vec<f64>, f64) {
                 grid.gaps.passage
             };
         }
-        middles.push(end + vertex.cross / 2.0);
+        centers.push(end + vertex.cross / 2.0);
         end += vertex.cross;
     }
-    (middles, end)
+    (centers, end)
 }
 
 /// Moves a layer's items as close to their targets as the gaps and bounds allow.
@@ -89,16 +89,20 @@ fn place_layer(
     bounds: (f64, f64),
     target: impl Fn(&Grid, usize) -> f64,
 ) {
-    let (packed, length) = offsets(grid, layer);
+    let (packed_centers, length) = offsets(grid, layer);
     let items = grid.layers[layer].items.clone();
     let targets: Vec<f64> = items
         .iter()
-        .zip(&packed)
-        .map(|(item, place)| target(grid, *item) - place)
+        .zip(&packed_centers)
+        .map(|(item, center)| target(grid, *item) - center)
         .collect();
-    let slack = (bounds.0, (bounds.1 - length).max(bounds.0));
-    for ((item, place), shift) in items.iter().zip(&packed).zip(isotonic_regression(&targets)) {
-        grid.items[*item].middle = place + shift.clamp(slack.0, slack.1);
+    let shift_range = (bounds.0, (bounds.1 - length).max(bounds.0));
+    for ((item, center), shift) in items
+        .iter()
+        .zip(&packed_centers)
+        .zip(isotonic_regression(&targets))
+    {
+        grid.items[*item].middle = center + shift.clamp(shift_range.0, shift_range.1);
     }
 }
 
@@ -107,9 +111,9 @@ fn isotonic_regression(targets: &[f64]) -> Vec<f64> {
     let mut pools: Vec<(f64, usize)> = Vec::new();
     for target in targets {
         let mut pool = (*target, 1);
-        while let Some(before) = pools.pop_if(|before| before.0 > pool.0) {
-            let count = before.1 + pool.1;
-            let sum = before.0 * before.1 as f64 + pool.0 * pool.1 as f64;
+        while let Some(previous) = pools.pop_if(|previous| previous.0 > pool.0) {
+            let count = previous.1 + pool.1;
+            let sum = previous.0 * previous.1 as f64 + pool.0 * pool.1 as f64;
             pool = (sum / count as f64, count);
         }
         pools.push(pool);

@@ -8,11 +8,11 @@ use super::{
     compact, measure, order, placement, rank, routing, stack,
 };
 
-/// Larger systems get compact nodes.
+/// The maximum number of nodes that are drawn in detail. Larger systems get compact nodes.
 pub(super) const MAX_DETAILED_NODES: usize = 14;
 
-/// A more folded or split layout must be drawn this much larger to be preferred.
-const MIN_GAIN: f64 = 1.08;
+/// A layout with more merged or split layers is chosen only if it can be drawn larger by this factor.
+const MIN_SCALE_GAIN: f64 = 1.08;
 
 /// The layer lengths to try for compact nodes, relative to the canvas.
 const LAYER_LENGTHS: [f64; 6] = [1.0, 0.85, 0.7, 1.3, 1.7, 2.5];
@@ -35,7 +35,7 @@ impl Layout {
         Self::with_nodes(topology, (direction, is_compact), size, positions)
     }
 
-    /// Like [`Self::for_canvas`], with compact or detailed nodes as asked.
+    /// Like [`Self::for_canvas`], but `is_compact` chooses between compact and detailed nodes.
     pub(super) fn with_nodes(
         topology: &Topology,
         (direction, is_compact): (Direction, bool),
@@ -52,21 +52,23 @@ impl Layout {
         if centers.iter().any(Option::is_some) {
             placement::place(&mut boxes, &centers, &calls, direction);
             let curves = routing::curves(topology, &boxes, direction);
-            return Self::wired(topology, boxes, curves, direction, None);
+            return Self::from_curves(topology, boxes, curves, direction, None);
         }
         let size = (size.0.max(200.0), size.1.max(200.0));
-        let room = (size.0 - 2.0 * MARGIN, size.1 - 2.0 * MARGIN - FOOTER_HEIGHT);
-        let arranged = |mut grid: Grid| {
+        let inner_size = (size.0 - 2.0 * MARGIN, size.1 - 2.0 * MARGIN - FOOTER_HEIGHT);
+        let arrange = |mut grid: Grid| {
             order::order(&mut grid);
             stack::stack(&mut grid, &calls);
-            Self::on(topology, grid, boxes.clone(), room.0)
+            Self::from_grid(topology, grid, boxes.clone(), inner_size.0)
         };
         if is_compact {
-            return arranged(compact_grid(topology, &boxes, &calls, direction, room));
+            return arrange(compact_grid(
+                topology, &boxes, &calls, direction, inner_size,
+            ));
         }
         let grids = (0..=MAX_COMPACTION)
             .map(|compaction| Grid::of(topology, &boxes, &calls, direction, compaction));
-        best_fit(grids.map(arranged), size, |layout| {
+        best_fit(grids.map(arrange), size, |layout| {
             (layout.width, layout.height)
         })
     }
@@ -94,35 +96,38 @@ fn compact_grid(
     boxes: &[NodeBox],
     calls: &[(usize, usize)],
     direction: Direction,
-    room: (f64, f64),
+    inner_size: (f64, f64),
 ) -> Grid {
     let grids = LAYER_LENGTHS.into_iter().map(|factor| {
         let (length, depth) = match direction {
-            Direction::Across => (room.1.min(room.0), room.0 * factor.max(MIN_GAIN)),
-            Direction::Down => (room.0, f64::INFINITY),
+            Direction::Across => (
+                inner_size.1.min(inner_size.0),
+                inner_size.0 * factor.max(MIN_SCALE_GAIN),
+            ),
+            Direction::Down => (inner_size.0, f64::INFINITY),
         };
         Grid::compact(topology, boxes, calls, direction, (length * factor, depth))
     });
-    best_fit(grids, room, Grid::min_size)
+    best_fit(grids, inner_size, Grid::min_size)
 }
 
-/// The candidate that needs the least scaling. Earlier ones are preferred, and none is computed after one that fits.
+/// The candidate that needs the least shrinking. Earlier candidates are preferred, and the search stops at the first that fits.
 fn best_fit<T>(
     mut candidates: impl Iterator<Item = T>,
-    room: (f64, f64),
+    max_size: (f64, f64),
     size: impl Fn(&T) -> (f64, f64),
 ) -> T {
     let scale = |candidate: &T| {
         let (width, height) = size(candidate);
-        (room.0 / width).min(room.1 / height).min(1.0)
+        (max_size.0 / width).min(max_size.1 / height).min(1.0)
     };
     let mut best = candidates
         .next()
         .expect("the lists of candidates are constant");
-    while scale(&best) * MIN_GAIN < 1.0
+    while scale(&best) * MIN_SCALE_GAIN < 1.0
         && let Some(next) = candidates.next()
     {
-        if scale(&next) > scale(&best) * MIN_GAIN {
+        if scale(&next) > scale(&best) * MIN_SCALE_GAIN {
             best = next;
         }
     }

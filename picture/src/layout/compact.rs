@@ -1,4 +1,4 @@
-//! Compact boxes for large systems and small boxes: a short name above a thin load bar.
+//! Compact node boxes for large systems and small screens: a short name above a thin load bar.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::Topology;
@@ -11,14 +11,14 @@ const HEIGHT: f64 = 28.0;
 const PADDING: f64 = 6.0;
 const MIN_TEXT_WIDTH: f64 = 40.0;
 const MAX_TEXT_WIDTH: f64 = 130.0;
-/// The size of a name relative to its face.
+/// The font size of a compact name, relative to `Face::Detail`.
 const NAME_SCALE: f64 = 13.0 / 12.0;
 const SEPARATORS: [char; 4] = ['-', '_', '.', ' '];
 
 /// The box of each node, at the origin.
 pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
     let labels: Vec<_> = topology.nodes.iter().map(measure::node_label).collect();
-    let boxed = |label: String| {
+    let make_box = |label: String| {
         let text_width = (Face::Detail.width(&label) * NAME_SCALE)
             .ceil()
             .max(MIN_TEXT_WIDTH);
@@ -34,28 +34,29 @@ pub(super) fn boxes(topology: &Topology) -> Vec<NodeBox> {
             },
         }
     };
-    abbreviated(&labels).into_iter().map(boxed).collect()
+    abbreviated(&labels).into_iter().map(make_box).collect()
 }
 
-/// Drops a first and a last word that most labels share, as in `shop-cart-service`. A label that would be ambiguous stays whole.
+/// Drops a first or last word that most labels share, so `shop-cart-service` becomes `cart`. A label is kept in full if its short form would be
+/// ambiguous.
 fn abbreviated(labels: &[String]) -> Vec<String> {
-    let prefix = majority(labels, |label| Some(&label[..=label.find(SEPARATORS)?]));
-    let suffix = majority(labels, |label| Some(&label[label.rfind(SEPARATORS)?..]));
+    let prefix = majority_affix(labels, |label| Some(&label[..=label.find(SEPARATORS)?]));
+    let suffix = majority_affix(labels, |label| Some(&label[label.rfind(SEPARATORS)?..]));
     let shorten = |label: &String| {
         let is_name = |rest: &&str| rest.starts_with(char::is_alphabetic);
         let rest = label.strip_prefix(prefix).filter(is_name).unwrap_or(label);
         let rest = rest.strip_suffix(suffix).filter(is_name).unwrap_or(rest);
         Face::Detail.fit(rest, MAX_TEXT_WIDTH).into_owned()
     };
-    let short: Vec<_> = labels.iter().map(shorten).collect();
-    let uses = counts(short.iter().map(String::as_str));
-    let pairs = short.iter().zip(labels);
+    let short_labels: Vec<_> = labels.iter().map(shorten).collect();
+    let occurrences = counts(short_labels.iter().map(String::as_str));
+    let pairs = short_labels.iter().zip(labels);
     pairs
-        .map(|(short, whole)| {
-            if uses[short.as_str()] == 1 {
-                short
+        .map(|(short_label, full_label)| {
+            if occurrences[short_label.as_str()] == 1 {
+                short_label
             } else {
-                whole
+                full_label
             }
         })
         .cloned()
@@ -63,10 +64,10 @@ fn abbreviated(labels: &[String]) -> Vec<String> {
 }
 
 /// The affix that more than half of the labels have; empty if there is none.
-fn majority(labels: &[String], affix: fn(&str) -> Option<&str>) -> &str {
-    let mut uses = counts(labels.iter().filter_map(|label| affix(label))).into_iter();
-    let shared = uses.find(|(_, count)| 2 * count > labels.len());
-    shared.map_or("", |(affix, _)| affix)
+fn majority_affix(labels: &[String], affix: fn(&str) -> Option<&str>) -> &str {
+    let mut occurrences = counts(labels.iter().filter_map(|label| affix(label))).into_iter();
+    let common_affix = occurrences.find(|(_, count)| 2 * count > labels.len());
+    common_affix.map_or("", |(affix, _)| affix)
 }
 
 fn counts<'a>(words: impl Iterator<Item = &'a str>) -> SortedMap<&'a str, usize> {
@@ -83,12 +84,12 @@ mod tests {
 
     #[test]
     fn shared_words_are_dropped_while_names_stay_distinct() {
-        let short = |labels: [&str; 3]| abbreviated(&labels.map(str::to_owned));
+        let abbreviate = |labels: [&str; 3]| abbreviated(&labels.map(str::to_owned));
         assert_eq!(
-            short(["a-cart-api", "a-users-api", "users"]),
+            abbreviate(["a-cart-api", "a-users-api", "users"]),
             ["cart", "a-users-api", "users"]
         );
         let numbered = ["Shard 1", "Shard 2", "Shard 3"];
-        assert_eq!(short(numbered), numbered);
+        assert_eq!(abbreviate(numbered), numbered);
     }
 }

@@ -5,19 +5,19 @@ use netsplit_base::topology::Topology;
 use super::canvas::MAX_DETAILED_NODES;
 use super::{Direction, FOOTER_HEIGHT, Layout, MARGIN, extent};
 
-/// Detailed nodes are not drawn smaller than this, which leaves their names 13 pixels high.
+/// The minimum scale of detailed nodes. At this scale their names are 13 pixels high.
 const MIN_DETAILED_SCALE: f64 = 0.96;
 
-/// The largest scale of detailed nodes, and of compact ones.
+/// The maximum scale, as `(detailed nodes, compact nodes)`.
 const MAX_SCALES: (f64, f64) = (1.3, 1.6);
 
-/// A diagram without a given height is higher than this only if it would be illegible otherwise.
+/// The height limit used when none is given. A diagram exceeds it only if it would otherwise be illegible.
 const PREFERRED_HEIGHT: f64 = 720.0;
 
-/// The width that the legend and a tag need.
+/// The minimum diagram width, which leaves room for the legend and a call label.
 const MIN_WIDTH: f64 = 220.0;
 
-/// Positions are given for detailed nodes. Compact nodes stand this much closer.
+/// The factor that converts positions given for detailed nodes into positions for compact nodes.
 pub const CLOSER: f64 = 0.62;
 
 /// A canvas can be zoomed, so it keeps detailed nodes down to this scale.
@@ -41,14 +41,14 @@ pub fn compact_canvas(
     Layout::with_nodes(topology, (direction, true), size, positions)
 }
 
-/// The layout that is largest in a box of `size` (width, height) pixels, and its scale there.
+/// The layout that can be drawn largest within `size` (width, height) pixels, and its scale factor.
 pub(crate) fn fitted(
     topology: &Topology,
     positions: &[(String, [f64; 2])],
     size: (f64, f64),
 ) -> (Layout, f64) {
-    let best = |is_compact: bool, positions: &[(String, [f64; 2])]| {
-        let [across, down] = [Direction::Across, Direction::Down].map(|direction| {
+    let best_layout = |is_compact: bool, positions: &[(String, [f64; 2])]| {
+        let [horizontal, vertical] = [Direction::Across, Direction::Down].map(|direction| {
             let layout =
                 Layout::with_nodes(topology, (direction, is_compact), size, positions).trimmed();
             let scale = (size.0 / layout.width).min(size.1 / layout.height);
@@ -62,32 +62,33 @@ pub(crate) fn fitted(
             )
         });
         // Left to right is preferred in a wide box, as long as it is legible.
-        if down.1 > across.1 && (across.1 < 1.0 || size.0 < size.1 * 1.3) {
-            down
+        if vertical.1 > horizontal.1 && (horizontal.1 < 1.0 || size.0 < size.1 * 1.3) {
+            vertical
         } else {
-            across
+            horizontal
         }
     };
     if topology.nodes.len() > MAX_DETAILED_NODES {
-        return best(true, positions);
+        return best_layout(true, positions);
     }
-    let detailed = best(false, positions);
+    let detailed = best_layout(false, positions);
     if detailed.1 >= MIN_DETAILED_SCALE {
         return detailed;
     }
-    let closer: Vec<_> = positions
+    let compact_positions: Vec<_> = positions
         .iter()
         .map(|(name, at)| (name.clone(), at.map(|at| at * CLOSER)))
         .collect();
-    let compact = best(true, &closer);
+    let compact = best_layout(true, &compact_positions);
     if compact.1 < 0.85 && !positions.is_empty() {
-        best(true, &[])
+        best_layout(true, &[])
     } else {
         compact
     }
 }
 
-/// The layout for a given width and any height: the natural one if it stays legible, and otherwise one that is made for that width.
+/// The layout for a given width and any height. It is the natural layout if that stays legible at this width; otherwise the nodes are rearranged to
+/// fit.
 pub(crate) fn for_width(
     topology: &Topology,
     positions: &[(String, [f64; 2])],
@@ -110,17 +111,17 @@ pub(crate) fn for_width(
             (layout, scale) = fitted(topology, positions, (width, height));
         }
     }
-    // Margins fill the rest of the width, or a narrow layout would be magnified.
-    let spare = (width / scale.min(1.0) - layout.width).max(0.0);
-    layout.width += spare;
-    layout.shifted(spare / 2.0, 0.0)
+    // Pad the layout to the full width, so that a narrow layout is not magnified.
+    let spare_width = (width / scale.min(1.0) - layout.width).max(0.0);
+    layout.width += spare_width;
+    layout.shifted(spare_width / 2.0, 0.0)
 }
 
 impl Layout {
     /// Removes the empty space around the diagram.
     fn trimmed(mut self) -> Self {
         let content = extent(&self.boxes, &self.wires);
-        // Zone headings stand above detailed nodes, and the tags of compact ones beside their curves.
+        // The top margin leaves room for zone headings above detailed nodes, or for the call labels of compact nodes.
         let margin = (
             MARGIN,
             if self.is_compact() {

@@ -1,8 +1,8 @@
-//! The distances that a layered layout keeps, in pixels.
+//! The spacing of a layered layout, in pixels.
 
 use super::Direction;
 
-/// How far the curve of a call within a layer swings out.
+/// How far the curve of a call between two nodes of the same layer bulges out of that layer.
 pub(super) const SWING: f64 = 46.0;
 
 #[derive(Clone, Copy)]

@@ -19,15 +19,15 @@ const MIN_SPLIT_LENGTH: f64 = 620.0;
 /// Up to this many siblings, such as the shards of a router, always stay in one column on a wide screen.
 const MAX_SIBLINGS: usize = 10;
 
-/// Longest layer that two others may be folded into.
+/// The maximum length of a layer formed by merging two layers.
 const MAX_FOLD_LENGTH: f64 = 680.0;
 /// How much shorter a phone's layers get per compaction level, to leave room for passages.
 const SHORTENING_PER_LEVEL: f64 = 24.0;
 /// Desired ratio of width to height of a layout on a wide screen.
-const ASPECT: f64 = 1.9;
-/// Extent of a passage.
-const PASSAGE: f64 = 8.0;
-/// The budget of passages per box and per call.
+const TARGET_ASPECT_RATIO: f64 = 1.9;
+/// The size of a passage perpendicular to the flow direction.
+const PASSAGE_SIZE: f64 = 8.0;
+/// The number of passages allowed for each box and each call. It bounds the size of the grid.
 const PASSAGE_BUDGET: usize = 12;
 
 /// Layers of boxes and passages.
@@ -36,7 +36,7 @@ pub(super) struct Grid {
     pub(super) gaps: Gaps,
     pub(super) items: Vec<Item>,
     pub(super) layers: Vec<Layer>,
-    /// Items of neighbouring layers that a call connects, the upper one first.
+    /// The pairs of items in adjacent layers that a call connects, as `(upper, lower)`.
     pub(super) links: Vec<(usize, usize)>,
     /// True if the scenario places every node, so that rows give positions as well as an order.
     pub(super) placed: bool,
@@ -45,7 +45,7 @@ pub(super) struct Grid {
     passages: SortedMap<(usize, usize), usize>,
 }
 
-/// A box, or a passage for calls of a node; boxes come first, in the order of the nodes.
+/// A node's box, or a passage for a node's calls. In `Grid::items` the boxes come first, in node order.
 #[derive(Clone, Debug)]
 pub(super) struct Item {
     /// True for a box, false for a passage.
@@ -59,7 +59,7 @@ pub(super) struct Item {
     pub(super) middle: f64,
     /// The row that the scenario specifies.
     pub(super) row: Option<f64>,
-    /// The next box of its layer, if a straight line joins them.
+    /// The next box in the same layer, if a straight line joins it to this box.
     pub(super) below: Option<usize>,
 }
 
@@ -82,16 +82,17 @@ impl Grid {
     ) -> Self {
         let items = items(topology, boxes, direction);
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
-        let split = split(&groups, &items, direction, compaction);
-        let whole = compaction == 0 && split.len() == groups.len();
-        let placed = whole && topology.nodes.iter().all(|node| node.place.is_some());
+        let layers = split(&groups, &items, direction, compaction);
+        let keeps_ranks = compaction == 0 && layers.len() == groups.len();
+        let placed = keeps_ranks && topology.nodes.iter().all(|node| node.place.is_some());
         Self {
             placed,
-            ..Self::new(items, split, calls, direction, Gaps::detailed(direction))
+            ..Self::new(items, layers, calls, direction, Gaps::detailed(direction))
         }
     }
 
-    /// A grid of compact nodes. Layers are split to `length` pixels, and folded while together they are thicker than `depth`.
+    /// A grid of compact nodes. Layers longer than `length` pixels are split. Adjacent layers are then merged while the total thickness exceeds
+    /// `depth`.
     pub(super) fn compact(
         topology: &Topology,
         boxes: &[NodeBox],
@@ -101,10 +102,10 @@ impl Grid {
     ) -> Self {
         let (items, gaps) = (items(topology, boxes, direction), Gaps::COMPACT);
         let groups = groups(&rank::ranks(topology, calls), calls, &items);
-        let split = groups
+        let split_layers = groups
             .iter()
             .flat_map(|group| pieces(group, &items, length, gaps.boxes));
-        let mut layers: Vec<_> = split.collect();
+        let mut layers: Vec<_> = split_layers.collect();
         let pitch = |layer: &Vec<usize>| thickness(layer, &items) + gaps.min_layers;
         while layers.iter().map(pitch).sum::<f64>() > depth
             && fold(&mut layers, &items, gaps.stacked, length)
@@ -118,7 +119,7 @@ impl Grid {
 
     fn new(
         items: Vec<Item>,
-        split: Vec<Vec<usize>>,
+        layer_items: Vec<Vec<usize>>,
         calls: &[(usize, usize)],
         direction: Direction,
         gaps: Gaps,
@@ -133,7 +134,7 @@ impl Grid {
             reach: 0,
             passages: SortedMap::new(),
         };
-        grid.fill(split);
+        grid.fill(layer_items);
         grid.reach = grid.reach(calls);
         for (from, to) in calls {
             grid.connect(*from, *to);
@@ -143,8 +144,8 @@ impl Grid {
         grid
     }
 
-    fn fill(&mut self, split: Vec<Vec<usize>>) {
-        for (layer, items) in split.into_iter().enumerate() {
+    fn fill(&mut self, layer_items: Vec<Vec<usize>>) {
+        for (layer, items) in layer_items.into_iter().enumerate() {
             for item in &items {
                 self.items[*item].layer = layer;
             }
@@ -157,15 +158,15 @@ impl Grid {
 
     /// True if a call within the last layer has a curve.
     pub(super) fn swings_out(&self, topology: &Topology, boxes: &[NodeBox]) -> bool {
-        let is_last = |node: u32| {
+        let is_in_last_layer = |node: u32| {
             self.items
                 .get(node as usize)
                 .is_some_and(|item| item.layer + 1 == self.layers.len())
         };
         topology.routes.iter().any(|route| {
             let call = (route.from as usize, route.to as usize);
-            is_last(route.from)
-                && is_last(route.to)
+            is_in_last_layer(route.from)
+                && is_in_last_layer(route.to)
                 && !is_inside(route, boxes)
                 && !self.is_stacked(call)
         })
@@ -178,54 +179,55 @@ impl Grid {
 
     /// The maximum number of layers that a call may cross within the budget of passages.
     fn reach(&self, calls: &[(usize, usize)]) -> usize {
-        let mut crossing = vec![0; self.layers.len()];
+        let mut calls_by_span = vec![0; self.layers.len()];
         for (from, to) in calls {
-            crossing[self.crossed(*from, *to)] += 1;
+            calls_by_span[self.layers_between(*from, *to)] += 1;
         }
-        let mut room = PASSAGE_BUDGET * (self.items.len() + calls.len());
-        let all = crossing.iter().enumerate();
-        all.take_while(|(layers, calls)| {
-            let left = room.checked_sub(*layers * **calls);
-            room = left.unwrap_or_default();
-            left.is_some()
-        })
-        .last()
-        .map_or(0, |(layers, _)| layers)
+        let mut budget = PASSAGE_BUDGET * (self.items.len() + calls.len());
+        let spans = calls_by_span.iter().enumerate();
+        spans
+            .take_while(|(layers, calls)| {
+                let remaining = budget.checked_sub(*layers * **calls);
+                budget = remaining.unwrap_or_default();
+                remaining.is_some()
+            })
+            .last()
+            .map_or(0, |(layers, _)| layers)
     }
 
     /// Number of layers between the ends of a call.
-    fn crossed(&self, from: usize, to: usize) -> usize {
+    fn layers_between(&self, from: usize, to: usize) -> usize {
         let (from_layer, to_layer) = (self.items[from].layer, self.items[to].layer);
         from_layer.abs_diff(to_layer).saturating_sub(1)
     }
 
     /// Gives a call its passages through the layers between its ends.
     fn connect(&mut self, from: usize, to: usize) {
-        if self.crossed(from, to) > self.reach {
+        if self.layers_between(from, to) > self.reach {
             return;
         }
-        let (upper, lower) = self.sorted(from, to);
-        let mut last = upper;
+        let (upper, lower) = self.order_by_layer(from, to);
+        let mut previous = upper;
         for layer in self.items[upper].layer + 1..self.items[lower].layer {
             let passage = self.passage(layer, upper);
-            self.links.push((last, passage));
-            last = passage;
+            self.links.push((previous, passage));
+            previous = passage;
         }
         if self.items[upper].layer < self.items[lower].layer {
-            self.links.push((last, lower));
+            self.links.push((previous, lower));
         }
     }
 
     fn passage(&mut self, layer: usize, upper: usize) -> usize {
-        if let Some(known) = self.passages.get(&(layer, upper)) {
-            return *known;
+        if let Some(existing) = self.passages.get(&(layer, upper)) {
+            return *existing;
         }
         let index = self.items.len();
         self.items.push(Item {
             is_box: false,
             layer,
             along: 0.0,
-            cross: PASSAGE,
+            cross: PASSAGE_SIZE,
             middle: 0.0,
             row: None,
             below: None,
@@ -235,7 +237,7 @@ impl Grid {
         index
     }
 
-    fn sorted(&self, from: usize, to: usize) -> (usize, usize) {
+    fn order_by_layer(&self, from: usize, to: usize) -> (usize, usize) {
         if self.items[from].layer <= self.items[to].layer {
             (from, to)
         } else {
@@ -245,11 +247,11 @@ impl Grid {
 
     /// The passages of a call, from its upper end to its lower end.
     pub(super) fn between(&self, from: usize, to: usize) -> Vec<usize> {
-        if self.crossed(from, to) > self.reach {
+        if self.layers_between(from, to) > self.reach {
             return Vec::new();
         }
-        let (upper, lower) = self.sorted(from, to);
-        steps::count(self.crossed(from, to) + 1);
+        let (upper, lower) = self.order_by_layer(from, to);
+        steps::count(self.layers_between(from, to) + 1);
         (self.items[upper].layer + 1..self.items[lower].layer)
             .filter_map(|layer| self.passages.get(&(layer, upper)).copied())
             .collect()
@@ -269,40 +271,51 @@ impl Grid {
         })
     }
 
-    /// The gaps between layers. They grow where calls cross, and shrink if the layout would be wider than `room`.
-    fn gaps(&self, room: f64) -> Vec<f64> {
+    /// The gaps between layers. They grow where calls cross, and shrink if the layout would be wider than `max_width`.
+    fn gaps(&self, max_width: f64) -> Vec<f64> {
         let mut links = vec![0_usize; self.layers.len()];
         for (upper, _) in &self.links {
             links[self.items[*upper].layer] += 1;
         }
-        let pleasant = |(pair, links): (&[Layer], usize)| {
+        let preferred_gap = |(pair, links): (&[Layer], usize)| {
             // A crossing-free pair of layers has fewer edges than vertices.
-            let crosses = links >= pair[0].items.len() + pair[1].items.len();
-            self.gaps.layers + if crosses { self.gaps.crossing } else { 0.0 }
+            let has_crossings = links >= pair[0].items.len() + pair[1].items.len();
+            self.gaps.layers
+                + if has_crossings {
+                    self.gaps.crossing
+                } else {
+                    0.0
+                }
         };
-        let mut gaps: Vec<f64> = self.layers.windows(2).zip(links).map(pleasant).collect();
+        let mut gaps: Vec<f64> = self
+            .layers
+            .windows(2)
+            .zip(links)
+            .map(preferred_gap)
+            .collect();
         if self.direction == Direction::Across {
-            let wanted: f64 = gaps.iter().map(|gap| gap - self.gaps.min_layers).sum();
-            let share = ((room - self.min_width()) / wanted).clamp(0.0, 1.0);
+            let extra_width: f64 = gaps.iter().map(|gap| gap - self.gaps.min_layers).sum();
+            let granted_fraction = ((max_width - self.min_width()) / extra_width).clamp(0.0, 1.0);
             for gap in &mut gaps {
-                *gap = (self.gaps.min_layers + (*gap - self.gaps.min_layers) * share).floor();
+                *gap = (self.gaps.min_layers + (*gap - self.gaps.min_layers) * granted_fraction)
+                    .floor();
             }
         }
         gaps
     }
 
-    /// Places the layers one behind the other, within `room` pixels if that is possible.
-    pub(super) fn space(&mut self, room: f64) {
+    /// Positions the layers along the flow direction, within `max_width` pixels if possible.
+    pub(super) fn space(&mut self, max_width: f64) {
         let mut start = 0.0;
-        let gaps = self.gaps(room).into_iter().chain([0.0]);
+        let gaps = self.gaps(max_width).into_iter().chain([0.0]);
         for (index, gap) in (0..self.layers.len()).zip(gaps) {
-            let largest = thickness(&self.layers[index].items, &self.items);
+            let layer_thickness = thickness(&self.layers[index].items, &self.items);
             let layer = &mut self.layers[index];
             if self.direction == Direction::Across {
-                equalize_widths(&mut self.items, &layer.items, largest);
+                equalize_widths(&mut self.items, &layer.items, layer_thickness);
             }
             layer.start = start;
-            layer.end = start + largest;
+            layer.end = start + layer_thickness;
             start = layer.end + gap;
         }
     }
@@ -321,13 +334,13 @@ impl Grid {
         let layer = &self.layers[vertex.layer];
         let start = match self.direction {
             Direction::Across => f64::midpoint(layer.start, layer.end) - vertex.along / 2.0,
-            // Rows read best when the names stand on one line.
+            // Align the tops of the boxes, so that the names in a row share a baseline.
             Direction::Down => layer.start,
         };
         (start, start + vertex.along)
     }
 
-    /// Moves the boxes to their places.
+    /// Moves the boxes to their grid positions.
     pub(super) fn place_boxes(&self, boxes: &mut [NodeBox]) {
         for (index, node) in boxes.iter_mut().enumerate() {
             let vertex = &self.items[index];
@@ -342,11 +355,11 @@ impl Grid {
 }
 
 /// Gives a layer's boxes the same width if their widths are similar.
-fn equalize_widths(items: &mut [Item], layer: &[usize], largest: f64) {
+fn equalize_widths(items: &mut [Item], layer: &[usize], max_width: f64) {
     for index in layer {
         let item = &mut items[*index];
-        if item.is_box && item.along > 0.7 * largest {
-            item.along = largest;
+        if item.is_box && item.along > 0.7 * max_width {
+            item.along = max_width;
         }
     }
 }
@@ -388,9 +401,9 @@ fn items(topology: &Topology, boxes: &[NodeBox], direction: Direction) -> Vec<It
 
 /// The nodes of each rank, sorted by row and then by the mean position of their callers.
 fn groups(ranks: &[usize], calls: &[(usize, usize)], items: &[Item]) -> Vec<Vec<usize>> {
-    let ahead = calls.iter().filter(|call| ranks[call.0] < ranks[call.1]);
-    let callers = Neighbours::new(items.len(), ahead.map(|(from, to)| (*to, *from)));
-    let mut places = vec![0.5; items.len()];
+    let forward_calls = calls.iter().filter(|call| ranks[call.0] < ranks[call.1]);
+    let callers = Neighbours::new(items.len(), forward_calls.map(|(from, to)| (*to, *from)));
+    let mut positions = vec![0.5; items.len()];
     let mut groups = vec![Vec::new(); ranks.iter().max().map_or(0, |last| last + 1)];
     for (item, rank) in ranks.iter().enumerate() {
         groups[*rank].push(item);
@@ -398,20 +411,20 @@ fn groups(ranks: &[usize], calls: &[(usize, usize)], items: &[Item]) -> Vec<Vec<
     for group in &mut groups {
         let key = |item: &usize| {
             let row = items[*item].row.unwrap_or(f64::INFINITY);
-            let caller = callers.mean(*item, |caller| places[caller]);
+            let caller = callers.mean(*item, |caller| positions[caller]);
             (row, caller.unwrap_or(0.5), *item)
         };
-        let mut keyed: Vec<(f64, f64, usize)> = group.iter().map(key).collect();
-        sort::by(&mut keyed, |a, b| {
+        let mut sort_keys: Vec<(f64, f64, usize)> = group.iter().map(key).collect();
+        sort::by(&mut sort_keys, |a, b| {
             a.0.total_cmp(&b.0)
                 .then(a.1.total_cmp(&b.1))
                 .then(a.2.cmp(&b.2))
         });
-        let count = keyed.len() as f64;
-        for (place, key) in keyed.iter().enumerate() {
-            places[key.2] = (place as f64 + 0.5) / count;
+        let count = sort_keys.len() as f64;
+        for (index, key) in sort_keys.iter().enumerate() {
+            positions[key.2] = (index as f64 + 0.5) / count;
         }
-        *group = keyed.into_iter().map(|key| key.2).collect();
+        *group = sort_keys.into_iter().map(|key| key.2).collect();
     }
     groups
 }
@@ -429,7 +442,7 @@ fn split(
             PHONE_WIDTH + 1.0 - SHORTENING_PER_LEVEL * f64::from(compaction),
             0,
         ),
-        Direction::Across => (limit_across(groups, items, gaps), compaction),
+        Direction::Across => (best_layer_length(groups, items, gaps), compaction),
     };
     let space = gaps.boxes;
     let pieces = groups.iter().flat_map(|group| match direction {
@@ -446,9 +459,9 @@ fn split(
 /// Merges the two adjacent layers with the smallest total length. Returns false if that exceeds `limit`.
 fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64, limit: f64) -> bool {
     let layer_length = |layer: usize| length(&layers[layer], items, space);
-    let together = |second: &usize| layer_length(second - 1) + layer_length(*second);
-    let short = (1..layers.len()).filter(|second| together(second) <= limit);
-    let Some(second) = short.min_by_key(|second| together(second) as u32) else {
+    let merged_length = |second: &usize| layer_length(second - 1) + layer_length(*second);
+    let candidates = (1..layers.len()).filter(|second| merged_length(second) <= limit);
+    let Some(second) = candidates.min_by_key(|second| merged_length(second) as u32) else {
         return false;
     };
     let items = layers.remove(second);
@@ -457,8 +470,8 @@ fn fold(layers: &mut Vec<Vec<usize>>, items: &[Item], space: f64, limit: f64) ->
 }
 
 /// The layer length that best matches the aspect ratio of a wide screen.
-fn limit_across(groups: &[Vec<usize>], items: &[Item], gaps: Gaps) -> f64 {
-    let error = |limit: f64| {
+fn best_layer_length(groups: &[Vec<usize>], items: &[Item], gaps: Gaps) -> f64 {
+    let aspect_error = |limit: f64| {
         let space = gaps.boxes;
         let layers: Vec<Vec<usize>> = groups
             .iter()
@@ -470,11 +483,11 @@ fn limit_across(groups: &[Vec<usize>], items: &[Item], gaps: Gaps) -> f64 {
             .iter()
             .map(|layer| length(layer, items, space))
             .fold(MIN_SPLIT_LENGTH / 2.0, f64::max);
-        libm::log(width / height / ASPECT).abs()
+        libm::log(width / height / TARGET_ASPECT_RATIO).abs()
     };
     (0..40)
         .map(|step| MIN_SPLIT_LENGTH * libm::pow(1.1, f64::from(step)))
-        .map(|limit| (error(limit), limit))
+        .map(|limit| (aspect_error(limit), limit))
         .min_by(|a, b| a.0.total_cmp(&b.0))
         .map_or(MIN_SPLIT_LENGTH, |(_, limit)| limit)
 }
@@ -483,21 +496,22 @@ fn length(layer: &[usize], items: &[Item], space: f64) -> f64 {
     layer.iter().map(|item| items[*item].cross + space).sum()
 }
 
-/// A group in as few pieces as the limit allows, about equally long.
+/// Splits a group into the fewest pieces that are no longer than `limit`. The pieces have about equal length.
 fn pieces(group: &[usize], items: &[Item], limit: f64, space: f64) -> Vec<Vec<usize>> {
     steps::count(group.len());
     let total = length(group, items, space);
     let target = total / ((total - space) / limit).ceil().max(1.0);
     let mut pieces: Vec<Vec<usize>> = vec![Vec::new()];
-    let mut used = 0.0;
+    let mut piece_length = 0.0;
     for item in group {
-        let more = items[*item].cross + space;
-        let full = used + more - space > limit || used + more / 2.0 > target;
-        if full && used > 0.0 {
+        let item_length = items[*item].cross + space;
+        let is_full =
+            piece_length + item_length - space > limit || piece_length + item_length / 2.0 > target;
+        if is_full && piece_length > 0.0 {
             pieces.push(Vec::new());
-            used = 0.0;
+            piece_length = 0.0;
         }
-        used += more;
+        piece_length += item_length;
         pieces.last_mut().expect("one piece at least").push(*item);
     }
     pieces

@@ -45,13 +45,13 @@ fn steps(topology: &Topology, direction: Direction) -> usize {
     })
 }
 
-/// Number of things to place: nodes, processes and calls.
-fn size(topology: &Topology) -> usize {
+/// The number of elements to lay out: nodes, processes and calls.
+fn element_count(topology: &Topology) -> usize {
     topology.nodes.len() + topology.processes.len() + topology.routes.len()
 }
 
 /// Calls to pseudorandom nodes, including long edges and back edges.
-fn scattered(nodes: u32, calls_per_node: u32) -> impl Iterator<Item = (u32, u32)> {
+fn random_calls(nodes: u32, calls_per_node: u32) -> impl Iterator<Item = (u32, u32)> {
     let hash = move |number: u32| (number.wrapping_mul(0x9e37_79b9) >> 8) % nodes;
     (0..nodes * calls_per_node).map(move |number| (number / calls_per_node, hash(number)))
 }
@@ -68,10 +68,14 @@ const SHAPES: [Shape; 7] = [
     ("one caller", |n| system(n, 1, (1..n).map(|node| (0, node)))),
     ("one callee", |n| system(n, 1, (1..n).map(|node| (node, 0)))),
     ("chain with a common end", |n| {
-        let steps = (1..n - 1).map(|node| (node - 1, node));
-        system(n, 1, steps.chain((0..n - 1).map(move |node| (node, n - 1))))
+        let chain_calls = (1..n - 1).map(|node| (node - 1, node));
+        system(
+            n,
+            1,
+            chain_calls.chain((0..n - 1).map(move |node| (node, n - 1))),
+        )
     }),
-    ("scattered", |n| system(n, 1, scattered(n, 2))),
+    ("scattered", |n| system(n, 1, random_calls(n, 2))),
     ("many processes", |n| {
         system(n, 10, (1..n).map(|node| ((node - 1) / 2, node)))
     }),
@@ -85,8 +89,9 @@ fn twice_the_nodes_take_about_twice_the_steps() {
     for (name, shape) in SHAPES {
         for direction in [Direction::Across, Direction::Down] {
             let (small, large) = (shape(200), shape(400));
-            let steps_per_element =
-                |topology: &Topology| steps(topology, direction) as f64 / size(topology) as f64;
+            let steps_per_element = |topology: &Topology| {
+                steps(topology, direction) as f64 / element_count(topology) as f64
+            };
             let growth = steps_per_element(&large) / steps_per_element(&small);
             assert!(growth < 1.6, "{name}, {direction:?}: {growth:.2} for each");
         }
@@ -98,8 +103,9 @@ fn twice_the_nodes_take_about_twice_the_steps() {
 fn layout_cost_scales_on_a_complete_graph() {
     let calls = |n: u32| (0..n).flat_map(move |from| (0..n).map(move |to| (from, to)));
     let (small, large) = (system(20, 1, calls(20)), system(40, 1, calls(40)));
-    let steps_per_element =
-        |topology: &Topology| steps(topology, Direction::Across) as f64 / size(topology) as f64;
+    let steps_per_element = |topology: &Topology| {
+        steps(topology, Direction::Across) as f64 / element_count(topology) as f64
+    };
     let growth = steps_per_element(&large) / steps_per_element(&small);
     assert!(growth < 1.5, "{growth:.2} for each call");
 }

@@ -10,7 +10,7 @@ use crate::steps;
 
 /// Radius of the circle of a process.
 pub(crate) const RADIUS: f64 = 14.0;
-/// Side of the cell of a process.
+/// The side length of a process that is drawn as a square cell.
 pub(crate) const CELL: f64 = 20.0;
 /// Maximum number of processes drawn as circles.
 const MAX_CIRCLES: usize = 12;
@@ -20,19 +20,19 @@ const MAX_CELLS: usize = 64;
 const PADDING: f64 = 12.0;
 /// Maximum text width in a box: about 40 characters.
 const MAX_TEXT_WIDTH: f64 = 340.0;
-/// Widest line of details, which matter less than the name.
+/// Maximum width of a detail line. It is lower than the name's limit, because details matter less.
 const MAX_DETAIL_WIDTH: f64 = 240.0;
 /// Height of the three lines of text with the space above them.
 const TEXT_HEIGHT: f64 = 66.0;
-/// Height of one more line of text.
+/// The height of each additional line of text.
 pub(crate) const LINE: f64 = 17.0;
 
 /// The box of each node, at the origin.
 pub(super) fn boxes(topology: &Topology, spacing: Spacing) -> Vec<NodeBox> {
-    let zoned = has_zones(topology);
+    let is_multi_zone = has_zones(topology);
     let nodes = topology.nodes.iter();
     nodes
-        .map(|node| measured(topology, node, zoned, spacing))
+        .map(|node| measure_node(topology, node, is_multi_zone, spacing))
         .collect()
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn has_zones(topology: &Topology) -> bool {
         .any(|process| first.is_some_and(|first| first.zone != process.zone))
 }
 
-/// The zone of a node whose processes all run in the same one.
+/// The zone in which all of a node's processes run; `None` if they span several zones.
 pub(crate) fn only_zone<'a>(topology: &'a Topology, node: &NodeShape) -> Option<&'a str> {
     let processes = topology.processes.iter().skip(node.first as usize);
     let mut zones = processes
@@ -56,24 +56,31 @@ pub(crate) fn only_zone<'a>(topology: &'a Topology, node: &NodeShape) -> Option<
         .filter(|first| zones.all(|zone| zone == *first))
 }
 
-fn measured(topology: &Topology, node: &NodeShape, zoned: bool, spacing: Spacing) -> NodeBox {
+fn measure_node(
+    topology: &Topology,
+    node: &NodeShape,
+    is_multi_zone: bool,
+    spacing: Spacing,
+) -> NodeBox {
     let label = Face::Name
         .fit(&node_label(node), MAX_TEXT_WIDTH)
         .into_owned();
-    let (narrowest, beside) = min_width(node, &label, spacing);
+    let (base_width, reserved_width) = min_width(node, &label, spacing);
     let detail = lettering::shown(&node.detail, 80);
-    let details = details(&detail, narrowest - beside, spacing);
-    let widths = details.iter().map(|line| Face::Detail.width(line) + beside);
-    let text_width = widths.fold(narrowest, f64::max);
+    let details = details(&detail, base_width - reserved_width, spacing);
+    let widths = details
+        .iter()
+        .map(|line| Face::Detail.width(line) + reserved_width);
+    let text_width = widths.fold(base_width, f64::max);
     let members = members(topology, node);
-    let spans_zones = zoned && only_zone(topology, node).is_none();
+    let spans_zones = is_multi_zone && only_zone(topology, node).is_none();
     let blocks = blocks(topology, &members, spans_zones);
-    let crowd = if ring::is_open(topology, node) {
+    let crowd = if ring::is_drawn_as_ring(topology, node) {
         ring::crowd(blocks, text_width, spacing)
     } else {
         arrange_processes(&members, blocks, text_width, spacing)
     };
-    boxed(label, details, text_width, crowd)
+    assemble_box(label, details, text_width, crowd)
 }
 
 /// A node's label, falling back to its name and then its kind.
@@ -86,13 +93,13 @@ pub(super) fn node_label(node: &NodeShape) -> String {
 }
 
 /// The detail text below the label. With close spacing, it wraps to two lines if necessary.
-fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
+fn details(text: &str, max_width: f64, spacing: Spacing) -> Vec<String> {
     let width = |line: &&str| Face::Detail.width(line);
-    let is_split = spacing == Spacing::Close && width(&text) > room;
-    let gaps = text.match_indices(' ').filter(|_| is_split);
-    let halves = gaps.map(|(gap, _)| vec![&text[..gap], &text[gap + 1..]]);
-    let narrowest = halves.min_by_key(|lines| lines.iter().map(|line| width(line) as u32).max());
-    let lines = narrowest.unwrap_or_else(|| vec![text]).into_iter();
+    let should_wrap = spacing == Spacing::Close && width(&text) > max_width;
+    let gaps = text.match_indices(' ').filter(|_| should_wrap);
+    let splits = gaps.map(|(gap, _)| vec![&text[..gap], &text[gap + 1..]]);
+    let best_split = splits.min_by_key(|lines| lines.iter().map(|line| width(line) as u32).max());
+    let lines = best_split.unwrap_or_else(|| vec![text]).into_iter();
     lines
         .map(|line| Face::Detail.fit(line, MAX_DETAIL_WIDTH).into_owned())
         .collect()
@@ -101,13 +108,16 @@ fn details(text: &str, room: f64, spacing: Spacing) -> Vec<String> {
 /// A node's minimum width without its details, and the width reserved beside the details.
 fn min_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
     // A single process sits at the end of the first two text lines. Otherwise an icon ends the first line.
-    let (first, second) = if node.replicas == 1 {
+    let (beside_label, beside_details) = if node.replicas == 1 {
         (2.0 * RADIUS + 4.0, 2.0 * RADIUS + 4.0)
     } else {
         (22.0, 0.0)
     };
-    let live = Face::Detail.width(typical_metrics(node, spacing));
-    (live.max(Face::Name.width(label) + first), second)
+    let metrics_width = Face::Detail.width(typical_metrics(node, spacing));
+    (
+        metrics_width.max(Face::Name.width(label) + beside_label),
+        beside_details,
+    )
 }
 
 /// A typical long line of live metrics, for sizing the box. Longer lines are abbreviated.
@@ -119,7 +129,7 @@ fn typical_metrics(node: &NodeShape, spacing: Spacing) -> &'static str {
     }
 }
 
-/// Index and number of each process of the node that exists; replicas and coordinators each count from 1.
+/// The `(topology index, display number)` of each of the node's processes. Replicas and coordinators are numbered separately, from 1.
 fn members(topology: &Topology, node: &NodeShape) -> Vec<(u32, u32)> {
     let number = |index: u32| index.checked_sub(node.members()).unwrap_or(index) + 1;
     (0..node.replicas)
@@ -128,15 +138,15 @@ fn members(topology: &Topology, node: &NodeShape) -> Vec<(u32, u32)> {
         .collect()
 }
 
-/// The processes of one zone, or all of them if zones do not matter.
+/// A node's processes in one zone, or all of its processes if zones are not drawn.
 pub(super) struct Block {
     pub(super) label: String,
     pub(super) members: Vec<(u32, u32)>,
 }
 
-fn blocks(topology: &Topology, members: &[(u32, u32)], zoned: bool) -> Vec<Block> {
+fn blocks(topology: &Topology, members: &[(u32, u32)], group_by_zone: bool) -> Vec<Block> {
     let zone_of = |member: &(u32, u32)| topology.processes[member.0 as usize].zone.as_str();
-    if !zoned || members.is_empty() {
+    if !group_by_zone || members.is_empty() {
         return vec![Block {
             label: String::new(),
             members: members.to_vec(),
@@ -178,7 +188,7 @@ fn arrange_processes(
         return crowd;
     }
     let has_zones = blocks.iter().any(|block| !block.label.is_empty());
-    let (pitch, across) = match form {
+    let (pitch, max_columns) = match form {
         // Stay within the text width, so that adding a replica moves no other box. Zone frames take the space of one replica.
         Form::Circles if spacing == Spacing::Close => {
             (2.0 * RADIUS + 8.0, 3 + u32::from(has_zones))
@@ -186,17 +196,17 @@ fn arrange_processes(
         Form::Circles => (2.0 * RADIUS + 8.0, 6),
         Form::Cells | Form::Bar => (CELL + 2.0, 10),
     };
-    let widest = text_width.max(pitch * f64::from(across));
+    let max_width = text_width.max(pitch * f64::from(max_columns));
     let mut corner = Point::default();
-    let mut below: f64 = 0.0;
+    let mut bottom: f64 = 0.0;
     for block in blocks {
-        let size = block_size(&block, pitch, across, widest);
-        if corner.x > 0.0 && corner.x + size.0 > widest + 1.0 {
-            corner = Point::new(0.0, below + 8.0);
+        let size = block_size(&block, pitch, max_columns, max_width);
+        if corner.x > 0.0 && corner.x + size.0 > max_width + 1.0 {
+            corner = Point::new(0.0, bottom + 8.0);
         }
-        place_block(&mut crowd, &block, corner, size, pitch, widest);
+        place_block(&mut crowd, &block, corner, size, pitch, max_width);
         corner.x += size.0 + 8.0;
-        below = below.max(corner.y + size.1);
+        bottom = bottom.max(corner.y + size.1);
     }
     crowd
 }
@@ -210,17 +220,22 @@ fn zone_space(block: &Block) -> (f64, f64) {
     }
 }
 
-pub(super) fn block_size(block: &Block, pitch: f64, across: u32, widest: f64) -> (f64, f64) {
-    let (space, heading) = zone_space(block);
-    let fitting = ((widest - 2.0 * space) / pitch).floor().max(1.0);
-    let columns = fitting
-        .min(f64::from(across))
+pub(super) fn block_size(
+    block: &Block,
+    pitch: f64,
+    max_columns: u32,
+    max_width: f64,
+) -> (f64, f64) {
+    let (padding, heading) = zone_space(block);
+    let fitting_columns = ((max_width - 2.0 * padding) / pitch).floor().max(1.0);
+    let columns = fitting_columns
+        .min(f64::from(max_columns))
         .min(block.members.len() as f64)
         .max(1.0);
     let rows = (block.members.len() as f64 / columns).ceil();
-    let words = Face::Detail.width(&block.label) + 4.0;
-    let width = (columns * pitch).max(words.min(widest - 2.0 * space)) + 2.0 * space;
-    (width, rows * pitch + heading + space)
+    let label_width = Face::Detail.width(&block.label) + 4.0;
+    let width = (columns * pitch).max(label_width.min(max_width - 2.0 * padding)) + 2.0 * padding;
+    (width, rows * pitch + heading + padding)
 }
 
 pub(super) fn place_block(
@@ -229,32 +244,32 @@ pub(super) fn place_block(
     corner: Point,
     size: (f64, f64),
     pitch: f64,
-    widest: f64,
+    max_width: f64,
 ) {
-    let (space, heading) = zone_space(block);
+    let (padding, heading) = zone_space(block);
     if heading > 0.0 {
-        let room = widest - 2.0 * space;
+        let label_width = max_width - 2.0 * padding;
         crowd.zones.push(ZoneBox {
             rect: Rect::new(corner.x, corner.y, size.0, size.1),
-            label: Face::Detail.fit(&block.label, room).into_owned(),
-            at: corner.shifted(space + 2.0, 13.0),
+            label: Face::Detail.fit(&block.label, label_width).into_owned(),
+            at: corner.shifted(padding + 2.0, 13.0),
         });
     }
     steps::count(block.members.len());
-    let columns = ((size.0 - 2.0 * space) / pitch + 0.01).floor().max(1.0) as usize;
-    for (place, (process, number)) in block.members.iter().enumerate() {
-        let (column, row) = ((place % columns) as f64, (place / columns) as f64);
+    let columns = ((size.0 - 2.0 * padding) / pitch + 0.01).floor().max(1.0) as usize;
+    for (index, (process, number)) in block.members.iter().enumerate() {
+        let (column, row) = ((index % columns) as f64, (index / columns) as f64);
         let (dx, dy) = ((column + 0.5) * pitch, (row + 0.5) * pitch);
         crowd.seats.push(ProcessPosition {
             process: *process,
             number: *number,
-            center: corner.shifted(space + dx, heading + dy),
+            center: corner.shifted(padding + dx, heading + dy),
         });
     }
 }
 
-/// Puts text and processes together: one process stands beside the text, several below it.
-fn boxed(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> NodeBox {
+/// Assembles a box from its text and processes. A single process goes beside the text; several go below it.
+fn assemble_box(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> NodeBox {
     let text_height = TEXT_HEIGHT + LINE * (details.len() as f64 - 1.0);
     let mut node = NodeBox {
         label,
@@ -263,14 +278,19 @@ fn boxed(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> 
         crowd,
         ..NodeBox::default()
     };
-    let empty = node.crowd.seats.is_empty() && node.crowd.form != Form::Bar;
-    if empty || node.crowd.lone().is_some() {
+    let is_empty = node.crowd.seats.is_empty() && node.crowd.form != Form::Bar;
+    if is_empty || node.crowd.lone().is_some() {
         return with_lone_process(node, text_height);
     }
-    let inside = crowd_extent(&node.crowd);
+    let processes_size = crowd_extent(&node.crowd);
     node.shift(PADDING, text_height);
-    let width = text_width.max(inside.0) + 2.0 * PADDING;
-    node.rect = Rect::new(0.0, 0.0, width, text_height + inside.1 + PADDING - 4.0);
+    let width = text_width.max(processes_size.0) + 2.0 * PADDING;
+    node.rect = Rect::new(
+        0.0,
+        0.0,
+        width,
+        text_height + processes_size.1 + PADDING - 4.0,
+    );
     node
 }
 
@@ -285,15 +305,15 @@ fn with_lone_process(mut node: NodeBox, text_height: f64) -> NodeBox {
 
 /// Widens a box, keeping a single process aligned to its right edge.
 pub(super) fn widen(node: &mut NodeBox, width: f64) {
-    let more = width - node.rect.width;
+    let extra_width = width - node.rect.width;
     if node.crowd.lone().is_some() {
-        node.crowd.seats[0].center.x += more;
+        node.crowd.seats[0].center.x += extra_width;
     }
     if node.is_compact() {
-        node.crowd.bar.width += more;
+        node.crowd.bar.width += extra_width;
     }
     node.rect.width = width;
-    node.text_width += more;
+    node.text_width += extra_width;
 }
 
 fn crowd_extent(crowd: &Crowd) -> (f64, f64) {
@@ -301,11 +321,11 @@ fn crowd_extent(crowd: &Crowd) -> (f64, f64) {
         Form::Circles => 2.0 * RADIUS + 8.0,
         Form::Cells | Form::Bar => CELL + 2.0,
     };
-    let seats = crowd.seats.iter();
-    let seats = seats.map(|position| Rect::around(position.center, side, side));
+    let positions = crowd.seats.iter();
+    let process_rects = positions.map(|position| Rect::around(position.center, side, side));
     let zones = crowd.zones.iter().map(|zone| zone.rect);
-    let words = if crowd.form == Form::Bar { 20.0 } else { 0.0 };
-    let rects = seats.chain(zones).chain(crowd.told);
+    let label_height = if crowd.form == Form::Bar { 20.0 } else { 0.0 };
+    let rects = process_rects.chain(zones).chain(crowd.told);
     let bounds = rects.fold(crowd.bar, Rect::united);
-    (bounds.right(), bounds.bottom() + words)
+    (bounds.right(), bounds.bottom() + label_height)
 }

@@ -14,10 +14,10 @@
 //!
 //! Each step takes O(n log n) time in the number of boxes, processes and calls, which `growth` tests.
 //!
-//! On a `canvas`, large systems get `compact` boxes. Given positions replace the layers: `placement` and `routing` then compare each
-//! box and call with every box.
+//! On an editing `canvas`, large systems get `compact` boxes. If nodes have explicit positions, `placement` and `routing` replace the layered steps.
+//! These two modules compare each box and call with every box.
 //!
-//! After Sugiyama, Tagawa and Toda, "Methods for Visual Understanding of Hierarchical System Structures", 1981.
+//! The method follows Sugiyama, Tagawa and Toda, "Methods for Visual Understanding of Hierarchical System Structures", 1981.
 
 mod align;
 mod canvas;
@@ -76,7 +76,7 @@ const MAX_COMPACTION: u32 = 3;
 /// The diagram width on a typical screen, in pixels.
 const SCREEN_WIDTH: f64 = 856.0;
 
-/// Empty space around everything.
+/// The margin around the whole diagram.
 const MARGIN: f64 = 9.0;
 
 /// Space below the diagram for a line of text, in addition to the margin.
@@ -144,7 +144,7 @@ pub enum Form {
     Bar,
 }
 
-/// The released name of [`ProcessPosition`].
+/// The former name of [`ProcessPosition`], kept for compatibility.
 pub use self::ProcessPosition as Seat;
 
 /// The position of a process in the diagram.
@@ -190,7 +190,7 @@ impl Layout {
     pub fn of(topology: &Topology, direction: Direction) -> Self {
         let width = match direction {
             Direction::Across => SCREEN_WIDTH,
-            Direction::Down => Self::least(direction).0,
+            Direction::Down => Self::min_canvas_size(direction).0,
         };
         Self::within(topology, direction, width)
     }
@@ -198,43 +198,51 @@ impl Layout {
     /// Lays out a topology for `width` pixels. To avoid scaling the text, it tightens gaps, narrows boxes and rearranges layers. A layout
     /// that is far too wide is left to scroll instead.
     pub fn within(topology: &Topology, direction: Direction, width: f64) -> Self {
-        let width = width.max(Self::least(direction).0);
+        let width = width.max(Self::min_canvas_size(direction).0);
         let calls = rank::calls(topology);
-        let arranged = |spacing, compaction| {
+        let arrange = |spacing, compaction| {
             let boxes = measure::boxes(topology, spacing);
             let mut grid = grid::Grid::of(topology, &boxes, &calls, direction, compaction);
             order::order(&mut grid);
             stack::stack(&mut grid, &calls);
-            let is_far = grid.min_width() > 2.0 * width.max(SCREEN_WIDTH);
-            let room = if is_far {
+            let must_scroll = grid.min_width() > 2.0 * width.max(SCREEN_WIDTH);
+            let max_width = if must_scroll {
                 f64::INFINITY
             } else {
                 width - 2.0 * MARGIN
             };
-            (Self::on(topology, grid, boxes, room), is_far)
+            (
+                Self::from_grid(topology, grid, boxes, max_width),
+                must_scroll,
+            )
         };
-        let (mut narrowest, is_far) = arranged(Spacing::Wide, 0);
+        let (mut narrowest, must_scroll) = arrange(Spacing::Wide, 0);
         for compaction in 0..=MAX_COMPACTION {
-            if is_far || narrowest.width <= width + 1.0 {
+            if must_scroll || narrowest.width <= width + 1.0 {
                 break;
             }
-            let (closer, _) = arranged(Spacing::Close, compaction);
-            if closer.width < narrowest.width {
-                narrowest = closer;
+            let (candidate, _) = arrange(Spacing::Close, compaction);
+            if candidate.width < narrowest.width {
+                narrowest = candidate;
             }
         }
         narrowest
     }
 
-    /// The layout on a grid whose layers are in order, within `room` pixels if that is possible.
-    fn on(topology: &Topology, mut grid: grid::Grid, mut boxes: Vec<NodeBox>, room: f64) -> Self {
+    /// Builds the layout from a grid whose layers are already ordered, within `max_width` pixels if possible.
+    fn from_grid(
+        topology: &Topology,
+        mut grid: grid::Grid,
+        mut boxes: Vec<NodeBox>,
+        max_width: f64,
+    ) -> Self {
         let direction = grid.direction;
-        let (for_boxes, for_words) = if grid.swings_out(topology, &boxes) {
-            (room - TRAILING_WIDTH, f64::INFINITY)
+        let (boxes_width, labels_width) = if grid.swings_out(topology, &boxes) {
+            (max_width - TRAILING_WIDTH, f64::INFINITY)
         } else {
-            (room, room)
+            (max_width, max_width)
         };
-        grid.space(for_boxes);
+        grid.space(boxes_width);
         align::align(&mut grid);
         grid.place_boxes(&mut boxes);
         let mut curves = wire::curves(topology, &grid);
@@ -243,29 +251,31 @@ impl Layout {
                 *curve = None;
             }
         }
-        Self::wired(topology, boxes, curves, direction, Some(for_words))
+        Self::from_curves(topology, boxes, curves, direction, Some(labels_width))
     }
 
-    /// The layout of placed boxes and their curves. Tags keep it within `room` pixels, if that is given.
-    fn wired(
+    /// Builds the layout from placed boxes and their curves, and adds the call labels. If `max_width` is given, labels do not widen the layout beyond
+    /// it.
+    fn from_curves(
         topology: &Topology,
         boxes: Vec<NodeBox>,
         curves: Vec<Option<Curve>>,
         direction: Direction,
-        room: Option<f64>,
+        max_width: Option<f64>,
     ) -> Self {
         if boxes.first().is_some_and(NodeBox::is_compact) {
-            let untagged = |curve: Option<Curve>| curve.map(|curve| Wire { curve, tag: None });
-            return Self::framed(
+            let unlabelled_wire =
+                |curve: Option<Curve>| curve.map(|curve| Wire { curve, tag: None });
+            return Self::centered_on_canvas(
                 boxes,
-                curves.into_iter().map(untagged).collect(),
+                curves.into_iter().map(unlabelled_wire).collect(),
                 direction,
                 0.0,
             );
         }
         let rects: Vec<Rect> = boxes.iter().map(|node| node.rect).collect();
-        let bounds = match room {
-            Some(room) => bounds(&rects, &curves, direction, room),
+        let bounds = match max_width {
+            Some(width) => bounds(&rects, &curves, direction, width),
             None => bounds(&rects, &curves, direction, 0.0).grown(TRAILING_WIDTH),
         };
         let wires = tag::tagged(topology, curves, &rects, bounds);
@@ -274,7 +284,7 @@ impl Layout {
         } else {
             0.0
         };
-        Self::framed(boxes, wires, direction, heading)
+        Self::centered_on_canvas(boxes, wires, direction, heading)
     }
 
     pub(crate) fn is_compact(&self) -> bool {
@@ -282,7 +292,7 @@ impl Layout {
     }
 
     /// The minimum canvas size, which keeps a single box from being scaled up to fill the screen.
-    fn least(direction: Direction) -> (f64, f64) {
+    fn min_canvas_size(direction: Direction) -> (f64, f64) {
         match direction {
             Direction::Across => (640.0, 200.0),
             Direction::Down => (grid::PHONE_WIDTH + 2.0 * MARGIN, 160.0),
@@ -290,7 +300,7 @@ impl Layout {
     }
 
     /// Centres the layout on the smallest canvas that contains it.
-    fn framed(
+    fn centered_on_canvas(
         mut boxes: Vec<NodeBox>,
         mut wires: Vec<Option<Wire>>,
         direction: Direction,
@@ -299,12 +309,12 @@ impl Layout {
         let mut extent = extent(&boxes, &wires);
         extent.y -= heading;
         extent.height += heading;
-        let min_size = Self::least(direction);
+        let min_size = Self::min_canvas_size(direction);
         let width = (extent.width + 2.0 * MARGIN).max(min_size.0);
         let height = (extent.height + 2.0 * MARGIN + FOOTER_HEIGHT).max(min_size.1);
         let dx = (width - extent.width) / 2.0 - extent.x;
-        let room = height - extent.height;
-        let dy = (room / 2.0).min(room - MARGIN - FOOTER_HEIGHT) - extent.y;
+        let spare_height = height - extent.height;
+        let dy = (spare_height / 2.0).min(spare_height - MARGIN - FOOTER_HEIGHT) - extent.y;
         for node in &mut boxes {
             node.shift(dx, dy);
         }
@@ -337,7 +347,7 @@ fn extent(boxes: &[NodeBox], wires: &[Option<Wire>]) -> Rect {
 }
 
 /// The area available for labels, which limits how much they can enlarge the diagram.
-fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, room: f64) -> Rect {
+fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, max_width: f64) -> Rect {
     let lines = curves
         .iter()
         .flatten()
@@ -346,7 +356,7 @@ fn bounds(boxes: &[Rect], curves: &[Option<Curve>], direction: Direction, room: 
     let occupied = rects.reduce(Rect::united).unwrap_or_default();
     let (width, height) = match direction {
         Direction::Across => (
-            room.max(occupied.width).min(occupied.width + 160.0),
+            max_width.max(occupied.width).min(occupied.width + 160.0),
             occupied.height + 40.0,
         ),
         Direction::Down => (occupied.width.max(grid::PHONE_WIDTH), occupied.height),
@@ -371,7 +381,7 @@ impl Crowd {
 }
 
 impl NodeBox {
-    /// True if it shows only a name and a load bar.
+    /// True if the box shows only a name and a load bar.
     pub(crate) fn is_compact(&self) -> bool {
         self.details.is_empty()
     }

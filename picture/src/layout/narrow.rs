@@ -26,35 +26,37 @@ impl Layout {
             let mut grid = Grid::of(topology, &boxes, &calls, Direction::Down, compaction);
             order::order(&mut grid);
             stack::stack(&mut grid, &calls);
-            let room = width.max(200.0) - 2.0 * MARGIN;
-            let next = Self::on(topology, grid, boxes, room);
-            let next = next.retagged(topology, room).cropped(width);
-            if next.width < narrowest.width {
-                narrowest = next;
+            let max_width = width.max(200.0) - 2.0 * MARGIN;
+            let candidate = Self::from_grid(topology, grid, boxes, max_width);
+            let candidate = candidate
+                .reposition_labels(topology, max_width)
+                .cropped(width);
+            if candidate.width < narrowest.width {
+                narrowest = candidate;
             }
         }
         narrowest
     }
 
-    /// Places the tags again, within `room` pixels instead of the whole sheet.
-    fn retagged(self, topology: &Topology, room: f64) -> Self {
+    /// Places the call labels again, within `max_width` pixels instead of the whole canvas.
+    fn reposition_labels(self, topology: &Topology, max_width: f64) -> Self {
         let rects: Vec<_> = self.boxes.iter().map(|node| node.rect).collect();
         let curves: Vec<_> = self
             .wires
             .into_iter()
             .map(|wire| Some(wire?.curve))
             .collect();
-        let sheet = bounds(&rects, &curves, self.direction, room);
-        let within = Rect::around(sheet.center(), room, sheet.height);
-        let wires = tag::tagged(topology, curves, &rects, within);
-        Self::framed(self.boxes, wires, self.direction, ZONE_HEADING)
+        let canvas = bounds(&rects, &curves, self.direction, max_width);
+        let label_bounds = Rect::around(canvas.center(), max_width, canvas.height);
+        let wires = tag::tagged(topology, curves, &rects, label_bounds);
+        Self::centered_on_canvas(self.boxes, wires, self.direction, ZONE_HEADING)
     }
 
     /// Trims empty space from the left and right of the layout, but not below a total of `width` pixels.
     #[must_use]
     pub fn cropped(mut self, width: f64) -> Self {
-        let content = extent(&self.boxes, &self.wires).width + MARGIN;
-        let width = width.max(content).min(self.width);
+        let content_width = extent(&self.boxes, &self.wires).width + MARGIN;
+        let width = width.max(content_width).min(self.width);
         let dx = (width - self.width) / 2.0;
         for node in &mut self.boxes {
             node.shift(dx, 0.0);

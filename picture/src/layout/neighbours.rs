@@ -20,11 +20,11 @@ impl Neighbours {
         for item in 0..items {
             starts[item + 1] += starts[item];
         }
-        let mut free = starts.clone();
+        let mut next_slot = starts.clone();
         let mut partners = vec![0; starts[items]];
         for (item, partner) in pairs {
-            partners[free[item]] = partner;
-            free[item] += 1;
+            partners[next_slot[item]] = partner;
+            next_slot[item] += 1;
         }
         steps::count(items + 2 * partners.len());
         Self { starts, partners }

@@ -6,23 +6,27 @@ use super::grid::Grid;
 use super::neighbours::Neighbours;
 use crate::steps;
 
-/// Sweeps in each direction.
+/// The number of sweeps over the layers in each direction.
 const SWEEPS: usize = 8;
 
 /// Orders each layer to reduce edge crossings.
 pub(super) fn order(grid: &mut Grid) {
     let links = Links::of(grid);
-    let mut places = places(grid);
-    let mut best = (links.crossings(&places), layers(grid));
+    let mut positions = positions(grid);
+    let mut best = (links.crossings(&positions), layers(grid));
     for sweep in 0..2 * SWEEPS {
         let count = grid.layers.len();
         for step in 0..count {
-            let down = sweep % 2 == 0;
-            let layer = if down { step } else { count - 1 - step };
-            let neighbours = if down { &links.above } else { &links.below };
-            arrange(grid, layer, neighbours, &mut places);
+            let is_downward = sweep % 2 == 0;
+            let layer = if is_downward { step } else { count - 1 - step };
+            let neighbours = if is_downward {
+                &links.above
+            } else {
+                &links.below
+            };
+            arrange(grid, layer, neighbours, &mut positions);
         }
-        let crossing_count = links.crossings(&places);
+        let crossing_count = links.crossings(&positions);
         if crossing_count < best.0 {
             best = (crossing_count, layers(grid));
         }
@@ -40,30 +44,34 @@ fn layers(grid: &Grid) -> Vec<Vec<usize>> {
 }
 
 /// The index of each item in its layer.
-fn places(grid: &Grid) -> Vec<usize> {
-    let mut places = vec![0; grid.items.len()];
+fn positions(grid: &Grid) -> Vec<usize> {
+    let mut positions = vec![0; grid.items.len()];
     for layer in &grid.layers {
-        note_places(&layer.items, &mut places);
+        record_positions(&layer.items, &mut positions);
     }
-    places
+    positions
 }
 
-fn note_places(layer: &[usize], places: &mut [usize]) {
-    for (place, item) in layer.iter().enumerate() {
-        places[*item] = place;
+fn record_positions(layer: &[usize], positions: &mut [usize]) {
+    for (position, item) in layer.iter().enumerate() {
+        positions[*item] = position;
     }
 }
 
 /// Sorts a layer by the mean index of each item's neighbours in the previous or next layer.
-fn arrange(grid: &mut Grid, layer: usize, neighbours: &Neighbours, places: &mut [usize]) {
-    let place = |item: usize| places[item] as f64;
-    let key = |item: usize| neighbours.mean(item, place).unwrap_or(place(item));
+fn arrange(grid: &mut Grid, layer: usize, neighbours: &Neighbours, positions: &mut [usize]) {
+    let position_of = |item: usize| positions[item] as f64;
+    let key = |item: usize| {
+        neighbours
+            .mean(item, position_of)
+            .unwrap_or(position_of(item))
+    };
     let items = grid.layers[layer].items.iter();
-    let mut keyed: Vec<(f64, usize)> = items.map(|item| (key(*item), *item)).collect();
-    sort::by(&mut keyed, |a, b| a.0.total_cmp(&b.0));
-    let mut sorted: Vec<usize> = keyed.into_iter().map(|(_, item)| item).collect();
+    let mut keyed_items: Vec<(f64, usize)> = items.map(|item| (key(*item), *item)).collect();
+    sort::by(&mut keyed_items, |a, b| a.0.total_cmp(&b.0));
+    let mut sorted: Vec<usize> = keyed_items.into_iter().map(|(_, item)| item).collect();
     keep_rows(grid, &mut sorted);
-    note_places(&sorted, places);
+    record_positions(&sorted, positions);
     steps::count(sorted.len());
     grid.layers[layer].items = sorted;
 }
@@ -73,17 +81,19 @@ fn keep_rows(grid: &Grid, sorted: &mut [usize]) {
     let slots: Vec<usize> = (0..sorted.len())
         .filter(|slot| grid.items[sorted[*slot]].row.is_some())
         .collect();
-    let mut placed: Vec<usize> = slots.iter().map(|slot| sorted[*slot]).collect();
+    let mut items_with_rows: Vec<usize> = slots.iter().map(|slot| sorted[*slot]).collect();
     let row = |item: &usize| grid.items[*item].row.unwrap_or_default();
-    sort::by(&mut placed, |a, b| row(a).total_cmp(&row(b)).then(a.cmp(b)));
-    for (slot, item) in slots.into_iter().zip(placed) {
+    sort::by(&mut items_with_rows, |a, b| {
+        row(a).total_cmp(&row(b)).then(a.cmp(b))
+    });
+    for (slot, item) in slots.into_iter().zip(items_with_rows) {
         sorted[slot] = item;
     }
 }
 
 /// The connections between neighbouring layers.
 struct Links {
-    /// For each item its neighbours in the layer before.
+    /// Each item's neighbours in the previous layer.
     above: Neighbours,
     /// Each item's neighbours in the next layer.
     below: Neighbours,
@@ -106,27 +116,27 @@ impl Links {
     }
 
     /// The number of pairs of connections that cross.
-    fn crossings(&self, places: &[usize]) -> usize {
+    fn crossings(&self, positions: &[usize]) -> usize {
         let layers = self.leaving.iter();
-        layers.map(|links| crossings(links, places)).sum()
+        layers.map(|links| crossings(links, positions)).sum()
     }
 }
 
-/// The number of pairs that cross among the connections between two layers: those whose ends are in opposite order.
+/// Counts the edge crossings between two layers. Two edges cross if their endpoints are in opposite order.
 ///
 /// Barth, Jünger and Mutzel, "Simple and Efficient Bilayer Cross Counting", 2002.
-fn crossings(links: &[(usize, usize)], places: &[usize]) -> usize {
-    let ends = links.iter().map(|(a, b)| (places[*a], places[*b]));
+fn crossings(links: &[(usize, usize)], positions: &[usize]) -> usize {
+    let ends = links.iter().map(|(a, b)| (positions[*a], positions[*b]));
     let mut ends: Vec<(usize, usize)> = ends.collect();
     sort::ascending(&mut ends);
-    let last = ends.iter().map(|end| end.1).max().unwrap_or(0);
-    let mut seen = FenwickTree::of(last + 1);
-    let mut crossed = 0;
-    for (before, (_, end)) in ends.into_iter().enumerate() {
-        crossed += before - seen.up_to(end);
-        seen.add(end);
+    let max_position = ends.iter().map(|end| end.1).max().unwrap_or(0);
+    let mut seen_ends = FenwickTree::of(max_position + 1);
+    let mut crossing_count = 0;
+    for (earlier_edges, (_, end)) in ends.into_iter().enumerate() {
+        crossing_count += earlier_edges - seen_ends.count_up_to(end);
+        seen_ends.add(end);
     }
-    crossed
+    crossing_count
 }
 
 /// A binary indexed tree of prefix counts (Fenwick 1994).
@@ -135,9 +145,9 @@ struct FenwickTree {
 }
 
 impl FenwickTree {
-    fn of(numbers: usize) -> Self {
+    fn of(size: usize) -> Self {
         Self {
-            counts: vec![0; numbers + 1],
+            counts: vec![0; size + 1],
         }
     }
 
@@ -150,7 +160,7 @@ impl FenwickTree {
         }
     }
 
-    fn up_to(&self, number: usize) -> usize {
+    fn count_up_to(&self, number: usize) -> usize {
         let mut index = number + 1;
         let mut sum = 0;
         while index > 0 {
@@ -168,12 +178,18 @@ mod tests {
 
     #[test]
     fn crossings_are_pairs_in_opposite_order() {
-        let straight: Vec<usize> = (0..8).collect();
-        assert_eq!(crossings(&[(0, 4), (1, 5), (2, 6)], &straight), 0);
-        assert_eq!(crossings(&[(0, 6), (1, 5), (2, 4)], &straight), 3);
+        let identity_order: Vec<usize> = (0..8).collect();
+        assert_eq!(crossings(&[(0, 4), (1, 5), (2, 6)], &identity_order), 0);
+        assert_eq!(crossings(&[(0, 6), (1, 5), (2, 4)], &identity_order), 3);
         // Connections with a common end do not cross.
-        assert_eq!(crossings(&[(0, 6), (0, 4), (1, 6), (2, 6)], &straight), 0);
-        assert_eq!(crossings(&[(0, 7), (0, 5), (1, 4), (1, 6)], &straight), 3);
-        assert_eq!(crossings(&[], &straight), 0);
+        assert_eq!(
+            crossings(&[(0, 6), (0, 4), (1, 6), (2, 6)], &identity_order),
+            0
+        );
+        assert_eq!(
+            crossings(&[(0, 7), (0, 5), (1, 4), (1, 6)], &identity_order),
+            3
+        );
+        assert_eq!(crossings(&[], &identity_order), 0);
     }
 }

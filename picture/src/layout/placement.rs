@@ -1,4 +1,4 @@
-//! Moves boxes to their given positions, and the others to free spots near their neighbours.
+//! Moves boxes to their explicit positions, and places the remaining boxes in free space near their neighbours.
 
 use std::collections::VecDeque;
 
@@ -11,9 +11,7 @@ use crate::geometry::{Point, Rect};
 /// The position of each node, in the order of the topology.
 pub(super) fn centers(topology: &Topology, positions: &[(String, [f64; 2])]) -> Vec<Option<Point>> {
     let center = |name: &String| {
-        let (_, [x, y]) = positions
-            .iter()
-            .find(|(positioned, _)| positioned == name)?;
+        let (_, [x, y]) = positions.iter().find(|(node_name, _)| node_name == name)?;
         (x.is_finite() && y.is_finite()).then_some(Point::new(*x, *y))
     };
     topology
@@ -23,7 +21,7 @@ pub(super) fn centers(topology: &Topology, positions: &[(String, [f64; 2])]) -> 
         .collect()
 }
 
-/// Places every box, breadth first from the positioned ones.
+/// Places every box, in breadth-first order starting from the boxes with explicit positions.
 pub(super) fn place(
     boxes: &mut [NodeBox],
     centers: &[Option<Point>],
@@ -33,67 +31,67 @@ pub(super) fn place(
     let count = boxes.len();
     let callees = Neighbours::new(count, calls.iter().copied());
     let callers = Neighbours::new(count, calls.iter().map(|(from, to)| (*to, *from)));
-    // Until the last step, requests flow along x.
-    let turned = |rect: Rect| match direction {
+    // Work in coordinates in which requests flow along the x axis, and convert back at the end.
+    let orient = |rect: Rect| match direction {
         Direction::Across => rect,
         Direction::Down => rect.transposed(),
     };
-    let given = |(node, center): (&NodeBox, &Option<Point>)| {
-        center.map(|center| turned(Rect::around(center, node.rect.width, node.rect.height)))
+    let explicit_rect = |(node, center): (&NodeBox, &Option<Point>)| {
+        center.map(|center| orient(Rect::around(center, node.rect.width, node.rect.height)))
     };
-    let mut placed: Vec<_> = boxes.iter().zip(centers).map(given).collect();
+    let mut placed_rects: Vec<_> = boxes.iter().zip(centers).map(explicit_rect).collect();
     let neighbours = |node: usize| callees.of(node).iter().chain(callers.of(node)).copied();
-    let positioned = (0..count).filter(|node| centers[*node].is_some());
-    let mut queue: VecDeque<_> = positioned.flat_map(neighbours).collect();
-    let mut unconnected = 0..count;
-    while let Some(node) = queue.pop_front().or_else(|| unconnected.next()) {
-        if placed[node].is_some() {
+    let positioned_nodes = (0..count).filter(|node| centers[*node].is_some());
+    let mut queue: VecDeque<_> = positioned_nodes.flat_map(neighbours).collect();
+    let mut remaining_nodes = 0..count;
+    while let Some(node) = queue.pop_front().or_else(|| remaining_nodes.next()) {
+        if placed_rects[node].is_some() {
             continue;
         }
         let extent = |nodes: &[usize]| {
             nodes
                 .iter()
-                .filter_map(|node| placed[*node])
+                .filter_map(|node| placed_rects[*node])
                 .reduce(Rect::united)
         };
-        let node_rect = turned(boxes[node].rect);
+        let node_rect = orient(boxes[node].rect);
         let (gap, clearance) = if boxes[node].is_compact() {
             (48.0, 12.0)
         } else {
             (104.0, 36.0)
         };
-        let reach = gap + node_rect.width / 2.0;
-        let wanted = match (extent(callers.of(node)), extent(callees.of(node))) {
+        let center_offset = gap + node_rect.width / 2.0;
+        let ideal_center = match (extent(callers.of(node)), extent(callees.of(node))) {
             (Some(from), Some(to)) => from.center().towards(to.center(), 0.5),
-            (Some(from), None) => Point::new(from.right() + reach, from.center().y),
-            (None, Some(to)) => Point::new(to.x - reach, to.center().y),
-            (None, None) => placed
+            (Some(from), None) => Point::new(from.right() + center_offset, from.center().y),
+            (None, Some(to)) => Point::new(to.x - center_offset, to.center().y),
+            (None, None) => placed_rects
                 .iter()
                 .flatten()
                 .next()
                 .map(Rect::center)
                 .unwrap_or_default(),
         };
-        let wanted = Rect::around(wanted, node_rect.width, node_rect.height);
-        placed[node] = Some(nearest_free(wanted, &placed, clearance));
+        let ideal_rect = Rect::around(ideal_center, node_rect.width, node_rect.height);
+        placed_rects[node] = Some(nearest_free(ideal_rect, &placed_rects, clearance));
         queue.extend(neighbours(node));
     }
     for (node, rect) in boxes
         .iter_mut()
-        .zip(placed.into_iter().flatten().map(turned))
+        .zip(placed_rects.into_iter().flatten().map(orient))
     {
         node.shift(rect.x - node.rect.x, rect.y - node.rect.y);
     }
 }
 
 /// Slides a rectangle up or down, whichever is shorter, until it is clear of all others.
-fn nearest_free(wanted: Rect, placed: &[Option<Rect>], clearance: f64) -> Rect {
+fn nearest_free(ideal_rect: Rect, placed_rects: &[Option<Rect>], clearance: f64) -> Rect {
     let [above, below] = [true, false].map(|is_up| {
-        let mut rect = wanted;
+        let mut rect = ideal_rect;
         // The rectangle passes each box at most once.
-        for _ in placed {
+        for _ in placed_rects {
             let padded = rect.grown(clearance - 1.0);
-            match placed
+            match placed_rects
                 .iter()
                 .flatten()
                 .find(|other| other.overlaps(&padded))
@@ -105,7 +103,7 @@ fn nearest_free(wanted: Rect, placed: &[Option<Rect>], clearance: f64) -> Rect {
         }
         rect
     });
-    if wanted.y - above.y < below.y - wanted.y {
+    if ideal_rect.y - above.y < below.y - ideal_rect.y {
         above
     } else {
         below

@@ -5,9 +5,9 @@ use netsplit_base::topology::{NodeShape, Topology};
 
 use super::neighbours::Neighbours;
 
-/// The layer of each node, from 0 without gaps.
+/// The layer of each node. Layers are numbered consecutively from 0.
 pub(super) fn ranks(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
-    let forward = forward(topology, calls);
+    let forward = forward_calls(topology, calls);
     let depths = depths(topology.nodes.len(), &forward);
     let depths = pull_towards_callees(topology, &forward, depths);
     let columns: Vec<f64> = topology
@@ -16,7 +16,7 @@ pub(super) fn ranks(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize>
         .zip(&depths)
         .map(|(node, depth)| column(node).unwrap_or(*depth as f64))
         .collect();
-    dense(&columns)
+    dense_ranks(&columns)
 }
 
 /// The column where the author placed a node.
@@ -41,11 +41,11 @@ pub(super) fn calls(topology: &Topology) -> Vec<(usize, usize)> {
 }
 
 /// The calls in topological order, without back edges.
-fn forward(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)> {
-    let places = topological_order(topology, calls);
-    let ahead = |call: &&(usize, usize)| places[call.0] < places[call.1];
-    let mut forward: Vec<(usize, usize)> = calls.iter().filter(ahead).copied().collect();
-    sort::by_key(&mut forward, |call| places[call.0]);
+fn forward_calls(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)> {
+    let positions = topological_order(topology, calls);
+    let is_forward = |call: &&(usize, usize)| positions[call.0] < positions[call.1];
+    let mut forward: Vec<(usize, usize)> = calls.iter().filter(is_forward).copied().collect();
+    sort::by_key(&mut forward, |call| positions[call.0]);
     forward
 }
 
@@ -53,20 +53,20 @@ fn forward(topology: &Topology, calls: &[(usize, usize)]) -> Vec<(usize, usize)>
 fn topological_order(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize> {
     let count = topology.nodes.len();
     let callees = Neighbours::new(count, calls.iter().copied());
-    let mut called = vec![false; count];
+    let mut has_caller = vec![false; count];
     for call in calls {
-        called[call.1] = true;
+        has_caller[call.1] = true;
     }
     let is_client = |node: &usize| topology.nodes[*node].kind == "client";
     let clients = (0..count).filter(is_client);
-    let uncalled = (0..count).filter(|node| !called[*node]);
+    let roots = (0..count).filter(|node| !has_caller[*node]);
     let mut walk = DepthFirstSearch {
         callees: &callees,
         seen: vec![false; count],
         places: vec![0; count],
         left: count,
     };
-    for node in clients.chain(uncalled).chain(0..count) {
+    for node in clients.chain(roots).chain(0..count) {
         walk.visit(node);
     }
     walk.places
@@ -82,12 +82,12 @@ struct DepthFirstSearch<'a> {
 
 impl DepthFirstSearch<'_> {
     fn visit(&mut self, start: usize) {
-        // A list instead of recursion: a chain of calls may be longer than the stack is deep.
+        // Use an explicit stack, because recursion could overflow on a long chain of calls.
         let mut stack = Vec::new();
         self.enter(start, &mut stack);
-        while let Some((node, rest)) = stack.last_mut() {
+        while let Some((node, remaining_callees)) = stack.last_mut() {
             let node = *node;
-            if let Some(next) = rest.next() {
+            if let Some(next) = remaining_callees.next() {
                 self.enter(*next, &mut stack);
             } else {
                 self.left -= 1;
@@ -106,7 +106,7 @@ impl<'a> DepthFirstSearch<'a> {
     }
 }
 
-/// Length of the longest path to each node; each call must come after those that lead to its caller.
+/// The length of the longest path to each node. The calls must be in topological order.
 fn depths(count: usize, forward: &[(usize, usize)]) -> Vec<usize> {
     let mut depths = vec![0; count];
     for (from, to) in forward {
@@ -121,28 +121,28 @@ fn pull_towards_callees(
     forward: &[(usize, usize)],
     depths: Vec<usize>,
 ) -> Vec<usize> {
-    let mut called = vec![false; depths.len()];
-    let mut nearest = vec![usize::MAX; depths.len()];
+    let mut has_caller = vec![false; depths.len()];
+    let mut min_callee_depth = vec![usize::MAX; depths.len()];
     for (from, to) in forward {
-        called[*to] = true;
-        nearest[*from] = nearest[*from].min(depths[*to]);
+        has_caller[*to] = true;
+        min_callee_depth[*from] = min_callee_depth[*from].min(depths[*to]);
     }
-    let mut pulled = depths;
+    let mut new_depths = depths;
     for (index, node) in topology.nodes.iter().enumerate() {
-        if !called[index] && node.kind != "client" && nearest[index] < usize::MAX {
-            pulled[index] = nearest[index].saturating_sub(1);
+        if !has_caller[index] && node.kind != "client" && min_callee_depth[index] < usize::MAX {
+            new_depths[index] = min_callee_depth[index].saturating_sub(1);
         }
     }
-    pulled
+    new_depths
 }
 
-/// Numbers the different columns from 0.
-fn dense(columns: &[f64]) -> Vec<usize> {
-    let mut known = columns.to_vec();
-    sort::by(&mut known, f64::total_cmp);
-    known.dedup_by(|a, b| (*a - *b).abs() < 1e-3);
-    let place = |column: &f64| known.partition_point(|other| *other < *column - 1e-3);
-    columns.iter().map(place).collect()
+/// Replaces each column with its index among the distinct columns.
+fn dense_ranks(columns: &[f64]) -> Vec<usize> {
+    let mut distinct_columns = columns.to_vec();
+    sort::by(&mut distinct_columns, f64::total_cmp);
+    distinct_columns.dedup_by(|a, b| (*a - *b).abs() < 1e-3);
+    let rank_of = |column: &f64| distinct_columns.partition_point(|other| *other < *column - 1e-3);
+    columns.iter().map(rank_of).collect()
 }
 
 #[cfg(test)]

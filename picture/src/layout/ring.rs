@@ -23,14 +23,14 @@ const MIN_DISTANCE: f64 = 44.0;
 /// The aspect ratio of a ring with wide spacing.
 const ASPECT: f64 = 1.35;
 /// The increment by which a ring grows until its processes fit, in pixels.
-const STEP: f64 = 4.0;
+const RADIUS_STEP: f64 = 4.0;
 /// Height of the label below a ring.
 const LABEL_HEIGHT: f64 = 18.0;
 /// Number of processes per row in a zone.
 const PROCESSES_PER_ROW: u32 = 3;
 
-/// True if the processes of a node talk to each other, and there is room to show that.
-pub(super) fn is_open(topology: &Topology, node: &NodeShape) -> bool {
+/// True if a node is drawn as a ring: its processes exchange peer messages, and the diagram has room to show them.
+pub(super) fn is_drawn_as_ring(topology: &Topology, node: &NodeShape) -> bool {
     let is_this_node = |end: u32| {
         topology
             .nodes
@@ -45,57 +45,58 @@ pub(super) fn is_open(topology: &Topology, node: &NodeShape) -> bool {
 
 /// Positions processes or whole zones around a ring, relative to the corner below the text.
 pub(super) fn crowd(blocks: Vec<Block>, text_width: f64, spacing: Spacing) -> Crowd {
-    let alone = blocks.len() == 1;
-    let parts: Vec<Block> = if alone {
+    let is_single_zone = blocks.len() == 1;
+    let parts: Vec<Block> = if is_single_zone {
         let members = blocks.into_iter().flat_map(|block| block.members);
-        let lone = |member| Block {
+        let single_process_block = |member| Block {
             label: String::new(),
             members: vec![member],
         };
-        members.map(lone).collect()
+        members.map(single_process_block).collect()
     } else {
         blocks
     };
     let pitch = 2.0 * RADIUS + 8.0;
-    let widest = text_width.max(pitch * f64::from(PROCESSES_PER_ROW));
+    let max_width = text_width.max(pitch * f64::from(PROCESSES_PER_ROW));
     let sizes = parts.iter();
-    let sizes = sizes.map(|part| measure::block_size(part, pitch, PROCESSES_PER_ROW, widest));
+    let sizes = sizes.map(|part| measure::block_size(part, pitch, PROCESSES_PER_ROW, max_width));
     let aspect = if spacing == Spacing::Wide {
         ASPECT
     } else {
         1.0
     };
-    let places = places(&sizes.collect::<Vec<_>>(), aspect);
-    let bounds = places
+    let ring_rects = ring_rects(&sizes.collect::<Vec<_>>(), aspect);
+    let bounds = ring_rects
         .iter()
         .copied()
         .reduce(Rect::united)
         .unwrap_or_default();
-    let aside = ((text_width - bounds.width) / 2.0).max(0.0);
+    let left_padding = ((text_width - bounds.width) / 2.0).max(0.0);
     let width = bounds.width.max(text_width);
     let mut crowd = Crowd {
         told: Some(Rect::new(0.0, bounds.height + 4.0, width, LABEL_HEIGHT)),
         ..Crowd::default()
     };
-    for (part, place) in parts.iter().zip(places) {
-        let corner = Point::new(place.x - bounds.x + aside, place.y - bounds.y);
+    for (part, rect) in parts.iter().zip(ring_rects) {
+        let corner = Point::new(rect.x - bounds.x + left_padding, rect.y - bounds.y);
         measure::place_block(
             &mut crowd,
             part,
             corner,
-            (place.width, place.height),
+            (rect.width, rect.height),
             pitch,
-            widest,
+            max_width,
         );
     }
     crowd
 }
 
-/// Rectangles of these sizes around the smallest ring on which they keep their distance. The first is at the top; of two, at the left.
-fn places(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
+/// Places rectangles of the given sizes on the smallest ring that keeps them `MIN_DISTANCE` apart. The first rectangle is at the top, or on the left
+/// if there are only two.
+fn ring_rects(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
     let count = sizes.len() as f64;
     let start = if sizes.len() == 2 { 0.5 } else { 0.75 };
-    let around = |radius: f64| {
+    let rects_at_radius = |radius: f64| {
         let place = |(index, size): (usize, &(f64, f64))| {
             let angle = (start + index as f64 / count) * TAU;
             let x = radius * aspect * libm::cos(angle);
@@ -103,19 +104,19 @@ fn places(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
         };
         sizes.iter().enumerate().map(place).collect::<Vec<_>>()
     };
-    let mut radius = STEP;
+    let mut radius = RADIUS_STEP;
     loop {
-        let places = around(radius);
-        steps::count(places.len());
-        let room = |rect: &Rect| rect.grown(MIN_DISTANCE / 2.0);
-        let touches = |(index, rect): (usize, &Rect)| {
-            let mut later = places[index + 1..].iter();
-            later.any(|other| room(rect).overlaps(&room(other)))
+        let ring_rects = rects_at_radius(radius);
+        steps::count(ring_rects.len());
+        let with_margin = |rect: &Rect| rect.grown(MIN_DISTANCE / 2.0);
+        let is_too_close = |(index, rect): (usize, &Rect)| {
+            let mut later_rects = ring_rects[index + 1..].iter();
+            later_rects.any(|other| with_margin(rect).overlaps(&with_margin(other)))
         };
-        if !places.iter().enumerate().any(touches) {
-            return places;
+        if !ring_rects.iter().enumerate().any(is_too_close) {
+            return ring_rects;
         }
-        radius += STEP;
+        radius += RADIUS_STEP;
     }
 }
 

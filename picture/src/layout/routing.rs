@@ -9,12 +9,12 @@ use super::{Direction, NodeBox, is_inside};
 use crate::curve::{Curve, bezier};
 use crate::geometry::{Point, Rect};
 
-/// Boxes that are this far apart in the direction of the requests are joined in that direction.
+/// Two boxes are connected along the flow direction if they are at least this far apart in that direction.
 const MIN_GAP: f64 = 24.0;
 /// The distance between a detour and the boxes that it passes.
 const CLEARANCE: f64 = 7.0;
-/// The points per piece that are tested against boxes.
-const SAMPLES: u32 = 16;
+/// The number of points per curve segment that are tested for collisions with boxes.
+const COLLISION_SAMPLES: u32 = 16;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Side {
@@ -29,7 +29,7 @@ impl Side {
         matches!(self, Self::Top | Self::Bottom)
     }
 
-    /// A rectangle in the coordinates in which wires leave this side along x.
+    /// Converts a rectangle to coordinates in which curves leave this side along the x axis.
     fn turned(self, rect: Rect) -> Rect {
         if self.is_horizontal() {
             rect.transposed()
@@ -39,13 +39,13 @@ impl Side {
     }
 }
 
-/// One end of a route. Coordinates are [turned](Side::turned).
+/// One end of a route. Its coordinates are converted by [`Side::turned`].
 struct Port {
     route: usize,
     is_callee: bool,
     node: usize,
     side: Side,
-    /// The y of the other end, which orders the ports of a side.
+    /// The y coordinate of the route's other end. The ports on a side are sorted by it.
     towards: f64,
     at: Point,
 }
@@ -57,10 +57,10 @@ pub(super) fn curves(
     direction: Direction,
 ) -> Vec<Option<Curve>> {
     let routes = topology.routes.iter().enumerate();
-    let drawn = routes.filter(|(_, route)| !is_inside(route, boxes));
-    let pairs = drawn.filter_map(|(index, route)| ports(index, route, boxes, direction));
+    let external_routes = routes.filter(|(_, route)| !is_inside(route, boxes));
+    let pairs = external_routes.filter_map(|(index, route)| ports(index, route, boxes, direction));
     let mut ports: Vec<_> = pairs.flatten().collect();
-    spread(&mut ports, boxes);
+    spread_ports(&mut ports, boxes);
     sort::by(&mut ports, |a, b| {
         (a.route, a.is_callee).cmp(&(b.route, b.is_callee))
     });
@@ -116,7 +116,7 @@ fn facing_sides(from: Rect, to: Rect, direction: Direction) -> [Side; 2] {
 }
 
 /// Distributes the ports of each side around its middle.
-fn spread(ports: &mut [Port], boxes: &[NodeBox]) {
+fn spread_ports(ports: &mut [Port], boxes: &[NodeBox]) {
     sort::by(ports, |a, b| {
         let side = (a.node, a.side).cmp(&(b.node, b.side));
         side.then(a.towards.total_cmp(&b.towards))
@@ -124,19 +124,19 @@ fn spread(ports: &mut [Port], boxes: &[NodeBox]) {
     for group in ports.chunk_by_mut(|a, b| (a.node, a.side) == (b.node, b.side)) {
         let (side, count) = (group[0].side, group.len() as f64);
         let rect = side.turned(boxes[group[0].node].rect);
-        let apart = (rect.height / (count + 1.0)).min(MAX_PORT_SPACING);
+        let spacing = (rect.height / (count + 1.0)).min(MAX_PORT_SPACING);
         let x = match side {
             Side::Left | Side::Top => rect.x,
             Side::Right | Side::Bottom => rect.right(),
         };
         for (index, port) in group.iter_mut().enumerate() {
-            let offset = (index as f64 - (count - 1.0) / 2.0) * apart;
+            let offset = (index as f64 - (count - 1.0) / 2.0) * spacing;
             port.at = Point::new(x, rect.center().y + offset);
         }
     }
 }
 
-/// An S-curve, or a detour if that passes behind fewer boxes.
+/// The segments of a route's curve: a direct S-curve, or a detour if the detour crosses fewer boxes.
 fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
     let (start, end) = (from.at, to.at);
     if from.node == to.node {
@@ -150,50 +150,54 @@ fn pieces(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> {
     let rects = boxes.iter().map(|node| from.side.turned(node.rect));
     let is_between = |rect: &Rect| start.x.min(end.x) < rect.x && rect.right() < start.x.max(end.x);
     let obstacles: Vec<_> = rects.filter(is_between).collect();
-    let direct = vec![bend(start, end)];
-    let Some(blocked) = crossed(&direct, &obstacles).reduce(Rect::united) else {
-        return direct;
+    let direct_path = vec![bend(start, end)];
+    let Some(blocked_area) = crossed_obstacles(&direct_path, &obstacles).reduce(Rect::united)
+    else {
+        return direct_path;
     };
-    let (near, far) = if start.x < end.x {
-        (blocked.x, blocked.right())
+    let (entry_x, exit_x) = if start.x < end.x {
+        (blocked_area.x, blocked_area.right())
     } else {
-        (blocked.right(), blocked.x)
+        (blocked_area.right(), blocked_area.x)
     };
     let clearance = if boxes[from.node].is_compact() {
         CLEARANCE
     } else {
         3.0 * CLEARANCE
     };
-    let mut lanes = [blocked.y - clearance, blocked.bottom() + clearance];
-    if f64::midpoint(start.y, end.y) > blocked.center().y {
+    let mut lanes = [
+        blocked_area.y - clearance,
+        blocked_area.bottom() + clearance,
+    ];
+    if f64::midpoint(start.y, end.y) > blocked_area.center().y {
         lanes.reverse();
     }
     let detours = lanes.map(|y| {
-        let (enter, leave) = (Point::new(near, y), Point::new(far, y));
+        let (enter, leave) = (Point::new(entry_x, y), Point::new(exit_x, y));
         vec![bend(start, enter), bend(enter, leave), bend(leave, end)]
     });
-    let candidates = [direct].into_iter().chain(detours);
+    let candidates = [direct_path].into_iter().chain(detours);
     candidates
-        .min_by_key(|pieces| crossed(pieces, &obstacles).count())
+        .min_by_key(|pieces| crossed_obstacles(pieces, &obstacles).count())
         .unwrap_or_default()
 }
 
 fn bend(start: Point, end: Point) -> [Point; 4] {
-    let half = f64::midpoint(start.x, end.x);
+    let mid_x = f64::midpoint(start.x, end.x);
     [
         start,
-        Point::new(half, start.y),
-        Point::new(half, end.y),
+        Point::new(mid_x, start.y),
+        Point::new(mid_x, end.y),
         end,
     ]
 }
 
-fn crossed(pieces: &[[Point; 4]], obstacles: &[Rect]) -> impl Iterator<Item = Rect> {
+fn crossed_obstacles(pieces: &[[Point; 4]], obstacles: &[Rect]) -> impl Iterator<Item = Rect> {
     obstacles.iter().copied().filter(|rect| {
         pieces.iter().any(|piece| {
             let hull = Rect::around(piece[0], 1.0, 1.0).united(Rect::around(piece[3], 1.0, 1.0));
-            let point = |step| bezier(piece, f64::from(step) / f64::from(SAMPLES));
-            hull.overlaps(rect) && (1..SAMPLES).any(|step| rect.holds(point(step)))
+            let point = |step| bezier(piece, f64::from(step) / f64::from(COLLISION_SAMPLES));
+            hull.overlaps(rect) && (1..COLLISION_SAMPLES).any(|step| rect.holds(point(step)))
         })
     })
 }

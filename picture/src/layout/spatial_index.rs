@@ -5,8 +5,8 @@ use netsplit_base::sort;
 
 use crate::geometry::{Point, Rect};
 
-/// Side of a cell.
-const SIDE: f64 = 64.0;
+/// The side length of a grid cell, in pixels.
+const CELL_SIZE: f64 = 64.0;
 /// Maximum number of points stored per cell. A cell with that many is too crowded for labels.
 const MAX_POINTS_PER_CELL: usize = 96;
 
@@ -36,7 +36,7 @@ impl SpatialIndex {
     }
 
     /// Inserts the points of a curve.
-    pub(super) fn run(&mut self, curve: usize, points: impl Iterator<Item = Point>) {
+    pub(super) fn insert_curve(&mut self, curve: usize, points: impl Iterator<Item = Point>) {
         for point in points {
             let cell = self.cells.entry(cell(point)).or_default();
             if cell.points.len() < MAX_POINTS_PER_CELL {
@@ -46,27 +46,27 @@ impl SpatialIndex {
     }
 
     /// Marks a rectangle as occupied.
-    pub(super) fn take(&mut self, rect: Rect) {
-        for place in places(&rect) {
-            self.cells.entry(place).or_default().taken.push(rect);
+    pub(super) fn mark_occupied(&mut self, rect: Rect) {
+        for key in cell_keys(&rect) {
+            self.cells.entry(key).or_default().taken.push(rect);
         }
     }
 
     /// True if a rectangle is within the bounds and overlaps no occupied area.
     pub(super) fn is_free(&self, rect: &Rect) -> bool {
-        let inside = self.bounds.holds(Point::new(rect.x, rect.y))
+        let is_in_bounds = self.bounds.holds(Point::new(rect.x, rect.y))
             && self.bounds.holds(Point::new(rect.right(), rect.bottom()));
-        let mut taken = self.cells(rect).flat_map(|cell| &cell.taken);
-        inside && !taken.any(|other| other.overlaps(rect))
+        let mut occupied_rects = self.cells(rect).flat_map(|cell| &cell.taken);
+        is_in_bounds && !occupied_rects.any(|other| other.overlaps(rect))
     }
 
     /// The curves within `margin` of a rectangle, each with its minimum distance.
     pub(super) fn curves_near(&self, rect: &Rect, margin: f64) -> Vec<(usize, f64)> {
-        let near = rect.grown(margin);
-        let points = self.cells(&near).flat_map(|cell| &cell.points);
+        let search_area = rect.grown(margin);
+        let points = self.cells(&search_area).flat_map(|cell| &cell.points);
         let mut nearby: Vec<(usize, f64)> = Vec::new();
-        for (curve, point) in points.filter(|(_, point)| near.holds(*point)) {
-            // The points of a curve are adjacent within a cell, which leaves little to sort.
+        for (curve, point) in points.filter(|(_, point)| search_area.holds(*point)) {
+            // A curve's points are consecutive within a cell, so merging them here shortens the list to sort.
             match nearby.last_mut() {
                 Some((last, min_distance)) if last == curve => {
                     *min_distance = min_distance.min(rect.distance(*point));
@@ -81,18 +81,18 @@ impl SpatialIndex {
     }
 
     fn cells(&self, rect: &Rect) -> impl Iterator<Item = &Cell> {
-        places(rect).filter_map(|place| self.cells.get(&place))
+        cell_keys(rect).filter_map(|key| self.cells.get(&key))
     }
 }
 
 /// The cell of a point.
 fn cell(point: Point) -> (i32, i32) {
-    let number = |place: f64| (place / SIDE).floor() as i32;
-    (number(point.x), number(point.y))
+    let cell_index = |coordinate: f64| (coordinate / CELL_SIZE).floor() as i32;
+    (cell_index(point.x), cell_index(point.y))
 }
 
-/// The cells that a rectangle reaches into.
-fn places(rect: &Rect) -> impl Iterator<Item = (i32, i32)> + use<> {
+/// The keys of the cells that a rectangle overlaps.
+fn cell_keys(rect: &Rect) -> impl Iterator<Item = (i32, i32)> + use<> {
     let (left, top) = cell(Point::new(rect.x, rect.y));
     let (right, bottom) = cell(Point::new(rect.right(), rect.bottom()));
     (left..=right).flat_map(move |x| (top..=bottom).map(move |y| (x, y)))
@@ -104,25 +104,25 @@ mod tests {
 
     #[test]
     fn a_query_returns_only_nearby_curves() {
-        let mut room = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
+        let mut index = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
         let row = |y: f64| (0..50).map(move |step| Point::new(f64::from(step) * 10.0, y));
-        room.run(0, row(100.0));
-        room.run(1, row(130.0));
-        let words = Rect::new(200.0, 105.0, 80.0, 20.0);
-        assert_eq!(room.curves_near(&words, 16.0), [(0, 5.0), (1, 5.0)]);
-        assert_eq!(room.curves_near(&words, 5.0), []);
-        let far = Rect::new(200.0, 300.0, 80.0, 20.0);
-        assert!(room.curves_near(&far, 16.0).is_empty());
+        index.insert_curve(0, row(100.0));
+        index.insert_curve(1, row(130.0));
+        let label = Rect::new(200.0, 105.0, 80.0, 20.0);
+        assert_eq!(index.curves_near(&label, 16.0), [(0, 5.0), (1, 5.0)]);
+        assert_eq!(index.curves_near(&label, 5.0), []);
+        let distant_label = Rect::new(200.0, 300.0, 80.0, 20.0);
+        assert!(index.curves_near(&distant_label, 16.0).is_empty());
     }
 
     #[test]
     fn a_rectangle_is_free_if_unoccupied_and_within_bounds() {
-        let mut room = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
-        let words = Rect::new(60.0, 60.0, 80.0, 20.0);
-        assert!(room.is_free(&words));
-        room.take(Rect::new(130.0, 70.0, 300.0, 200.0));
-        assert!(!room.is_free(&words));
-        assert!(room.is_free(&words.shifted(-15.0, 0.0)));
-        assert!(!room.is_free(&words.shifted(-70.0, 0.0)));
+        let mut index = SpatialIndex::of(Rect::new(0.0, 0.0, 500.0, 500.0));
+        let label = Rect::new(60.0, 60.0, 80.0, 20.0);
+        assert!(index.is_free(&label));
+        index.mark_occupied(Rect::new(130.0, 70.0, 300.0, 200.0));
+        assert!(!index.is_free(&label));
+        assert!(index.is_free(&label.shifted(-15.0, 0.0)));
+        assert!(!index.is_free(&label.shifted(-70.0, 0.0)));
     }
 }

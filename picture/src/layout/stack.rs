@@ -3,28 +3,28 @@
 use super::Direction;
 use super::grid::Grid;
 
-/// Layers with more items are not reordered.
-const MAX_REORDERED: usize = 12;
+/// The maximum number of items in a layer that may be reordered.
+const MAX_ITEMS_TO_REORDER: usize = 12;
 
 /// Joins each box to the one below it if either calls the other. Boxes without explicit rows are reordered to make them adjacent.
 pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
     if grid.direction == Direction::Down {
         return;
     }
-    let mut within = vec![Vec::new(); grid.layers.len()];
+    let mut same_layer_calls = vec![Vec::new(); grid.layers.len()];
     for (from, to) in calls {
         if grid.items[*from].layer == grid.items[*to].layer {
-            within[grid.items[*from].layer].push((*from, *to));
+            same_layer_calls[grid.items[*from].layer].push((*from, *to));
         }
     }
-    for (layer, calls) in grid.layers.iter_mut().zip(&within) {
-        if calls.is_empty() || layer.items.len() > MAX_REORDERED {
+    for (layer, calls) in grid.layers.iter_mut().zip(&same_layer_calls) {
+        if calls.is_empty() || layer.items.len() > MAX_ITEMS_TO_REORDER {
             continue;
         }
         while !grid.placed
-            && let Some(better) = improved_order(&layer.items, calls)
+            && let Some(better_order) = improved_order(&layer.items, calls)
         {
-            layer.items = better;
+            layer.items = better_order;
         }
         for pair in layer.items.windows(2) {
             grid.items[pair[0]].below = (score(pair, calls) > 0).then_some(pair[1]);
@@ -34,16 +34,16 @@ pub(super) fn stack(grid: &mut Grid, calls: &[(usize, usize)]) {
 
 /// An order with a higher score that differs by moving one item, if there is one.
 fn improved_order(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize>> {
-    let (count, before) = (order.len(), score(order, calls));
-    let moved = |number: usize| {
+    let (count, current_score) = (order.len(), score(order, calls));
+    let apply_move = |move_index: usize| {
         let mut order = order.to_vec();
-        let item = order.remove(number / count);
-        order.insert(number % count, item);
+        let item = order.remove(move_index / count);
+        order.insert(move_index % count, item);
         order
     };
     (0..count * count)
-        .map(moved)
-        .find(|order| score(order, calls) > before)
+        .map(apply_move)
+        .find(|order| score(order, calls) > current_score)
 }
 
 /// Scores an order: 3 for each downward call between adjacent items, and 2 for each upward one.
@@ -65,7 +65,10 @@ mod tests {
         let orders = std::iter::successors(Some(vec![0, 1, 2, 3]), |order| {
             improved_order(order, &calls)
         });
-        let last = orders.last().unwrap();
-        assert!(last == [0, 2, 1, 3] || last == [1, 3, 0, 2], "{last:?}");
+        let final_order = orders.last().unwrap();
+        assert!(
+            final_order == [0, 2, 1, 3] || final_order == [1, 3, 0, 2],
+            "{final_order:?}"
+        );
     }
 }

@@ -11,13 +11,13 @@ use crate::curve::Curve;
 use crate::geometry::{Point, Rect};
 
 /// Extent of two short lines of text: `12,345 /s` and `99.9 % failed`.
-const SIZE: (f64, f64) = (86.0, 30.0);
+const LABEL_SIZE: (f64, f64) = (86.0, 30.0);
 /// Space between a curve and its label, for the messages on the curve.
 const CLEARANCE: f64 = 8.0;
 /// Space between a box and a label at the end of a curve.
-const BEFORE_BOX: f64 = 14.0;
+const BOX_GAP: f64 = 14.0;
 /// The distance within which a label appears to belong to a curve.
-const NEAR: f64 = 16.0;
+const ASSOCIATION_RADIUS: f64 = 16.0;
 /// Candidate label positions, as fractions of the curve's length.
 const CANDIDATE_FRACTIONS: [f64; 13] = [
     0.5, 0.44, 0.56, 0.38, 0.62, 0.3, 0.7, 0.24, 0.78, 0.16, 0.84, 0.1, 0.9,
@@ -39,20 +39,20 @@ pub(super) fn tagged(
     boxes: &[Rect],
     bounds: Rect,
 ) -> Vec<Option<Wire>> {
-    let mut room = SpatialIndex::of(bounds);
+    let mut obstacles = SpatialIndex::of(bounds);
     for (route, curve) in curves.iter().enumerate() {
-        room.run(route, curve.iter().flat_map(Curve::points));
+        obstacles.insert_curve(route, curve.iter().flat_map(Curve::points));
     }
     for rect in boxes {
-        room.take(rect.grown(3.0));
+        obstacles.mark_occupied(rect.grown(3.0));
     }
-    let preferred = preferred(topology);
+    let preferred = preferred_fractions(topology);
     let mut wires = Vec::new();
     for (route, curve) in curves.into_iter().enumerate() {
         wires.push(curve.map(|curve| {
-            let tag = place(&room, route, &curve, preferred[route]);
+            let tag = place(&obstacles, route, &curve, preferred[route]);
             if let Some(tag) = &tag {
-                room.take(tag.rect);
+                obstacles.mark_occupied(tag.rect);
             }
             Wire { curve, tag }
         }));
@@ -61,17 +61,17 @@ pub(super) fn tagged(
 }
 
 /// Each call's preferred label position, as a fraction of its curve: away from the endpoint with more calls.
-fn preferred(topology: &Topology) -> Vec<f64> {
+fn preferred_fractions(topology: &Topology) -> Vec<f64> {
     let routes = topology.routes.iter();
-    let mut leaving = SortedMap::<u32, u32>::new();
-    let mut arriving = SortedMap::<u32, u32>::new();
+    let mut out_degree = SortedMap::<u32, u32>::new();
+    let mut in_degree = SortedMap::<u32, u32>::new();
     for route in routes.clone() {
-        *leaving.entry(route.from).or_default() += 1;
-        *arriving.entry(route.to).or_default() += 1;
+        *out_degree.entry(route.from).or_default() += 1;
+        *in_degree.entry(route.to).or_default() += 1;
     }
     routes
         .map(
-            |route| match leaving[&route.from].cmp(&arriving[&route.to]) {
+            |route| match out_degree[&route.from].cmp(&in_degree[&route.to]) {
                 Ordering::Greater => 0.95,
                 Ordering::Equal => 0.5,
                 Ordering::Less => 0.05,
@@ -90,15 +90,15 @@ struct Candidate {
 }
 
 /// The free label position that is least ambiguous.
-fn place(room: &SpatialIndex, route: usize, curve: &Curve, preferred: f64) -> Option<Tag> {
+fn place(obstacles: &SpatialIndex, route: usize, curve: &Curve, preferred: f64) -> Option<Tag> {
     let (mut best, mut min_cost) = (None, f64::INFINITY);
-    for place in candidates(curve) {
-        let aside = 10.0 * (place.fraction - preferred).abs();
+    for candidate in candidates(curve) {
+        let offset_cost = 10.0 * (candidate.fraction - preferred).abs();
         // The curve lookup is the slowest step and can only raise the cost, so it is done last.
-        if aside < min_cost && room.is_free(&place.tag.rect) {
-            let cost = aside + cost(room, route, &place);
+        if offset_cost < min_cost && obstacles.is_free(&candidate.tag.rect) {
+            let cost = offset_cost + cost(obstacles, route, &candidate);
             if cost < min_cost {
-                (best, min_cost) = (Some(place.tag), cost);
+                (best, min_cost) = (Some(candidate.tag), cost);
             }
         }
     }
@@ -106,27 +106,28 @@ fn place(room: &SpatialIndex, route: usize, curve: &Curve, preferred: f64) -> Op
 }
 
 /// The penalty of a label position for covering curves, and for being closer to another call's curve than to its own.
-fn cost(room: &SpatialIndex, route: usize, place: &Candidate) -> f64 {
-    let (mut crossed, mut route_distance, mut other_distance) = (0.0, NEAR, f64::INFINITY);
-    for (of, distance) in room.curves_near(&place.tag.rect, NEAR) {
+fn cost(obstacles: &SpatialIndex, route: usize, candidate: &Candidate) -> f64 {
+    let (mut overlap_cost, mut route_distance, mut other_distance) =
+        (0.0, ASSOCIATION_RADIUS, f64::INFINITY);
+    for (curve_route, distance) in obstacles.curves_near(&candidate.tag.rect, ASSOCIATION_RADIUS) {
         // Covering another call's curve costs more than covering the label's own curve.
-        let weight = if of == route { 4.0 } else { 7.0 };
-        crossed += if distance <= 0.0 { weight } else { 0.0 };
-        let nearest = if of == route {
+        let weight = if curve_route == route { 4.0 } else { 7.0 };
+        overlap_cost += if distance <= 0.0 { weight } else { 0.0 };
+        let nearest = if curve_route == route {
             &mut route_distance
         } else {
             &mut other_distance
         };
         *nearest = nearest.min(distance);
     }
-    let mistaken = other_distance <= route_distance + 2.0 && !place.at_box;
-    crossed + if mistaken { 14.0 } else { 0.0 }
+    let is_ambiguous = other_distance <= route_distance + 2.0 && !candidate.at_box;
+    overlap_cost + if is_ambiguous { 14.0 } else { 0.0 }
 }
 
 /// Candidate label positions along the curve and at both ends.
 fn candidates(curve: &Curve) -> Vec<Candidate> {
     let mut candidates = Vec::new();
-    // Try the left side first. On a rightward curve that is above it, where readers expect a label.
+    // Try the left side first. For a curve that runs to the right, this puts the label above it, where readers expect it.
     for side in [-1.0, 1.0] {
         candidates.extend(CANDIDATE_FRACTIONS.map(|fraction| Candidate {
             tag: beside(curve.at(fraction), curve.direction(fraction), side),
@@ -142,7 +143,7 @@ fn candidates(curve: &Curve) -> Vec<Candidate> {
         );
     }
     candidates.extend([-1.0, 1.0, -2.0, 2.0].map(|heights| Candidate {
-        tag: upright(curve, heights),
+        tag: above_or_below(curve, heights),
         fraction: 0.5,
         at_box: false,
     }));
@@ -150,10 +151,10 @@ fn candidates(curve: &Curve) -> Vec<Candidate> {
 }
 
 /// A position directly above or below the curve's midpoint. Beside a steep curve between close layers, a label would overlap a box.
-fn upright(curve: &Curve, heights: f64) -> Tag {
-    let middle = curve.at(0.5).shifted(0.0, heights * SIZE.1);
+fn above_or_below(curve: &Curve, heights: f64) -> Tag {
+    let middle = curve.at(0.5).shifted(0.0, heights * LABEL_SIZE.1);
     Tag {
-        rect: Rect::around(middle, SIZE.0, SIZE.1),
+        rect: Rect::around(middle, LABEL_SIZE.0, LABEL_SIZE.1),
         towards: (0.0, -heights.signum()),
     }
 }
@@ -161,9 +162,10 @@ fn upright(curve: &Curve, heights: f64) -> Tag {
 /// A label position at the end of a curve, next to the box.
 fn at_end(curve: &Curve, fraction: f64, outwards: f64, side: f64) -> Tag {
     let (at, direction) = (curve.at(fraction), curve.direction(fraction));
-    let half = direction.x.abs() * SIZE.0 / 2.0 + direction.y.abs() * SIZE.1 / 2.0;
-    let back = -(half + BEFORE_BOX) * outwards;
-    let at = at.shifted(direction.x * back, direction.y * back);
+    let half_extent =
+        direction.x.abs() * LABEL_SIZE.0 / 2.0 + direction.y.abs() * LABEL_SIZE.1 / 2.0;
+    let offset = -(half_extent + BOX_GAP) * outwards;
+    let at = at.shifted(direction.x * offset, direction.y * offset);
     let mut tag = beside(at, direction, side);
     if direction.x.abs() > direction.y.abs() {
         tag.towards.0 = direction.x.signum() * outwards;
@@ -174,17 +176,18 @@ fn at_end(curve: &Curve, fraction: f64, outwards: f64, side: f64) -> Tag {
 /// A label position on one side of the tangent at a point.
 fn beside(at: Point, direction: Point, side: f64) -> Tag {
     let normal = Point::new(-direction.y * side, direction.x * side);
-    let reach = normal.x.abs() * SIZE.0 / 2.0 + normal.y.abs() * SIZE.1 / 2.0 + CLEARANCE;
-    let middle = at.shifted(normal.x * reach, normal.y * reach);
-    let clear = |part: f64| {
-        if part.abs() < 0.4 {
+    let offset =
+        normal.x.abs() * LABEL_SIZE.0 / 2.0 + normal.y.abs() * LABEL_SIZE.1 / 2.0 + CLEARANCE;
+    let middle = at.shifted(normal.x * offset, normal.y * offset);
+    let sign_towards_curve = |component: f64| {
+        if component.abs() < 0.4 {
             0.0
         } else {
-            -part.signum()
+            -component.signum()
         }
     };
     Tag {
-        rect: Rect::around(middle, SIZE.0, SIZE.1),
-        towards: (clear(normal.x), clear(normal.y)),
+        rect: Rect::around(middle, LABEL_SIZE.0, LABEL_SIZE.1),
+        towards: (sign_towards_curve(normal.x), sign_towards_curve(normal.y)),
     }
 }

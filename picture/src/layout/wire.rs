@@ -1,4 +1,4 @@
-//! Ports at the boxes and curves between them.
+//! Assigns ports, the points where calls attach to boxes, and builds the curves between them.
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
@@ -18,7 +18,7 @@ enum Side {
     Far,
 }
 
-/// Traffic that leaves a box at a port: a call to the next layer, or all calls through one passage.
+/// Identifies a port by the traffic that uses it: one call to the next layer, or all calls through one passage (dummy vertex).
 type Exit = (usize, usize);
 
 /// Each port's coordinate perpendicular to the flow direction.
@@ -32,14 +32,14 @@ pub(super) fn curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
         .iter()
         .map(|route| (route.from as usize, route.to as usize))
         .collect();
-    let valid = |end: &&(usize, usize)| end.0 < count && end.1 < count;
+    let is_valid = |end: &&(usize, usize)| end.0 < count && end.1 < count;
     let ports = ports(
         grid,
         ends.iter()
-            .filter(|end| valid(end) && !grid.is_stacked(**end)),
+            .filter(|end| is_valid(end) && !grid.is_stacked(**end)),
     );
     ends.iter()
-        .map(|end| valid(&end).then(|| curve(grid, &ports, *end)))
+        .map(|end| is_valid(&end).then(|| curve(grid, &ports, *end)))
         .collect()
 }
 
@@ -61,11 +61,11 @@ fn ports<'a>(grid: &Grid, ends: impl Iterator<Item = &'a (usize, usize)>) -> Por
     stubs.dedup_by_key(|stub| (stub.node, stub.side, stub.exit));
     let mut ports = Ports::new();
     for group in stubs.chunk_by(|a, b| (a.node, a.side) == (b.node, b.side)) {
-        for (place, stub) in group.iter().enumerate() {
+        for (index, stub) in group.iter().enumerate() {
             let item = &grid.items[stub.node];
-            let apart = (item.cross / (group.len() as f64 + 1.0)).min(MAX_PORT_SPACING);
+            let spacing = (item.cross / (group.len() as f64 + 1.0)).min(MAX_PORT_SPACING);
             let middle = (group.len() as f64 - 1.0) / 2.0;
-            let cross = item.middle + (place as f64 - middle) * apart;
+            let cross = item.middle + (index as f64 - middle) * spacing;
             ports.insert((stub.node, stub.side, stub.exit), cross);
         }
     }
@@ -91,12 +91,22 @@ fn stubs(grid: &Grid, (from, to): (usize, usize)) -> [Stub; 2] {
             } else {
                 (to, from)
             };
-            let between = grid.between(from, to);
-            let first = between.first().copied();
-            let last = between.last().copied();
+            let passages = grid.between(from, to);
+            let first_passage = passages.first().copied();
+            let last_passage = passages.last().copied();
             [
-                stub(upper, Side::Far, exit(first, call), first.unwrap_or(lower)),
-                stub(lower, Side::Near, exit(last, call), last.unwrap_or(upper)),
+                stub(
+                    upper,
+                    Side::Far,
+                    exit(first_passage, call),
+                    first_passage.unwrap_or(lower),
+                ),
+                stub(
+                    lower,
+                    Side::Near,
+                    exit(last_passage, call),
+                    last_passage.unwrap_or(upper),
+                ),
             ]
         }
     }
@@ -113,18 +123,18 @@ fn exit(passage: Option<usize>, call: (usize, usize)) -> Exit {
 
 fn curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
     if grid.is_stacked(call) {
-        return straight(grid, call);
+        return straight_line(grid, call);
     }
     let [start, end] = stubs(grid, call);
     let port = |stub: &Stub| {
-        let place = ports.get(&(stub.node, stub.side, stub.exit));
-        place.copied().unwrap_or(grid.items[stub.node].middle)
+        let coordinate = ports.get(&(stub.node, stub.side, stub.exit));
+        coordinate.copied().unwrap_or(grid.items[stub.node].middle)
     };
-    let (first, last) = (port(&start), port(&end));
+    let (start_port, end_port) = (port(&start), port(&end));
     if end.side == Side::Far {
-        return swing(grid, call, first, last);
+        return swing(grid, call, start_port, end_port);
     }
-    let waypoints = waypoints(grid, (start.node, first), (end.node, last), call);
+    let waypoints = waypoints(grid, (start.node, start_port), (end.node, end_port), call);
     let mut pieces = pieces(grid, &waypoints);
     if call.0 != start.node {
         pieces.reverse();
@@ -164,18 +174,18 @@ fn pieces(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
         let ((along, cross), (next_along, next_cross)) = (corners[0], corners[1]);
         let start = grid.point(along, cross);
         let end = grid.point(next_along, next_cross);
-        // Rounding leaves pieces of no length, which have no direction either.
+        // Skip the zero-length segments that rounding produces, because they have no direction.
         if start.distance(end) < 0.01 {
             continue;
         }
-        let half = f64::midpoint(along, next_along);
+        let mid_along = f64::midpoint(along, next_along);
         if (cross - next_cross).abs() < 0.5 {
             pieces.push([start, start, end, end]);
         } else {
             pieces.push([
                 start,
-                grid.point(half, cross),
-                grid.point(half, next_cross),
+                grid.point(mid_along, cross),
+                grid.point(mid_along, next_cross),
                 end,
             ]);
         }
@@ -184,30 +194,35 @@ fn pieces(grid: &Grid, waypoints: &[(f64, f64)]) -> Vec<[Point; 4]> {
 }
 
 /// The line between two vertically adjacent boxes. An upward call is offset, because calls may go both ways.
-fn straight(grid: &Grid, call: (usize, usize)) -> Curve {
+fn straight_line(grid: &Grid, call: (usize, usize)) -> Curve {
     let (from, to) = (&grid.items[call.0], &grid.items[call.1]);
-    let (aside, half) = if from.middle < to.middle {
+    let (offset, edge_factor) = if from.middle < to.middle {
         (0.0, 0.5)
     } else {
         (MAX_PORT_SPACING.min(from.along.min(to.along) / 3.0), -0.5)
     };
     let layer = &grid.layers[from.layer];
-    let along = f64::midpoint(layer.start, layer.end) - aside;
-    let start = grid.point(along, from.middle + half * from.cross);
-    let end = grid.point(along, to.middle - half * to.cross);
+    let along = f64::midpoint(layer.start, layer.end) - offset;
+    let start = grid.point(along, from.middle + edge_factor * from.cross);
+    let end = grid.point(along, to.middle - edge_factor * to.cross);
     Curve::new(vec![[start, start, end, end]])
 }
 
-/// The curve of a call within a layer: out on the far side and back.
-fn swing(grid: &Grid, call: (usize, usize), first: f64, last: f64) -> Curve {
+/// The curve of a call within a layer. It loops out on the side facing away from the clients.
+fn swing(grid: &Grid, call: (usize, usize), start_port: f64, end_port: f64) -> Curve {
     let (from, to) = (grid.ends(call.0).1, grid.ends(call.1).1);
     // Boxes between the two endpoints may be wider than the endpoints.
     let layer = &grid.layers[grid.items[call.0].layer];
-    let clear = if call.0 == call.1 { from } else { layer.end };
-    let out = clear + grid.gaps.swing + (first - last).abs().min(120.0) * 0.15;
-    let bow = [(clear, first), (out, first), (out, last), (clear, last)];
-    let mut segments = pieces(grid, &[(from, first), (clear, first)]);
-    segments.push(bow.map(|(along, cross)| grid.point(along, cross)));
-    segments.extend(pieces(grid, &[(clear, last), (to, last)]));
+    let layer_edge = if call.0 == call.1 { from } else { layer.end };
+    let outer_edge = layer_edge + grid.gaps.swing + (start_port - end_port).abs().min(120.0) * 0.15;
+    let control_points = [
+        (layer_edge, start_port),
+        (outer_edge, start_port),
+        (outer_edge, end_port),
+        (layer_edge, end_port),
+    ];
+    let mut segments = pieces(grid, &[(from, start_port), (layer_edge, start_port)]);
+    segments.push(control_points.map(|(along, cross)| grid.point(along, cross)));
+    segments.extend(pieces(grid, &[(layer_edge, end_port), (to, end_port)]));
     Curve::new(segments)
 }

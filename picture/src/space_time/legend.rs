@@ -10,34 +10,34 @@ use crate::number::print;
 use crate::scene::{Anchor, Element};
 
 /// Space between two entries.
-const SPACE: f64 = 16.0;
-/// Width of a sample.
-const SAMPLE: f64 = 18.0;
+const ENTRY_GAP: f64 = 16.0;
+/// The width of an entry's symbol.
+const SYMBOL_WIDTH: f64 = 18.0;
 /// Height of a row.
-const ROW: f64 = 20.0;
+const ROW_HEIGHT: f64 = 20.0;
 
 /// The legend, starting at the given baseline, and its number of rows.
 pub(super) fn legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Element>, usize) {
     let mut at = Point::new(12.0, top);
     let mut elements = Vec::new();
     let entries = entries(diagram);
-    for (words, sample) in &entries {
-        let wide = SAMPLE + 5.0 + Face::Small.width(words);
-        if at.x > 12.0 && at.x + wide > width - 8.0 {
-            at = Point::new(12.0, at.y + ROW);
+    for (text, draw_symbol) in &entries {
+        let entry_width = SYMBOL_WIDTH + 5.0 + Face::Small.width(text);
+        if at.x > 12.0 && at.x + entry_width > width - 8.0 {
+            at = Point::new(12.0, at.y + ROW_HEIGHT);
         }
-        elements.push(sample(at.shifted(SAMPLE / 2.0, -4.0)));
-        let start = at.shifted(SAMPLE + 5.0, 0.0);
+        elements.push(draw_symbol(at.shifted(SYMBOL_WIDTH / 2.0, -4.0)));
+        let start = at.shifted(SYMBOL_WIDTH + 5.0, 0.0);
         elements.push(Element::words(
             "",
             Face::Small,
             start,
             Anchor::Start,
-            words.clone(),
+            text.clone(),
         ));
-        at.x += wide + SPACE;
+        at.x += entry_width + ENTRY_GAP;
     }
-    let rows = ((at.y - top) / ROW) as usize + 1;
+    let rows = ((at.y - top) / ROW_HEIGHT) as usize + 1;
     (elements, if entries.is_empty() { 0 } else { rows })
 }
 
@@ -53,20 +53,24 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
     }
     for kind in kinds {
         let class = class(kind);
-        entries.push((kind.to_owned(), Box::new(move |at| way(class, at))));
+        entries.push((kind.to_owned(), Box::new(move |at| message_line(class, at))));
     }
-    let lost = |fate: &Fate| matches!(fate, Fate::Lost { .. });
-    if diagram.messages.iter().any(|message| lost(&message.fate)) {
+    let is_lost = |fate: &Fate| matches!(fate, Fate::Lost { .. });
+    if diagram
+        .messages
+        .iter()
+        .any(|message| is_lost(&message.fate))
+    {
         entries.push(("lost".to_owned(), Box::new(cross)));
     }
     let tones = [
         (Tone::Plain, "request starts", "p-began"),
         (Tone::Good, "succeeds", "p-ended"),
     ];
-    for (tone, words, class) in tones {
+    for (tone, text, class) in tones {
         if diagram.events.iter().any(|event| event.tone == tone) {
-            let sample = move |at| Element::circle(class, at, 3.5);
-            entries.push((words.to_owned(), Box::new(sample)));
+            let draw_symbol = move |at| Element::circle(class, at, 3.5);
+            entries.push((text.to_owned(), Box::new(draw_symbol)));
         }
     }
     if diagram.events.iter().any(|event| event.tone == Tone::Bad) {
@@ -75,9 +79,9 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
     entries
 }
 
-fn way(class: &'static str, at: Point) -> Element {
-    let half = SAMPLE / 2.0;
-    let (from, to) = (at.shifted(-half, 0.0), at.shifted(half, 0.0));
+fn message_line(class: &'static str, at: Point) -> Element {
+    let half_width = SYMBOL_WIDTH / 2.0;
+    let (from, to) = (at.shifted(-half_width, 0.0), at.shifted(half_width, 0.0));
     Element::line(format!("p-way {class}"), from, to)
 }
 

@@ -1,4 +1,4 @@
-//! The lines of processes, node by node.
+//! The horizontal line of each process, grouped by node.
 
 use netsplit_analysis::views::SpaceTime;
 use netsplit_base::sort;
@@ -10,7 +10,7 @@ use crate::scene::{Anchor, Element};
 
 /// Distance between two lines of one node.
 const LINE_GAP: f64 = 30.0;
-/// Further distance between two nodes.
+/// The additional distance between the lines of different nodes.
 const NODE_GAP: f64 = 14.0;
 /// With more processes than this, only those with activity get a line.
 const MAX_UNFILTERED: usize = 24;
@@ -31,7 +31,7 @@ impl Lines {
         let mut places = vec![None; processes.len()];
         let mut y = top;
         let mut node = None;
-        for process in shown(processes.len(), diagram) {
+        for process in shown_processes(processes.len(), diagram) {
             let Some(shape) = processes.get(process as usize) else {
                 continue;
             };
@@ -56,41 +56,41 @@ impl Lines {
 
     pub(super) fn draw(&self, topology: &Topology, evidence: &[u32], plot: Rect) -> Vec<Element> {
         let mut elements = Vec::new();
-        for (index, (process, place)) in topology.processes.iter().zip(&self.places).enumerate() {
-            let Some(y) = place else { continue };
+        for (index, (process, line_y)) in topology.processes.iter().zip(&self.places).enumerate() {
+            let Some(y) = line_y else { continue };
             let (from, to) = (Point::new(plot.x, *y), Point::new(plot.right(), *y));
-            let proves = evidence.contains(&(index as u32));
-            let class = if proves {
+            let is_evidence = evidence.contains(&(index as u32));
+            let class = if is_evidence {
                 "p-life p-life-proof"
             } else {
                 "p-life"
             };
             elements.push(Element::line(class, from, to));
-            let words = Face::Small
+            let label = Face::Small
                 .fit(&name(&process.label), plot.x - 12.0)
                 .into_owned();
-            let class = if proves { "p-bad" } else { "p-live" };
+            let class = if is_evidence { "p-bad" } else { "p-live" };
             let at = Point::new(plot.x - 8.0, y + 4.0);
-            elements.push(Element::words(class, Face::Small, at, Anchor::End, words));
+            elements.push(Element::words(class, Face::Small, at, Anchor::End, label));
         }
         elements
     }
 }
 
 /// The processes that have a line.
-fn shown(count: usize, diagram: &SpaceTime) -> Vec<u32> {
+fn shown_processes(count: usize, diagram: &SpaceTime) -> Vec<u32> {
     if count <= MAX_UNFILTERED {
         return (0..count as u32).collect();
     }
-    let ends = diagram
+    let endpoints = diagram
         .messages
         .iter()
         .flat_map(|message| [message.from, message.to]);
     let events = diagram.events.iter().map(|event| event.process);
     let statuses = diagram.statuses.iter().map(|status| status.process);
-    let mut used: Vec<u32> = ends.chain(events).chain(statuses).collect();
-    sort::ascending(&mut used);
-    used.dedup();
-    used.truncate(MAX_LINES);
-    used
+    let mut active_processes: Vec<u32> = endpoints.chain(events).chain(statuses).collect();
+    sort::ascending(&mut active_processes);
+    active_processes.dedup();
+    active_processes.truncate(MAX_LINES);
+    active_processes
 }

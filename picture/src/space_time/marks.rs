@@ -9,13 +9,13 @@ use crate::lettering::{Face, shown};
 use crate::number::print;
 use crate::scene::{Anchor, Element};
 
-/// Height of a span on a line.
-const SPAN: f64 = 16.0;
+/// The height of a downtime bar on a process line.
+const STATUS_BAR_HEIGHT: f64 = 16.0;
 /// Radius of a marker.
 const MARKER_RADIUS: f64 = 4.5;
 
 impl Painter<'_> {
-    /// Spans on the lines of processes that were not up.
+    /// Draws a bar on a process's line for each period in which the process was not up.
     pub(super) fn statuses(&self) -> Vec<Element> {
         let spans = self.diagram.statuses.iter();
         spans
@@ -32,7 +32,12 @@ impl Painter<'_> {
         {
             return None;
         }
-        let rect = Rect::new(from, y - SPAN / 2.0, (to - from).max(2.0), SPAN);
+        let rect = Rect::new(
+            from,
+            y - STATUS_BAR_HEIGHT / 2.0,
+            (to - from).max(2.0),
+            STATUS_BAR_HEIGHT,
+        );
         let class = match status.status.as_str() {
             "paused" => "p-out-paused",
             _ => "p-out",
@@ -44,13 +49,13 @@ impl Painter<'_> {
         let mut elements = vec![Element::rect(class, rect, 2.0).titled(title)];
         if Face::Small.width(&status.status) + 10.0 <= rect.width {
             let at = Point::new(rect.x + 5.0, y + 3.9);
-            let words = shown(&status.status, 20);
+            let text = shown(&status.status, 20);
             elements.push(Element::words(
                 "p-live",
                 Face::Small,
                 at,
                 Anchor::Start,
-                words,
+                text,
             ));
         }
         Some(elements)
@@ -58,7 +63,7 @@ impl Painter<'_> {
 
     /// The event markers. State machine events are labelled where there is room.
     pub(super) fn marks(&self) -> Vec<Element> {
-        let mut taken: Vec<(f64, f64, f64)> = Vec::new();
+        let mut occupied_ranges: Vec<(f64, f64, f64)> = Vec::new();
         let mut elements = Vec::new();
         for event in &self.diagram.events {
             let Some(at) = self.place(event.process, event.at) else {
@@ -69,36 +74,36 @@ impl Painter<'_> {
             }
             let mut children = vec![Element::circle("p-touch", at, 11.0), mark(event, at)];
             if event.tone == Tone::Busy {
-                children.extend(self.words(event, at, &mut taken));
+                children.extend(self.event_label(event, at, &mut occupied_ranges));
             }
             elements.push(self.part("p-event", event.number, event.tie, &event.says, children));
         }
         elements
     }
 
-    fn words(
+    fn event_label(
         &self,
         event: &Happening,
         at: Point,
-        taken: &mut Vec<(f64, f64, f64)>,
+        occupied_ranges: &mut Vec<(f64, f64, f64)>,
     ) -> Option<Element> {
-        let words = shown(&event.says, 40);
-        let width = Face::Notice.width(&words);
+        let text = shown(&event.says, 40);
+        let width = Face::Notice.width(&text);
         let start = (at.x + 6.0).min(self.plot.right() - width);
-        let free = taken
+        let is_free = occupied_ranges
             .iter()
             .all(|(y, from, to)| *y != at.y || start > to + 6.0 || start + width + 6.0 < *from);
-        if !free || start < self.plot.x {
+        if !is_free || start < self.plot.x {
             return None;
         }
-        taken.push((at.y, start, start + width));
-        let base = Point::new(start, at.y - 7.0);
+        occupied_ranges.push((at.y, start, start + width));
+        let baseline = Point::new(start, at.y - 7.0);
         Some(Element::words(
             "p-over",
             Face::Notice,
-            base,
+            baseline,
             Anchor::Start,
-            words,
+            text,
         ))
     }
 }
@@ -108,8 +113,11 @@ fn mark(event: &Happening, at: Point) -> Element {
         Tone::Plain => Element::circle("p-began", at, MARKER_RADIUS - 1.0),
         Tone::Good => Element::circle("p-ended", at, MARKER_RADIUS - 1.0),
         Tone::Busy => {
-            let (x, y, reach) = (print(at.x), print(at.y - 6.5), "4.5 6.5");
-            Element::path("p-did", format!("M{x} {y}l{reach}l-4.5 6.5l-4.5 -6.5Z"))
+            let (x, y, first_edge) = (print(at.x), print(at.y - 6.5), "4.5 6.5");
+            Element::path(
+                "p-did",
+                format!("M{x} {y}l{first_edge}l-4.5 6.5l-4.5 -6.5Z"),
+            )
         }
         Tone::Bad => {
             let (x, y) = (

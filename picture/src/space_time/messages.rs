@@ -1,4 +1,4 @@
-//! Messages: slanted lines from their sending to their receipt.
+//! Draws each message as a slanted line from its send event to its receive event.
 
 use netsplit_analysis::views::{Arrow, Fate, Tie};
 use netsplit_base::sort;
@@ -9,9 +9,9 @@ use crate::number::print;
 use crate::scene::Element;
 
 /// Length of an arrow head.
-const HEAD: f64 = 7.0;
-/// Length of the stub that is drawn of a message that never left.
-const STUB: f64 = 15.0;
+const ARROWHEAD_LENGTH: f64 = 7.0;
+/// The length of the short line drawn for a message that was dropped at the sender.
+const STUB_LENGTH: f64 = 15.0;
 /// Distance from the receiver's line at which a lost message ends.
 const LOST_GAP: f64 = 9.0;
 
@@ -45,23 +45,30 @@ impl Painter<'_> {
             Fate::Received { at } | Fate::Flying { until: at } => self.place(message.to, at)?,
             Fate::Lost { at } if at > message.sent => {
                 let end = self.place(message.to, at)?;
-                let whole = start.distance(end).max(1.0);
-                start.towards(end, 1.0 - (LOST_GAP / whole).min(0.5))
+                let length = start.distance(end).max(1.0);
+                start.towards(end, 1.0 - (LOST_GAP / length).min(0.5))
             }
             Fate::Lost { .. } => {
-                let down = self.lines.y(message.to)? > start.y;
-                start.shifted(STUB * 0.5, if down { STUB } else { -STUB })
+                let is_downward = self.lines.y(message.to)? > start.y;
+                start.shifted(
+                    STUB_LENGTH * 0.5,
+                    if is_downward {
+                        STUB_LENGTH
+                    } else {
+                        -STUB_LENGTH
+                    },
+                )
             }
         };
         let (from, to) = self.clipped(start, end)?;
-        let dashed = match message.fate {
+        let dash_class = match message.fate {
             Fate::Flying { .. } => " p-way-open",
             Fate::Received { .. } | Fate::Lost { .. } => "",
         };
-        let way = format!("p-way {}{dashed}", class(&message.kind));
+        let line_class = format!("p-way {}{dash_class}", class(&message.kind));
         let mut children = vec![
             Element::line("p-reach", from, to),
-            Element::line(way, from, to),
+            Element::line(line_class, from, to),
         ];
         if (to.x - end.x).abs() < 0.5 {
             children.extend(tip(message, start, end));
@@ -81,24 +88,24 @@ impl Painter<'_> {
     /// The part of a line that is within the plot.
     fn clipped(&self, start: Point, end: Point) -> Option<(Point, Point)> {
         let (left, right) = (self.plot.x, self.plot.right());
-        let wide = end.x - start.x;
+        let dx = end.x - start.x;
         if end.x < left || start.x > right {
             return None;
         }
-        let share = |x: f64| {
-            if wide > 0.0 {
-                ((x - start.x) / wide).clamp(0.0, 1.0)
+        let fraction_at = |x: f64| {
+            if dx > 0.0 {
+                ((x - start.x) / dx).clamp(0.0, 1.0)
             } else {
                 0.0
             }
         };
         let from = if start.x < left {
-            start.towards(end, share(left))
+            start.towards(end, fraction_at(left))
         } else {
             start
         };
         let to = if end.x > right {
-            start.towards(end, share(right))
+            start.towards(end, fraction_at(right))
         } else {
             end
         };
@@ -106,7 +113,7 @@ impl Painter<'_> {
     }
 }
 
-/// Mark at the end of a message.
+/// The marker at the end of a message: an arrowhead if it was delivered, or a cross if it was lost.
 fn tip(message: &Arrow, start: Point, end: Point) -> Option<Element> {
     match message.fate {
         Fate::Received { .. } => Some(arrow_head(class(&message.kind), start, end)),
@@ -116,12 +123,12 @@ fn tip(message: &Arrow, start: Point, end: Point) -> Option<Element> {
 }
 
 fn arrow_head(class: &'static str, start: Point, end: Point) -> Element {
-    let whole = start.distance(end).max(1e-6);
-    let (dx, dy) = ((end.x - start.x) / whole, (end.y - start.y) / whole);
-    let back = end.shifted(-dx * HEAD, -dy * HEAD);
+    let length = start.distance(end).max(1e-6);
+    let (dx, dy) = ((end.x - start.x) / length, (end.y - start.y) / length);
+    let base = end.shifted(-dx * ARROWHEAD_LENGTH, -dy * ARROWHEAD_LENGTH);
     let (left, right) = (
-        back.shifted(-dy * 3.2, dx * 3.2),
-        back.shifted(dy * 3.2, -dx * 3.2),
+        base.shifted(-dy * 3.2, dx * 3.2),
+        base.shifted(dy * 3.2, -dx * 3.2),
     );
     let data = format!(
         "M{} {}L{} {}L{} {}Z",

@@ -21,8 +21,8 @@ use crate::stretch::{FOOT, HEAD, StretchOptions};
 use crate::time_axis::TimeAxis;
 use lines::Lines;
 
-/// Height of the legend.
-const LEGEND: f64 = 20.0;
+/// The height of one row of the legend.
+const LEGEND_ROW_HEIGHT: f64 = 20.0;
 
 /// Draws a space-time (Lamport) diagram, optionally highlighting the parts involved in a check's violation. The height
 /// depends on the number of processes.
@@ -32,11 +32,11 @@ pub fn draw(
     evidence: Option<&Evidence>,
     options: &StretchOptions<'_>,
 ) -> Scene {
-    let bars = traffic::height(diagram);
-    let lines = Lines::of(topology, diagram, HEAD + bars);
-    let plot = options.plot(bars + lines.height);
+    let histogram_height = traffic::height(diagram);
+    let lines = Lines::of(topology, diagram, HEAD + histogram_height);
+    let plot = options.plot(histogram_height + lines.height);
     let (legend, rows) = legend::legend(diagram, options.width, plot.bottom() + FOOT + 12.0);
-    let height = plot.height + HEAD + FOOT + rows as f64 * LEGEND;
+    let height = plot.height + HEAD + FOOT + rows as f64 * LEGEND_ROW_HEIGHT;
     let mut scene = Scene::new("p-space-time", options.width, height);
     scene.interactive = options.interactive;
     scene.label = label(diagram);
@@ -55,7 +55,7 @@ pub fn draw(
         interactive: options.interactive,
         has_highlight: diagram.chosen.is_some() || !evidence_requests.is_empty(),
         evidence_requests,
-        first: first(diagram),
+        first: tab_stop(diagram),
     };
     let processes = evidence.map_or(&[][..], |evidence| &evidence.processes);
     scene.elements.extend(options.background(plot));
@@ -72,18 +72,18 @@ pub fn draw(
 
 /// The height of the legend below the time axis, in pixels.
 pub fn legend_height(diagram: &SpaceTime, width: f64) -> f64 {
-    legend::legend(diagram, width, 0.0).1 as f64 * LEGEND
+    legend::legend(diagram, width, 0.0).1 as f64 * LEGEND_ROW_HEIGHT
 }
 
 fn label(diagram: &SpaceTime) -> String {
     let total: u32 = diagram.traffic.iter().sum();
-    let drawn = if total > 0 {
+    let message_count = if total > 0 {
         format!("{} of {total} messages", diagram.messages.len())
     } else {
         plural(diagram.messages.len(), "message")
     };
     format!(
-        "{drawn} and {} from {:.3} s to {:.3} s",
+        "{message_count} and {} from {:.3} s to {:.3} s",
         plural(diagram.events.len(), "event"),
         diagram.from,
         diagram.to
@@ -91,7 +91,7 @@ fn label(diagram: &SpaceTime) -> String {
 }
 
 /// The message or event that is the tab stop.
-fn first(diagram: &SpaceTime) -> Option<u32> {
+fn tab_stop(diagram: &SpaceTime) -> Option<u32> {
     let messages = diagram.messages.iter();
     let messages = messages.map(|message| (message.sent, message.number));
     let events = diagram.events.iter();
@@ -102,10 +102,10 @@ fn first(diagram: &SpaceTime) -> Option<u32> {
     };
     let chosen = diagram.chosen.as_ref().map(|chosen| chosen.number);
     let exists = |number: &u32| selectable().any(|(_, other)| other == *number);
-    let inside = |at: f64| at >= diagram.from;
+    let is_in_range = |at: f64| at >= diagram.from;
     let earliest = || {
         selectable()
-            .filter(|(at, _)| inside(*at))
+            .filter(|(at, _)| is_in_range(*at))
             .min_by(|a, b| a.0.total_cmp(&b.0))
     };
     chosen
@@ -145,21 +145,21 @@ impl Painter<'_> {
         }
     }
 
-    /// A selectable part.
+    /// Groups the elements of a message or an event, as a button if the diagram is interactive.
     fn part(
         &self,
         class: &str,
         number: u32,
         tie: Tie,
-        says: &str,
+        description: &str,
         children: Vec<Element>,
     ) -> Element {
-        let turn = if self.first == Some(number) { 0 } else { -1 };
+        let tab_index = if self.first == Some(number) { 0 } else { -1 };
         let group = crate::scene::Group {
             data: Some(("data-event", number.to_string())),
             role: self.interactive.then_some("button"),
-            label: self.interactive.then(|| says.to_owned()),
-            tabindex: self.interactive.then_some(turn),
+            label: self.interactive.then(|| description.to_owned()),
+            tabindex: self.interactive.then_some(tab_index),
             pressed: self.interactive.then_some(tie == Tie::Chosen),
             hidden: false,
             children,
@@ -167,6 +167,6 @@ impl Painter<'_> {
         let element = Element::group(format!("p-press {class}{}", self.tie(tie)), group);
         element
             .keyed(number.to_string())
-            .titled(crate::lettering::shown(says, 240))
+            .titled(crate::lettering::shown(description, 240))
     }
 }

@@ -12,14 +12,14 @@ use crate::scene::{Anchor, Element};
 /// Height of the bars.
 const BAR_HEIGHT: f64 = 30.0;
 /// Space between the bars and the lines below.
-const SPACE: f64 = 8.0;
+const BOTTOM_GAP: f64 = 8.0;
 
 /// The height of the histogram; 0 if every message is drawn.
 pub(super) fn height(diagram: &SpaceTime) -> f64 {
     if diagram.traffic.is_empty() {
         0.0
     } else {
-        BAR_HEIGHT + SPACE
+        BAR_HEIGHT + BOTTOM_GAP
     }
 }
 
@@ -29,31 +29,35 @@ pub(super) fn bars(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
         return Vec::new();
     };
     let total: u32 = diagram.traffic.iter().sum();
-    let wide = plot.width / diagram.traffic.len() as f64;
+    let bin_width = plot.width / diagram.traffic.len() as f64;
     let base = plot.y + BAR_HEIGHT;
     let mut data = String::new();
-    for (part, count) in diagram.traffic.iter().enumerate() {
-        let tall = (BAR_HEIGHT - 4.0) * f64::from(*count) / f64::from(peak.max(1));
+    for (bin, count) in diagram.traffic.iter().enumerate() {
+        let bar_height = (BAR_HEIGHT - 4.0) * f64::from(*count) / f64::from(peak.max(1));
         if *count > 0 {
             // Even the lowest bar stays visible.
-            let (x, tall) = (plot.x + part as f64 * wide, tall.max(1.0));
-            let across = (wide - 0.6).max(0.5);
-            let (x, y, tall) = (print(x), print(base), print(tall));
-            let _ = write!(data, "M{x} {y}v-{tall}h{}v{tall}Z", print(across));
+            let (x, bar_height) = (plot.x + bin as f64 * bin_width, bar_height.max(1.0));
+            let bar_width = (bin_width - 0.6).max(0.5);
+            let (x, y, bar_height) = (print(x), print(base), print(bar_height));
+            let _ = write!(
+                data,
+                "M{x} {y}v-{bar_height}h{}v{bar_height}Z",
+                print(bar_width)
+            );
         }
     }
-    let parts = f64::from(diagram.traffic.len() as u32);
-    let bin_seconds = (diagram.to - diagram.from) / parts;
+    let bin_count = f64::from(diagram.traffic.len() as u32);
+    let bin_seconds = (diagram.to - diagram.from) / bin_count;
     let title = format!(
         "{} sent, at most {peak} in {bin_seconds:.4} s",
         plural(total as usize, "message")
     );
-    let words = Face::Small.fit("all messages", plot.x - 12.0).into_owned();
+    let label = Face::Small.fit("all messages", plot.x - 12.0).into_owned();
     let at = Point::new(plot.x - 8.0, base - 4.0);
     let (left, right) = (Point::new(plot.x, base), Point::new(plot.right(), base));
     vec![
         Element::path("p-traffic", data).titled(title),
         Element::line("p-grid", left, right),
-        Element::words("p-live", Face::Small, at, Anchor::End, words),
+        Element::words("p-live", Face::Small, at, Anchor::End, label),
     ]
 }

@@ -15,9 +15,9 @@ use crate::scene::{Element, Scene, Shape};
 const FRAMES_PER_SECOND: f64 = 8.0;
 
 /// The pause before the animation repeats, in frames.
-const PAUSE: usize = 12;
+const PAUSE_FRAMES: usize = 12;
 
-/// One shape through consecutive frames. Only the children of a group may differ between them.
+/// A shape that persists over consecutive frames. If it is a group, its children may change from frame to frame.
 struct Track<'a> {
     start: usize,
     markup: String,
@@ -30,9 +30,9 @@ impl Track<'_> {
     }
 }
 
-/// The rules that play this many frames.
+/// The CSS rules that animate `count` frames.
 pub(super) fn style(count: usize, still: usize) -> String {
-    let total = (count + PAUSE) as f64;
+    let total = (count + PAUSE_FRAMES) as f64;
     let mut keyframes = String::new();
     for frame in 0..count {
         let _ = write!(
@@ -61,22 +61,22 @@ pub(super) fn write(out: &mut String, frames: &[Scene], still: usize) {
 }
 
 fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: usize) {
-    for together in tracks(frames, start).chunk_by(|a, b| a.frames() == b.frames()) {
-        let range = together[0].frames();
+    for concurrent_tracks in tracks(frames, start).chunk_by(|a, b| a.frames() == b.frames()) {
+        let range = concurrent_tracks[0].frames();
         let is_partial = range.len() < frames.len();
         if is_partial {
-            let hidden = if range.contains(&still) {
+            let opacity_attribute = if range.contains(&still) {
                 ""
             } else {
                 " opacity=\"0\""
             };
             let _ = write!(
                 out,
-                "<g style=\"--a:{};--b:{}\"{hidden}>",
+                "<g style=\"--a:{};--b:{}\"{opacity_attribute}>",
                 range.start, range.end
             );
         }
-        for track in together {
+        for track in concurrent_tracks {
             out.push_str(&track.markup);
             if matches!(track.shapes[0].shape, Shape::Group(_)) {
                 let children: Vec<_> = track.shapes.iter().map(|shape| shape.children()).collect();
@@ -90,22 +90,27 @@ fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: 
     }
 }
 
-/// Merges sibling lists into one, in which the shapes of each frame keep their painting order.
+/// Merges the sibling elements of all frames into one list of tracks, keeping each frame's painting order.
 fn tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
     let mut merged: Vec<Track<'a>> = Vec::new();
     for (frame, shapes) in (start..).zip(frames) {
-        let mut live: SortedMap<String, Vec<usize>> = SortedMap::new();
+        let mut open_tracks: SortedMap<String, Vec<usize>> = SortedMap::new();
         for (index, track) in merged.iter().enumerate() {
             if track.frames().end == frame {
-                live.entry(track.markup.clone()).or_default().push(index);
+                open_tracks
+                    .entry(track.markup.clone())
+                    .or_default()
+                    .push(index);
             }
         }
-        let (mut earlier, mut next) = (std::mem::take(&mut merged).into_iter(), 0);
+        let (mut previous_tracks, mut next) = (std::mem::take(&mut merged).into_iter(), 0);
         for shape in *shapes {
             let markup = markup(shape);
-            let same = live.get(&markup).map_or(&[][..], Vec::as_slice);
-            if let Some(&index) = same.get(same.partition_point(|index| *index < next)) {
-                merged.extend(earlier.by_ref().take(index + 1 - next));
+            let matching_tracks = open_tracks.get(&markup).map_or(&[][..], Vec::as_slice);
+            if let Some(&index) =
+                matching_tracks.get(matching_tracks.partition_point(|index| *index < next))
+            {
+                merged.extend(previous_tracks.by_ref().take(index + 1 - next));
                 next = index + 1;
             } else {
                 merged.push(Track {
@@ -117,12 +122,12 @@ fn tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a>> {
             let last = merged.len() - 1;
             merged[last].shapes.push(shape);
         }
-        merged.extend(earlier);
+        merged.extend(previous_tracks);
     }
     merged
 }
 
-/// A shape, or the opening tag of a group. Tooltips and labels are left out: they change often, and an `<img>` has none.
+/// The markup of a shape, or the opening tag of a group. Tooltips and ARIA labels are omitted: they change often, and an `<img>` does not expose them.
 fn markup(shape: &Element) -> String {
     let mut out = String::new();
     if let Shape::Group(group) = &shape.shape {
@@ -157,11 +162,11 @@ mod tests {
         let frames = ["abc", "axbc", "acb", "aabb", "a", "cab"].map(shapes);
         let merged = tracks(&frames.each_ref().map(Vec::as_slice), 3);
         for (frame, expected) in (3..).zip(&frames) {
-            let shown = merged
+            let visible_tracks = merged
                 .iter()
                 .filter(|track| track.frames().contains(&frame));
             assert!(
-                shown.map(|track| track.shapes[0]).eq(expected),
+                visible_tracks.map(|track| track.shapes[0]).eq(expected),
                 "frame {frame}"
             );
         }

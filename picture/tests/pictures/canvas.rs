@@ -6,7 +6,7 @@ use netsplit_picture::diagram::{self, Marks};
 use netsplit_picture::layout::{Direction, Layout};
 use netsplit_picture::svg;
 
-const SIZE: (f64, f64) = (960.0, 470.0);
+const CANVAS_SIZE: (f64, f64) = (960.0, 470.0);
 
 /// A tree in which every node calls up to `fan_out` others.
 fn tree(count: u32, fan_out: u32) -> System {
@@ -25,12 +25,13 @@ fn tree(count: u32, fan_out: u32) -> System {
 }
 
 fn layout(system: &System, direction: Direction, positions: &[(usize, [f64; 2])]) -> Layout {
-    let named = |(node, at): &(usize, [f64; 2])| (system.topology.nodes[*node].name.clone(), *at);
-    let positions: Vec<_> = positions.iter().map(named).collect();
-    Layout::for_canvas(&system.topology, direction, SIZE, &positions)
+    let with_node_name =
+        |(node, at): &(usize, [f64; 2])| (system.topology.nodes[*node].name.clone(), *at);
+    let positions: Vec<_> = positions.iter().map(with_node_name).collect();
+    Layout::for_canvas(&system.topology, direction, CANVAS_SIZE, &positions)
 }
 
-fn assert_sound(system: &System, layout: &Layout) {
+fn assert_valid_layout(system: &System, layout: &Layout) {
     for (index, node) in layout.boxes.iter().enumerate() {
         let rect = node.rect;
         assert!(rect.x >= 0.0 && rect.right() <= layout.width);
@@ -42,10 +43,10 @@ fn assert_sound(system: &System, layout: &Layout) {
         );
     }
     for (route, wire) in system.topology.routes.iter().zip(&layout.wires) {
-        for (node, share) in [(route.from, 0.0), (route.to, 1.0)] {
+        for (node, fraction) in [(route.from, 0.0), (route.to, 1.0)] {
             let (rect, end) = (
                 layout.boxes[node as usize].rect,
-                wire.as_ref().expect("the call has a wire").at(share),
+                wire.as_ref().expect("the call has a wire").at(fraction),
             );
             assert!(rect.grown(0.1).holds(end) && !rect.grown(-0.1).holds(end));
         }
@@ -65,7 +66,7 @@ fn positions_are_exact_and_other_nodes_find_free_spots() {
                 );
                 let [first, second] = [0, 2].map(|node| layout.boxes[node].rect.center());
                 assert!(first.shifted(dx, dy).distance(second) < 1e-9);
-                assert_sound(&system, &layout);
+                assert_valid_layout(&system, &layout);
             }
         }
     }
@@ -90,14 +91,14 @@ fn large_systems_fit_with_text_of_eleven_pixels() {
         tree(60, 2),
     ] {
         let layout = layout(&system, Direction::Across, &[]);
-        let scale = (SIZE.0 / layout.width).min(SIZE.1 / layout.height);
+        let scale = (CANVAS_SIZE.0 / layout.width).min(CANVAS_SIZE.1 / layout.height);
         assert!(
             12.0 * scale >= 11.0,
             "{} by {}",
             layout.width,
             layout.height
         );
-        assert_sound(&system, &layout);
+        assert_valid_layout(&system, &layout);
     }
 }
 

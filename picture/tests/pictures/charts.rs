@@ -24,15 +24,15 @@ fn every_class_of_a_shape_is_in_the_style_sheet() {
             }
             for class in element.class.split(' ').filter(|class| !class.is_empty()) {
                 let rule = format!(".{class} ");
-                let known = STYLE.contains(&rule) || STYLE.contains(&format!(".{class},"));
-                assert!(known, "{name}: {class}");
+                let is_defined = STYLE.contains(&rule) || STYLE.contains(&format!(".{class},"));
+                assert!(is_defined, "{name}: {class}");
             }
         });
     }
 }
 
-/// A chart with any values, NaN and infinities among them.
-fn any_chart(seed: u64) -> Chart {
+/// A chart with random values, including NaN and infinity.
+fn random_chart(seed: u64) -> Chart {
     let mut rng = Rng(seed);
     let units = [
         Unit::Share,
@@ -42,15 +42,15 @@ fn any_chart(seed: u64) -> Chart {
         Unit::Times,
         Unit::Dollars,
     ];
-    let size = libm::pow(10.0, 12.0 * rng.share() - 6.0);
+    let magnitude = libm::pow(10.0, 12.0 * rng.share() - 6.0);
     let mut line = || Line {
         name: NAMES[rng.below(8) as usize].to_owned(),
         values: (0..rng.below(9000))
             .map(|_| match rng.below(40) {
                 0 => f64::NAN,
                 1 => f64::INFINITY,
-                2 => -size,
-                _ => size * rng.share(),
+                2 => -magnitude,
+                _ => magnitude * rng.share(),
             })
             .collect(),
     };
@@ -67,15 +67,15 @@ fn any_chart(seed: u64) -> Chart {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_chart_is_well_formed_with_labels_in_bounds() {
-    let long = FaultSpan {
+    let unbounded_fault = FaultSpan {
         origin: 0,
         label: "a fault with a label that is rather long".to_owned(),
         from: f64::NEG_INFINITY,
         to: f64::NAN,
     };
-    let faults = [series::faults(), vec![long]].concat();
+    let faults = [series::faults(), vec![unbounded_fault]].concat();
     for seed in 0..24 {
-        let chart = any_chart(seed);
+        let chart = random_chart(seed);
         for (width, height) in [(150.0, 60.0), (390.0, 160.0), (1200.0, 300.0)] {
             let options = ChartOptions {
                 width,
@@ -120,17 +120,17 @@ fn the_model_prediction_is_drawn_beside_a_curve() {
         ["p-trace", "p-baseline"].map(|class| svg.matches(class).count())
     };
     assert_eq!(lines(&series::curve()), [2, 1]);
-    let measured = Curve {
+    let without_prediction = Curve {
         expected: None,
         ..series::curve()
     };
-    assert_eq!(lines(&measured), [1, 0]);
+    assert_eq!(lines(&without_prediction), [1, 0]);
 }
 
 #[test]
 fn distribution_labels_stay_in_bounds() {
     let (data, marks) = (series::histogram(), series::percentiles());
-    let wild = Curve {
+    let extreme_curve = Curve {
         x: Unit::Count,
         unit: Unit::PerSecond,
         points: vec![
@@ -150,7 +150,7 @@ fn distribution_labels_stay_in_bounds() {
             chart::histogram(&Histogram::default(), None, width, 160.0, &[]),
             chart::cdf(&Histogram::default(), None, width, 160.0, &marks),
             chart::curve(&series::curve(), width, 160.0),
-            chart::curve(&wild, width, 160.0),
+            chart::curve(&extreme_curve, width, 160.0),
         ] {
             assert_well_formed("distribution", &scene);
             assert_labels_fit("distribution", &scene);
@@ -162,15 +162,15 @@ fn distribution_labels_stay_in_bounds() {
 fn successes_are_green_and_failures_red_in_any_position() {
     use netsplit_core::{experiment, presets};
     let run = experiment::run(&presets::first().document(), 1).expect("the first lab runs");
-    let mut seen = Vec::new();
-    for shown in &run.summary.charts {
-        for (index, line) in shown.lines.iter().enumerate() {
-            let color = netsplit_picture::chart::color(shown, index);
+    let mut seen_colors = Vec::new();
+    for chart_data in &run.summary.charts {
+        for (index, line) in chart_data.lines.iter().enumerate() {
+            let color = netsplit_picture::chart::color(chart_data, index);
             assert_eq!(color == 3, line.name == "success", "{}", line.name);
             let is_bad = ["failure", "stale", "down"].contains(&line.name.as_str());
             assert_eq!(color == 7, is_bad, "{}", line.name);
-            seen.push(color);
+            seen_colors.push(color);
         }
     }
-    assert!(seen.contains(&3) && seen.contains(&7));
+    assert!(seen_colors.contains(&3) && seen_colors.contains(&7));
 }

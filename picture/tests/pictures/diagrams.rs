@@ -17,8 +17,8 @@ use netsplit_picture::svg;
 
 const KINDS: [&str; 5] = ["client", "balancer", "service", "store", "whatever"];
 
-/// A system of any shape: cycles, calls to itself, any number of replicas and zones.
-fn any_system(seed: u64) -> System {
+/// A random system, which may have cycles, self-calls, zones and any number of replicas.
+fn random_system(seed: u64) -> System {
     let mut rng = Rng(seed);
     let mut system = System::default();
     let count = 1 + rng.below(if seed.is_multiple_of(5) { 50 } else { 12 });
@@ -59,11 +59,11 @@ fn any_system(seed: u64) -> System {
 /// Name of a case, its system, and its layout.
 type Case = (String, System, Layout);
 
-/// Many systems, each in both directions.
+/// Random systems, each laid out in both directions.
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     let directions = [Direction::Across, Direction::Down];
     let case = |seed: u64, direction: Direction| {
-        let system = any_system(seed);
+        let system = random_system(seed);
         let layout = Layout::of(&system.topology, direction);
         (format!("seed {seed}, {direction:?}"), system, layout)
     };
@@ -76,16 +76,16 @@ fn cases() -> impl Iterator<Item = &'static Case> {
     CASES.iter()
 }
 
-/// The calls of a system, each with its wire. Only calls between a node's own processes have none.
-fn drawn<'a>(
+/// The calls of a system, each with its wire. Asserts that only peer calls within a node lack a wire.
+fn wired_routes<'a>(
     case: &str,
     system: &'a System,
     layout: &'a Layout,
 ) -> Vec<(&'a RouteShape, &'a Wire)> {
-    let mut drawn = Vec::new();
+    let mut wired_routes = Vec::new();
     for (route, wire) in system.topology.routes.iter().zip(&layout.wires) {
         match wire {
-            Some(wire) => drawn.push((route, wire)),
+            Some(wire) => wired_routes.push((route, wire)),
             None => assert!(
                 route.is_between_peers(),
                 "{case}: {} has no way",
@@ -93,7 +93,7 @@ fn drawn<'a>(
             ),
         }
     }
-    drawn
+    wired_routes
 }
 
 fn marks() -> Marks {
@@ -108,12 +108,12 @@ fn marks() -> Marks {
 #[ignore = "slow: cargo xtask test"]
 fn boxes_never_overlap_and_stay_in_bounds() {
     for (case, _, layout) in cases() {
-        let sheet = Rect::new(0.0, 0.0, layout.width, layout.height).grown(0.01);
+        let canvas = Rect::new(0.0, 0.0, layout.width, layout.height).grown(0.01);
         for (index, node) in layout.boxes.iter().enumerate() {
             let corner = Point::new(node.rect.right(), node.rect.bottom());
-            assert!(sheet.holds(corner), "{case}: box {index} leaves the sheet");
+            assert!(canvas.holds(corner), "{case}: box {index} leaves the sheet");
             assert!(
-                sheet.holds(Point::new(node.rect.x, node.rect.y)),
+                canvas.holds(Point::new(node.rect.x, node.rect.y)),
                 "{case}: box {index}"
             );
             for other in &layout.boxes[index + 1..] {
@@ -133,15 +133,15 @@ fn boxes_never_overlap_and_stay_in_bounds() {
 fn box_contents_stay_inside_and_do_not_overlap() {
     for (case, _, layout) in cases() {
         for node in &layout.boxes {
-            let room = node.rect.width - 24.0 + 0.01;
+            let max_text_width = node.rect.width - 24.0 + 0.01;
             assert!(
-                Face::Name.width(&node.label) <= room,
+                Face::Name.width(&node.label) <= max_text_width,
                 "{case}: {}",
                 node.label
             );
             let details = node.details.iter().map(|line| Face::Detail.width(line));
             assert!(
-                details.fold(0.0, f64::max) <= room,
+                details.fold(0.0, f64::max) <= max_text_width,
                 "{case}: {:?}",
                 node.details
             );
@@ -153,8 +153,8 @@ fn box_contents_stay_inside_and_do_not_overlap() {
                     "{case}: a process leaves its box"
                 );
                 for other in &crowd.seats[index + 1..] {
-                    let apart = position.center.distance(other.center);
-                    assert!(apart >= 18.0, "{case}: processes overlap");
+                    let distance = position.center.distance(other.center);
+                    assert!(distance >= 18.0, "{case}: processes overlap");
                 }
             }
             for (index, zone) in crowd.zones.iter().enumerate() {
@@ -177,20 +177,20 @@ fn box_contents_stay_inside_and_do_not_overlap() {
 #[ignore = "slow: cargo xtask test"]
 fn calls_run_around_boxes() {
     for (case, system, layout) in cases() {
-        let placed = system
+        let has_explicit_places = system
             .topology
             .nodes
             .iter()
             .all(|node| node.place.is_some());
-        for (route, wire) in drawn(case, system, layout) {
+        for (route, wire) in wired_routes(case, system, layout) {
             for step in 0..=100 {
                 let point = wire.at(f64::from(step) / 100.0);
                 assert!(point.x.is_finite() && point.y.is_finite(), "{case}");
-                let inside = |rect: &Rect| rect.grown(-1.0).holds(point);
-                // An author may put the ends of a call into one column with others between them.
-                let hit = layout.boxes.iter().any(|node| inside(&node.rect));
+                let contains_point = |rect: &Rect| rect.grown(-1.0).holds(point);
+                // Explicit positions may put a caller and its callee in one column with other boxes between them.
+                let crosses_box = layout.boxes.iter().any(|node| contains_point(&node.rect));
                 assert!(
-                    !hit || placed || route.from == route.to,
+                    !crosses_box || has_explicit_places || route.from == route.to,
                     "{case}: {}",
                     route.name
                 );
@@ -241,8 +241,8 @@ fn every_diagram_is_well_formed_markup() {
     for (case, system, layout) in cases() {
         let scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
         assert_well_formed(case, &scene);
-        let again = diagram::draw(&system.topology, layout, &system.frame, &marks());
-        assert_eq!(svg::to_text(&scene), svg::to_text(&again), "{case}");
+        let redrawn_scene = diagram::draw(&system.topology, layout, &system.frame, &marks());
+        assert_eq!(svg::to_text(&scene), svg::to_text(&redrawn_scene), "{case}");
     }
 }
 
@@ -250,7 +250,7 @@ fn every_diagram_is_well_formed_markup() {
 #[ignore = "slow: cargo xtask test"]
 fn a_frame_of_another_topology_is_tolerated() {
     for (case, system, layout) in cases().take(40) {
-        let other = any_system(999);
+        let other = random_system(999);
         for topology in [&system.topology, &Topology::default(), &other.topology] {
             assert_well_formed(
                 case,
@@ -275,9 +275,9 @@ fn buttons_have_accessible_names_and_are_never_nested() {
                     "{case}"
                 );
                 walk(&group.children, &mut |child| {
-                    let nested =
+                    let is_nested_button =
                         matches!(&child.shape, Shape::Group(group) if group.role.is_some());
-                    assert!(!nested, "{case}: a button in a button");
+                    assert!(!is_nested_button, "{case}: a button in a button");
                 });
             }
         });
@@ -317,16 +317,16 @@ fn sibling_elements_have_unique_keys() {
 #[ignore = "slow: cargo xtask test"]
 fn wires_approach_their_callee_from_outside_its_box() {
     for (case, system, layout) in cases() {
-        for (route, wire) in drawn(case, system, layout) {
+        for (route, wire) in wired_routes(case, system, layout) {
             let target = &layout.boxes[route.to as usize].rect;
-            let (end, before) = (wire.at(1.0), wire.at(0.97));
+            let (end, near_end) = (wire.at(1.0), wire.at(0.97));
             assert!(
                 target.distance(end) < 0.5,
                 "{case}: {} ends elsewhere",
                 route.name
             );
             assert!(
-                target.distance(before) > 0.0,
+                target.distance(near_end) > 0.0,
                 "{case}: {} comes from inside",
                 route.name
             );

@@ -9,14 +9,14 @@ use netsplit_picture::stretch::StretchOptions;
 use netsplit_picture::{space_time, state_timelines};
 
 /// Checks a picture at many widths and time ranges, including ranges without any sample data.
-fn every(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
-    let endless = FaultSpan {
+fn check_all_sizes(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
+    let endless_fault = FaultSpan {
         origin: 0,
         label: "a fault without an end".to_owned(),
         from: f64::NEG_INFINITY,
         to: f64::INFINITY,
     };
-    let faults = [series::faults(), vec![endless]].concat();
+    let faults = [series::faults(), vec![endless_fault]].concat();
     for width in [150.0, 390.0, 860.0, 1600.0] {
         for (from, to) in [(12.4, 12.6), (12.431, 12.432), (0.0, 30.0), (29.0, 30.0)] {
             let options = StretchOptions {
@@ -37,29 +37,29 @@ fn every(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
 
 #[test]
 fn operations_are_well_formed_and_their_labels_do_not_overlap() {
-    let few = stretches::operations();
+    let history = stretches::operations();
     let highlight = Highlight {
         evidence: &[4, 5],
         chosen: Some(6),
     };
-    every(|options| operations::draw(&few, highlight, options));
+    check_all_sizes(|options| operations::draw(&history, highlight, options));
 }
 
 #[test]
 fn messages_stay_within_the_plot() {
-    let proof = stretches::process_evidence();
+    let evidence = stretches::process_evidence();
     let topology = systems::chain().topology;
-    for chosen in [false, true] {
-        let diagram = stretches::space_time(chosen);
-        every(|options| {
-            let scene = space_time::draw(&topology, &diagram, Some(&proof), options);
+    for has_selection in [false, true] {
+        let diagram = stretches::space_time(has_selection);
+        check_all_sizes(|options| {
+            let scene = space_time::draw(&topology, &diagram, Some(&evidence), options);
             let axis = options.axis();
             walk(&scene.elements, &mut |element| {
                 if let (Shape::Line { from, to }, true) =
                     (&element.shape, element.class.starts_with("p-reach"))
                 {
-                    let inside = axis.left - 0.01..=axis.right + 0.01;
-                    assert!(inside.contains(&from.x) && inside.contains(&to.x));
+                    let plot_range = axis.left - 0.01..=axis.right + 0.01;
+                    assert!(plot_range.contains(&from.x) && plot_range.contains(&to.x));
                 }
             });
             scene
@@ -97,21 +97,21 @@ fn exactly_one_part_is_a_tab_stop() {
         faults: &[],
         interactive: true,
     };
-    let few = stretches::operations();
+    let history = stretches::operations();
     let diagram = stretches::space_time(true);
     for scene in [
-        operations::draw(&few, Highlight::default(), &options),
+        operations::draw(&history, Highlight::default(), &options),
         space_time::draw(&topology, &diagram, None, &options),
     ] {
-        let mut stops = 0;
+        let mut tab_stops = 0;
         let mut parts = 0;
         walk(&scene.elements, &mut |element| {
             if let Shape::Group(group) = &element.shape {
                 parts += usize::from(group.role == Some("button"));
-                stops += usize::from(group.tabindex == Some(0));
+                tab_stops += usize::from(group.tabindex == Some(0));
             }
         });
         assert!(parts > 20, "{parts} parts");
-        assert_eq!(stops, 1);
+        assert_eq!(tab_stops, 1);
     }
 }

@@ -7,16 +7,16 @@ use netsplit_engine::kernel::{LinkCondition, ProcessCondition};
 
 /// The impairments of a process.
 pub fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
-    let slow = (condition.slowness != 1.0).then(|| Impairment {
+    let slowdown = (condition.slowness != 1.0).then(|| Impairment {
         kind: Kind::Slow,
         says: format!("processing takes {}x as long", condition.slowness),
     });
-    let faulty = (condition.errors > 0.0).then(|| Impairment {
+    let error_injection = (condition.errors > 0.0).then(|| Impairment {
         kind: Kind::Faulty,
         says: format!("{} of requests fail", Unit::Share.print(condition.errors)),
     });
-    let wrong = condition.clock_offset != 0 || condition.clock_rate != 1.0;
-    let clock = wrong.then(|| {
+    let has_clock_skew = condition.clock_offset != 0 || condition.clock_rate != 1.0;
+    let clock = has_clock_skew.then(|| {
         let offset = condition.clock_offset as f64 / 1e9;
         Impairment {
             kind: Kind::Clock,
@@ -26,10 +26,13 @@ pub fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
             ),
         }
     });
-    [slow, faulty, clock].into_iter().flatten().collect()
+    [slowdown, error_injection, clock]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
-/// The links of a route, taken together.
+/// The combined condition of a route's links.
 #[derive(Clone, Default)]
 pub struct RouteLinks {
     pub all: u32,
@@ -41,7 +44,7 @@ pub struct RouteLinks {
 }
 
 impl RouteLinks {
-    /// Takes another link into account.
+    /// Adds a link's condition to the totals.
     pub fn take(&mut self, link: &LinkCondition) {
         self.all += 1;
         self.cut += u32::from(link.cut);
@@ -54,16 +57,16 @@ impl RouteLinks {
         f64::from(self.cut) / f64::from(self.all.max(1))
     }
 
-    /// The impairments of the route, each as on the worst of its links.
+    /// The impairments of the route. Each has the worst value among the route's links.
     pub fn impairments(&self) -> Vec<Impairment> {
-        let slow = (self.extra > Span(0)).then(|| Impairment {
+        let added_latency = (self.extra > Span(0)).then(|| Impairment {
             kind: Kind::Slow,
             says: format!("{} of added latency", self.extra),
         });
-        let lossy = (self.loss > 0.0).then(|| Impairment {
+        let packet_loss = (self.loss > 0.0).then(|| Impairment {
             kind: Kind::Lossy,
             says: format!("{} packet loss", Unit::Share.print(self.loss)),
         });
-        [slow, lossy].into_iter().flatten().collect()
+        [added_latency, packet_loss].into_iter().flatten().collect()
     }
 }

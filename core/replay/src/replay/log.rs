@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Status};
 use super::Replay;
 use netsplit_scenario::evaluation;
 
-/// True for faults, states of processes, lost messages and requests that failed.
+/// True for faults, process status changes, lost messages and failed requests.
 fn is_notable(entry: &Entry) -> bool {
     match entry.what {
         What::Fault { .. } | What::Status { .. } | What::Lost { .. } => true,
@@ -20,7 +20,7 @@ fn is_notable(entry: &Entry) -> bool {
     }
 }
 
-/// True if an entry is of that kind.
+/// True if `entry` matches the filter `kind`.
 fn has_kind(kind: EventKind, entry: &Entry) -> bool {
     let entry_kind = match entry.what {
         What::Sent { .. } | What::Received { .. } | What::Lost { .. } => EventKind::Message,
@@ -61,33 +61,38 @@ impl Replay {
             observations,
             ..
         } = &*self.recording;
-        let middle = entries.partition_point(|entry| entry.at <= at);
-        let turn = observations.partition_point(|observation| observation.at <= at);
-        let matching_line = |entry: &Entry| {
-            let wanted = has_kind(filter.kind, entry) && self.involves_node(filter.node, entry);
-            let line = wanted.then(|| self.format_entry(entry))?;
+        let entry_split = entries.partition_point(|entry| entry.at <= at);
+        let observation_split = observations.partition_point(|observation| observation.at <= at);
+        let entry_line = |entry: &Entry| {
+            let is_match = has_kind(filter.kind, entry) && self.involves_node(filter.node, entry);
+            let line = is_match.then(|| self.format_entry(entry))?;
             line.filter(|line| filter.has(line))
         };
         let facts = Facts::new(&self.plan, &self.recording);
-        let steps = [EventKind::All, EventKind::Notable, EventKind::Step];
-        let turned = |observation: &Observation| {
+        let observation_kinds = [EventKind::All, EventKind::Notable, EventKind::Step];
+        let observation_line = |observation: &Observation| {
             let observed_node = self.plan.shape.processes[observation.process as usize].node;
-            let is_here = filter
+            let matches_node = filter
                 .node
                 .is_none_or(|node| node == u32::from(observed_node));
-            let wanted = steps.contains(&filter.kind) && is_here;
-            let line = wanted.then(|| self.format_observation(&facts, observation))?;
+            let is_match = observation_kinds.contains(&filter.kind) && matches_node;
+            let line = is_match.then(|| self.format_observation(&facts, observation))?;
             line.filter(|line| filter.has(line))
         };
-        let before = merged(
-            entries[..middle].iter().rev().filter_map(matching_line),
-            observations[..turn].iter().rev().filter_map(turned),
-            |entry, turn| entry > turn,
+        let before = merge_lines(
+            entries[..entry_split].iter().rev().filter_map(entry_line),
+            observations[..observation_split]
+                .iter()
+                .rev()
+                .filter_map(observation_line),
+            |entry_at, observed_at| entry_at > observed_at,
         );
-        let after = merged(
-            entries[middle..].iter().filter_map(matching_line),
-            observations[turn..].iter().filter_map(turned),
-            |entry, turn| entry <= turn,
+        let after = merge_lines(
+            entries[entry_split..].iter().filter_map(entry_line),
+            observations[observation_split..]
+                .iter()
+                .filter_map(observation_line),
+            |entry_at, observed_at| entry_at <= observed_at,
         );
         let mut log: Vec<_> = before.take(lines).collect();
         log.reverse();
@@ -101,12 +106,12 @@ impl Replay {
         const MAX_LINES: usize = 20;
         let mut lines = self.log(at, MAX_LINES);
         lines.retain(|line| line.at == at.as_secs());
-        let first = lines.first()?;
-        let more = match lines.len() {
+        let first_line = lines.first()?;
+        let suffix = match lines.len() {
             1 => String::new(),
             count => format!(", and {} more", count - 1),
         };
-        Some(format!("{}: {}{more}", first.place, first.says))
+        Some(format!("{}: {}{suffix}", first_line.place, first_line.says))
     }
 
     /// The log lines in a time range: faults, status changes, lost messages, failed requests and protocol events. Delivered messages are
@@ -120,18 +125,18 @@ impl Replay {
             .filter(|entry| is_notable(entry));
         let observations = self.recording.observations.iter();
         let observations = observations.filter(|observation| is_within(observation.at));
-        merged(
+        merge_lines(
             entries.filter_map(|entry| self.format_entry(entry)),
             observations.filter_map(|observation| self.format_observation(&facts, observation)),
-            |entry, turn| entry <= turn,
+            |entry_at, observed_at| entry_at <= observed_at,
         )
         .collect()
     }
 
     /// The log line of an observation, if an observer formats it.
     fn format_observation(&self, facts: &Facts<'_>, observation: &Observation) -> Option<LogLine> {
-        let mut tells = evaluation::all().flat_map(|observer| observer.tells);
-        let (says, bad) = tells.find_map(|tell| tell(facts, observation))?;
+        let mut formatters = evaluation::all().flat_map(|observer| observer.tells);
+        let (says, bad) = formatters.find_map(|formatter| formatter(facts, observation))?;
         Some(LogLine {
             at: observation.at.as_secs(),
             place: self.plan.process_label(observation.process).to_owned(),
@@ -145,21 +150,21 @@ impl Replay {
     fn involves_node(&self, node: Option<u32>, entry: &Entry) -> bool {
         let Some(node) = node else { return true };
         let shape = &self.plan.shape;
-        let hosts = |process: u32| u32::from(shape.processes[process as usize].node) == node;
-        let joins = |link: u32| {
+        let is_in_node = |process: u32| u32::from(shape.processes[process as usize].node) == node;
+        let touches_node = |link: u32| {
             let link = &shape.topology.links[link as usize];
-            hosts(link.from) || hosts(link.to)
+            is_in_node(link.from) || is_in_node(link.to)
         };
         match entry.what {
             What::Sent { link, .. } | What::Received { link, .. } | What::Lost { link, .. } => {
-                joins(link)
+                touches_node(link)
             }
-            What::Status { process, .. } => hosts(process),
+            What::Status { process, .. } => is_in_node(process),
             What::Fault { fault, .. } => {
                 let fault = &self.plan.faults[fault as usize];
                 let mut links = fault.links.iter();
-                fault.processes.iter().any(|process| hosts(*process))
-                    || links.any(|link| joins(*link))
+                fault.processes.iter().any(|process| is_in_node(*process))
+                    || links.any(|link| touches_node(*link))
             }
             What::Invoked { request } | What::Completed { request, .. } => {
                 u32::from(self.recording.operations[request as usize].client) == node
@@ -236,7 +241,7 @@ impl Replay {
         })
     }
 
-    /// A fault in a few words, with its target if that was settled only when it began.
+    /// A short label for a fault. If the target was chosen only when the fault began, the label names the chosen target.
     fn fault_label(&self, fault: u32) -> String {
         let mut resolved_targets = self.recording.resolved_targets.iter();
         match resolved_targets.find(|resolved_targets| resolved_targets.fault == fault) {
@@ -259,15 +264,17 @@ impl Replay {
     }
 }
 
-/// Merges two sorted sequences of lines. `first` compares their times.
-fn merged(
+/// Merges two sorted sequences of lines. Given the times of the next two lines, `is_left_first` decides which comes first.
+fn merge_lines(
     left: impl Iterator<Item = LogLine>,
     right: impl Iterator<Item = LogLine>,
-    first: impl Fn(f64, f64) -> bool,
+    is_left_first: impl Fn(f64, f64) -> bool,
 ) -> impl Iterator<Item = LogLine> {
     let (mut left, mut right) = (left.peekable(), right.peekable());
     iter::from_fn(move || match (left.peek(), right.peek()) {
-        (Some(left_line), Some(right_line)) if !first(left_line.at, right_line.at) => right.next(),
+        (Some(left_line), Some(right_line)) if !is_left_first(left_line.at, right_line.at) => {
+            right.next()
+        }
         (None, Some(_)) => right.next(),
         (Some(_), _) | (None, None) => left.next(),
     })
@@ -278,6 +285,6 @@ fn describe_message(kind: MessageKind, request: u32, attempt: u16) -> String {
     match (request, attempt) {
         (NO_REQUEST, _) => kind.word().to_owned(),
         (_, 0 | 1) => format!("{} for request {request}", kind.word()),
-        (_, again) => format!("{} for request {request}, attempt {again}", kind.word()),
+        (_, number) => format!("{} for request {request}, attempt {number}", kind.word()),
     }
 }

@@ -29,7 +29,7 @@ use impairment::RouteLinks;
 use netsplit_scenario::evaluation;
 use retries::{Repeat, Window};
 
-/// Entries between two keyframes.
+/// The number of trace entries between two keyframes.
 const KEYFRAME_INTERVAL: usize = 2048;
 
 /// A seekable view of a recording, which reconstructs the state at any instant.
@@ -60,11 +60,11 @@ impl Clone for Replay {
 /// The tables of every node.
 fn tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTable>)> {
     let nodes = 0..plan.shape.topology.nodes.len() as u32;
-    let of_node = |node| {
-        let makers = evaluation::all().flat_map(|observer| observer.tables);
-        makers.filter_map(move |table| Some((node, table(plan, recording, node)?)))
+    let tables_of_node = |node| {
+        let table_builders = evaluation::all().flat_map(|observer| observer.tables);
+        table_builders.filter_map(move |table| Some((node, table(plan, recording, node)?)))
     };
-    nodes.flat_map(of_node).collect()
+    nodes.flat_map(tables_of_node).collect()
 }
 
 impl Replay {
@@ -124,7 +124,7 @@ impl Replay {
         let all_tables = self
             .tables
             .get_or_init(|| tables(&self.plan, &self.recording));
-        let node_tables = all_tables.iter().filter(|(of, _)| *of == node);
+        let node_tables = all_tables.iter().filter(|(owner, _)| *owner == node);
         self.with_moment(at, |moment| {
             node_tables.map(|(_, table)| table.at(moment)).collect()
         })
@@ -157,13 +157,13 @@ impl Replay {
         self.with_moment(at, |moment| self.frame_of(moment))
     }
 
-    fn with_moment<T>(&self, at: Instant, what: impl FnOnce(&Moment<'_>) -> T) -> T {
+    fn with_moment<T>(&self, at: Instant, callback: impl FnOnce(&Moment<'_>) -> T) -> T {
         let state = self.state(at);
         let conditions = self.plan.conditions(
             |fault| state.active[fault],
             &self.recording.resolved_targets,
         );
-        what(&Moment {
+        callback(&Moment {
             plan: &self.plan,
             recording: &self.recording,
             at,
@@ -212,24 +212,24 @@ impl Replay {
             .iter()
             .zip(&conditions.links)
             .enumerate();
-        let cut = links.filter(|(_, (link, condition))| {
+        let partitioned_links = links.filter(|(_, (link, condition))| {
             condition.cut && shape.is_between_peers(link.route as u16)
         });
-        cut.map(|(index, _)| index as u32).collect()
+        partitioned_links.map(|(index, _)| index as u32).collect()
     }
 
     fn state(&self, at: Instant) -> State {
         let entries = &self.recording.entries;
-        let wanted = entries.partition_point(|entry| entry.at <= at);
-        let nearest = (wanted / KEYFRAME_INTERVAL).min(self.keyframes.len() - 1);
-        let mut state = self.keyframes[nearest].clone();
-        for entry in &entries[state.applied..wanted] {
+        let entry_count = entries.partition_point(|entry| entry.at <= at);
+        let keyframe_index = (entry_count / KEYFRAME_INTERVAL).min(self.keyframes.len() - 1);
+        let mut state = self.keyframes[keyframe_index].clone();
+        for entry in &entries[state.applied..entry_count] {
             state.apply(&self.plan, entry, at);
         }
         state
     }
 
-    /// The links of each route, taken together.
+    /// The combined link condition of each route.
     fn links(&self, conditions: &Conditions) -> Vec<RouteLinks> {
         let shape = &self.plan.shape;
         let mut routes = vec![RouteLinks::default(); shape.routes.len()];
@@ -250,10 +250,10 @@ impl Replay {
     ) -> RouteFrame {
         let series = &self.recording.routes[index];
         let course = Course::of(&self.recording);
-        let place = course.before(moment.at);
-        let sum = |counts: &[u32]| course.sum(place, |bin| u64::from(counts[bin]));
-        let known = |value: f64| if value.is_nan() { 0.0 } else { value };
-        let retrying = || {
+        let position = course.before(moment.at);
+        let sum = |counts: &[u32]| course.sum(position, |bin| u64::from(counts[bin]));
+        let zero_if_nan = |value: f64| if value.is_nan() { 0.0 } else { value };
+        let retry_badge = || {
             let failures = sum(&series.failures);
             Repeat::on(&self.plan, index)
                 .filter(|repeat| *repeat != Repeat::Hedge && failures > 0.0)?;
@@ -262,16 +262,16 @@ impl Replay {
                 .mark(index, failures)
         };
         RouteFrame {
-            rate: known(ratio(
+            rate: zero_if_nan(ratio(
                 sum(&series.attempts),
-                course.time_before(place) / 1e9,
+                course.time_before(position) / 1e9,
             )),
-            failed: known(ratio(sum(&series.failures), sum(&series.ended))),
+            failed: zero_if_nan(ratio(sum(&series.failures), sum(&series.ended))),
             cut: links.cut(),
             mark: evaluation::all()
                 .flat_map(|observer| observer.route_marks)
                 .find_map(|mark| mark(moment, index as u32))
-                .or_else(retrying),
+                .or_else(retry_badge),
             impairments: links.impairments(),
         }
     }
@@ -317,11 +317,11 @@ fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
         return 0.0;
     };
     let course = Course::of(moment.recording);
-    let place = course.before(moment.at);
+    let position = course.before(moment.at);
     let bins = &moment.recording.processes[process as usize].bins;
-    let area = course.sum(place, |bin| bins[bin].slot_area);
-    let share = capacity.utilisation(area, 1, course.range_before(place));
-    share.unwrap_or(0.0)
+    let busy_time = course.sum(position, |bin| bins[bin].slot_area);
+    let busy_ratio = capacity.utilisation(busy_time, 1, course.range_before(position));
+    busy_ratio.unwrap_or(0.0)
 }
 
 /// Combines two badges of a process, keeping the worse tone.
@@ -345,12 +345,12 @@ fn merge_marks(first: Mark, second: &Mark) -> Mark {
 
 /// A message in flight at a moment.
 fn flight_at(flight: &FlightState, at: Instant) -> Flight {
-    let gone = (at - flight.sent).0 as f64;
+    let elapsed = (at - flight.sent).0 as f64;
     let transit = (flight.arrives - flight.sent).0 as f64;
     Flight {
         link: flight.link,
         progress: if transit > 0.0 {
-            (gone / transit).clamp(0.0, 1.0)
+            (elapsed / transit).clamp(0.0, 1.0)
         } else {
             1.0
         },

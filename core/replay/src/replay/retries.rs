@@ -7,7 +7,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, What};
 use netsplit_engine::vocabulary::MessageKind;
 
-/// The kind of a call's attempts after the first.
+/// Whether a call's additional attempts are retries or hedges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Repeat {
     Retry,
@@ -17,11 +17,11 @@ pub(crate) enum Repeat {
 }
 
 impl Repeat {
-    /// `None` if the route's calls make one attempt each.
+    /// The kind of additional attempts made on `route`; `None` if its calls make only one attempt each.
     pub(crate) fn on(plan: &Plan, route: usize) -> Option<Self> {
         let policies = || plan.settings.iter().map(|settings| &settings.routes[route]);
-        let retries = policies().any(|policy| policy.retry.attempts > 1);
-        match (retries, policies().any(|policy| policy.hedge.is_some())) {
+        let has_retries = policies().any(|policy| policy.retry.attempts > 1);
+        match (has_retries, policies().any(|policy| policy.hedge.is_some())) {
             _ if plan.shape.is_between_peers(route as u16) => None,
             (true, true) => Some(Self::Either),
             (true, false) => Some(Self::Retry),
@@ -30,7 +30,7 @@ impl Repeat {
         }
     }
 
-    /// The singular and the plural.
+    /// The display noun, as `(singular, plural)`.
     pub(crate) fn nouns(self) -> (&'static str, &'static str) {
         match self {
             Self::Retry => ("retry", "retries"),
@@ -47,7 +47,7 @@ pub(super) fn entries(recording: &Recording, from: Instant, to: Instant) -> &[En
     &entries[from..to]
 }
 
-/// The route on which an entry sends an attempt other than the first.
+/// The route index, if `entry` records the sending of a retry or a hedge.
 pub(super) fn repeated_route(plan: &Plan, entry: &Entry) -> Option<usize> {
     use MessageKind::{CompareAndSet, Drop, Event, Read, Write};
     match entry.what {
@@ -61,9 +61,9 @@ pub(super) fn repeated_route(plan: &Plan, entry: &Entry) -> Option<usize> {
     }
 }
 
-/// Retries and requests in the window over which the rates of an instant are measured.
+/// Retry counts and request outcomes in the trailing window over which rates are measured.
 pub(crate) struct Window {
-    /// By route: the retries and hedges that were sent.
+    /// The number of retries and hedges sent on each route.
     repeats: Vec<u32>,
     /// True if requests completed, and all of them succeeded. False if the trace is sampled.
     pub(crate) all_succeeded: bool,
@@ -74,30 +74,30 @@ impl Window {
         let course = Course::of(moment.recording);
         let (from, to) = course.range_before(course.before(moment.at));
         let mut repeats = vec![0; moment.plan.shape.routes.len()];
-        let (mut succeeded, mut failed) = (false, false);
+        let (mut any_succeeded, mut any_failed) = (false, false);
         for entry in entries(moment.recording, from, to) {
             if let Some(route) = repeated_route(moment.plan, entry) {
                 repeats[route] += 1;
             } else if let What::Completed { outcome, .. } = entry.what {
-                succeeded |= outcome.is_success();
-                failed |= !outcome.is_success();
+                any_succeeded |= outcome.is_success();
+                any_failed |= !outcome.is_success();
             }
         }
         Self {
             repeats,
-            all_succeeded: succeeded && !failed && moment.plan.tracing.share >= 1.0,
+            all_succeeded: any_succeeded && !any_failed && moment.plan.tracing.share >= 1.0,
         }
     }
 
     /// The badge of a route that retries. Its tone is `Busy` if the retries hide the route's `failures` from the clients.
     pub(super) fn mark(&self, route: usize, failures: f64) -> Option<Mark> {
-        /// A retry may be sent in the window after the one in which its predecessor failed.
-        const RETRIED: f64 = 0.9;
+        /// The minimum ratio of retries to failures. It is below 1 because a failure's retry may fall into the next window.
+        const MIN_RETRY_RATIO: f64 = 0.9;
         let repeats = f64::from(self.repeats[route]);
         if repeats == 0.0 {
             return None;
         }
-        let (says, tone) = if self.all_succeeded && repeats >= RETRIED * failures {
+        let (says, tone) = if self.all_succeeded && repeats >= MIN_RETRY_RATIO * failures {
             ("retrying; no request failed", Tone::Busy)
         } else {
             ("retrying", Tone::Plain)

@@ -1,4 +1,4 @@
-//! Spare processes, which a crash at time zero keeps from starting.
+//! Identifies spare processes: processes that a crash fault at time zero keeps from starting.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
@@ -15,7 +15,7 @@ pub(crate) fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
     })
 }
 
-/// True if a rollout replaces a process. If a crash at time zero holds it back, it is a spare.
+/// True if a rollout targets the process. Such a process is a spare while a crash at time zero keeps it from starting.
 pub(crate) fn is_rolled_out(plan: &Plan, process: u32) -> bool {
     plan.faults.iter().any(|fault| {
         matches!(fault.turns, Some(Turns::Rollout(_))) && fault.processes.contains(&process)

@@ -5,7 +5,7 @@ use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
 /// Attributes whose values are numbers.
-const NUMBERS: [&str; 14] = [
+const NUMERIC_ATTRIBUTES: [&str; 14] = [
     "x",
     "y",
     "x1",
@@ -22,47 +22,47 @@ const NUMBERS: [&str; 14] = [
     "font-size",
 ];
 
-/// Checks that the text is well-formed, every number finite and short, and everything escaped that must be.
+/// Checks that the markup is well-formed and correctly escaped, and that every number is finite with at most two decimals.
 fn check(text: &str) -> Result<(), String> {
-    if let Some(bad) = text.chars().find(|c| c.is_control() && *c != '\n') {
-        return Err(format!("control character {bad:?}"));
+    if let Some(control_char) = text.chars().find(|c| c.is_control() && *c != '\n') {
+        return Err(format!("control character {control_char:?}"));
     }
-    let mut open: Vec<String> = Vec::new();
+    let mut open_tags: Vec<String> = Vec::new();
     let mut rest = text;
     while let Some(start) = rest.find('<') {
-        entities(&rest[..start])?;
+        check_entities(&rest[..start])?;
         let (tag, after) = tag(&rest[start + 1..])?;
         rest = after;
         if let Some(name) = tag.strip_prefix('/') {
-            if open.pop().as_deref() != Some(name) {
+            if open_tags.pop().as_deref() != Some(name) {
                 return Err(format!("</{name}> closes nothing"));
             }
             continue;
         }
         let (name, attributes) = tag.split_once(' ').unwrap_or((tag, ""));
         check_attributes(attributes)?;
-        open.push(name.to_owned());
+        open_tags.push(name.to_owned());
         if name == "style" {
             let (_, after) = rest.split_once("</style>").ok_or("style is not closed")?;
-            open.pop();
+            open_tags.pop();
             rest = after;
         }
     }
-    if open.is_empty() {
+    if open_tags.is_empty() {
         Ok(())
     } else {
-        Err(format!("{open:?} are not closed"))
+        Err(format!("{open_tags:?} are not closed"))
     }
 }
 
-/// A tag up to the `>` that is not within quotes, and what follows.
+/// Splits `text` at the first `>` outside quotes, into the tag's contents and the remaining text.
 fn tag(text: &str) -> Result<(&str, &str), String> {
-    let mut quoted = false;
+    let mut in_quotes = false;
     for (index, letter) in text.char_indices() {
         match letter {
-            '"' => quoted = !quoted,
+            '"' => in_quotes = !in_quotes,
             '<' => return Err(format!("raw < in {}", &text[..index])),
-            '>' if !quoted => return Ok((&text[..index], &text[index + 1..])),
+            '>' if !in_quotes => return Ok((&text[..index], &text[index + 1..])),
             _ => {}
         }
     }
@@ -78,7 +78,7 @@ fn check_attributes(text: &str) -> Result<(), String> {
         let (value, after) = after
             .split_once('"')
             .ok_or_else(|| format!("quotes in {text}"))?;
-        entities(value)?;
+        check_entities(value)?;
         check_value(name.trim(), value)?;
         rest = after.trim_start();
     }
@@ -91,28 +91,31 @@ fn check_value(name: &str, value: &str) -> Result<(), String> {
             .split(|c: char| c.is_ascii_alphabetic() || c == ' ')
             .collect(),
         "viewBox" => value.split(' ').collect(),
-        name if NUMBERS.contains(&name) => vec![value],
+        name if NUMERIC_ATTRIBUTES.contains(&name) => vec![value],
         _ => return Ok(()),
     };
     if name == "d" && (value.contains("NaN") || value.contains("inf")) {
         return Err(format!("{name}={value}"));
     }
     for number in numbers.into_iter().filter(|number| !number.is_empty()) {
-        let finite = number.parse::<f64>().is_ok_and(f64::is_finite);
+        let is_finite = number.parse::<f64>().is_ok_and(f64::is_finite);
         let decimals = number
             .split_once('.')
             .map_or(0, |(_, fraction)| fraction.len());
-        if !finite || decimals > 2 {
+        if !is_finite || decimals > 2 {
             return Err(format!("{name}={number}"));
         }
     }
     Ok(())
 }
 
-fn entities(text: &str) -> Result<(), String> {
+fn check_entities(text: &str) -> Result<(), String> {
     for part in text.split('&').skip(1) {
-        let known = ["amp;", "lt;", "gt;", "quot;", "#39;"];
-        if !known.iter().any(|entity| part.starts_with(entity)) {
+        let allowed_entities = ["amp;", "lt;", "gt;", "quot;", "#39;"];
+        if !allowed_entities
+            .iter()
+            .any(|entity| part.starts_with(entity))
+        {
             return Err(format!("raw & before {part}"));
         }
     }
@@ -141,7 +144,7 @@ pub(crate) fn walk(elements: &[Element], visit: &mut impl FnMut(&Element)) {
     }
 }
 
-/// Names that are long, empty, foreign or hostile.
+/// Test names, including long, empty and non-Latin names and markup injection.
 pub(crate) const NAMES: [&str; 8] = [
     "app",
     "a-service-with-a-rather-long-name",
@@ -189,8 +192,9 @@ pub(crate) fn assert_labels_fit(case: &str, scene: &Scene) {
             "{case}: {content} leaves the sheet"
         );
         for (other_start, other_end, other_base, other) in &texts[index + 1..] {
-            let apart = end <= other_start || other_end <= start || (base - other_base).abs() > 9.0;
-            assert!(apart, "{case}: {content:?} and {other:?} collide");
+            let are_disjoint =
+                end <= other_start || other_end <= start || (base - other_base).abs() > 9.0;
+            assert!(are_disjoint, "{case}: {content:?} and {other:?} collide");
         }
     }
 }

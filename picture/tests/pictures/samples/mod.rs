@@ -20,33 +20,33 @@ use systems::{chain, crowd, cycle, fan_out, fifty, hostile, placed, ring, troubl
 
 /// Every diagram, by name.
 pub(crate) fn diagrams() -> Vec<(&'static str, Scene)> {
-    let plain = Marks::default();
-    let marked = Marks {
+    let no_marks = Marks::default();
+    let highlights = Marks {
         selected: Some(Selected::Node("cache".to_owned())),
         evidence_processes: vec![2, 6],
         interactive: true,
     };
     let (across, down) = (Direction::Across, Direction::Down);
     vec![
-        ("chain", chain().drawn(across, &plain)),
-        ("chain-down", chain().drawn(down, &plain)),
-        ("trouble", trouble().drawn(across, &marked)),
-        ("trouble-down", trouble().drawn(down, &marked)),
-        ("fan-out", fan_out().drawn(across, &plain)),
-        ("fan-out-down", fan_out().drawn(down, &plain)),
-        ("zones", zones().drawn(across, &plain)),
-        ("zones-down", zones().drawn(down, &plain)),
-        ("ring", ring().drawn(across, &plain)),
-        ("ring-zones", ring().zones().drawn(down, &plain)),
-        ("cycle", cycle().drawn(across, &plain)),
-        ("cycle-down", cycle().drawn(down, &plain)),
-        ("placed", placed().drawn(across, &plain)),
-        ("hostile", hostile().drawn(across, &plain)),
-        ("crowd-60", crowd(60).drawn(across, &plain)),
-        ("crowd-60-down", crowd(60).drawn(down, &plain)),
-        ("crowd-200", crowd(200).drawn(across, &plain)),
-        ("fifty", fifty().drawn(across, &plain)),
-        ("fifty-down", fifty().drawn(down, &plain)),
+        ("chain", chain().drawn(across, &no_marks)),
+        ("chain-down", chain().drawn(down, &no_marks)),
+        ("trouble", trouble().drawn(across, &highlights)),
+        ("trouble-down", trouble().drawn(down, &highlights)),
+        ("fan-out", fan_out().drawn(across, &no_marks)),
+        ("fan-out-down", fan_out().drawn(down, &no_marks)),
+        ("zones", zones().drawn(across, &no_marks)),
+        ("zones-down", zones().drawn(down, &no_marks)),
+        ("ring", ring().drawn(across, &no_marks)),
+        ("ring-zones", ring().zones().drawn(down, &no_marks)),
+        ("cycle", cycle().drawn(across, &no_marks)),
+        ("cycle-down", cycle().drawn(down, &no_marks)),
+        ("placed", placed().drawn(across, &no_marks)),
+        ("hostile", hostile().drawn(across, &no_marks)),
+        ("crowd-60", crowd(60).drawn(across, &no_marks)),
+        ("crowd-60-down", crowd(60).drawn(down, &no_marks)),
+        ("crowd-200", crowd(200).drawn(across, &no_marks)),
+        ("fifty", fifty().drawn(across, &no_marks)),
+        ("fifty-down", fifty().drawn(down, &no_marks)),
     ]
 }
 
@@ -58,39 +58,46 @@ pub(crate) fn charts() -> Vec<(&'static str, Scene)> {
 fn lines() -> Vec<(&'static str, Scene)> {
     let faults = faults();
     let (latency, answers) = (latency(), answers());
-    let mut slower = latency.clone();
-    for value in slower.lines.iter_mut().flat_map(|line| &mut line.values) {
+    let mut slower_run = latency.clone();
+    for value in slower_run
+        .lines
+        .iter_mut()
+        .flat_map(|line| &mut line.values)
+    {
         *value *= 1.6;
     }
-    let plain = options(&faults);
-    let log = ChartOptions { log: true, ..plain };
-    let compared = ChartOptions {
+    let defaults = options(&faults);
+    let log = ChartOptions {
+        log: true,
+        ..defaults
+    };
+    let with_baseline = ChartOptions {
         hidden: &[2],
-        baseline: Some(&slower),
-        ..plain
+        baseline: Some(&slower_run),
+        ..defaults
     };
     let areas = ChartOptions {
         style: Style::Area,
-        ..plain
+        ..defaults
     };
     let stack = ChartOptions {
         style: Style::Stacked,
-        ..plain
+        ..defaults
     };
     let wide = ChartOptions {
         width: 1000.0,
-        ..plain
+        ..defaults
     };
     let tiny = ChartOptions {
         width: 120.0,
         height: 70.0,
-        ..plain
+        ..defaults
     };
     vec![
-        ("lines", chart::draw(&latency, &plain)),
+        ("lines", chart::draw(&latency, &defaults)),
         ("lines-log", chart::draw(&latency, &log)),
-        ("lines-hidden", chart::draw(&latency, &compared)),
-        ("figure", chart::figure(&latency, &plain)),
+        ("lines-hidden", chart::draw(&latency, &with_baseline)),
+        ("figure", chart::figure(&latency, &defaults)),
         ("areas", chart::draw(&latency, &areas)),
         ("stack", chart::draw(&answers, &stack)),
         ("wide", chart::draw(&answers, &wide)),
@@ -112,7 +119,7 @@ fn distributions() -> Vec<(&'static str, Scene)> {
     ]
 }
 
-/// A latency that grows over decades, with a value that was not measured.
+/// A sweep whose latency spans several orders of magnitude, with one unmeasured value.
 fn sweep() -> Scene {
     let answers = Answers {
         metrics: Vec::new(),
@@ -132,7 +139,7 @@ fn sweep() -> Scene {
     chart::sweep(&sweep, 380.0, 180.0)
 }
 
-/// Pairs of values, one of which was not measured.
+/// A heat map over two settings, with one unmeasured cell.
 fn map() -> Scene {
     let answers = Answers {
         metrics: Vec::new(),
@@ -167,13 +174,13 @@ fn strips() -> Vec<(&'static str, Scene)> {
     vec![
         ("heat", chart::heat_strip(values, 380.0, 14.0)),
         ("sparkline", spark),
-        ("timeline", timed(860.0, 76.0, &faults)),
-        ("timeline-phone", timed(390.0, 76.0, &faults)),
-        ("timeline-low", timed(390.0, 62.0, &faults)),
+        ("timeline", sample_timeline(860.0, 76.0, &faults)),
+        ("timeline-phone", sample_timeline(390.0, 76.0, &faults)),
+        ("timeline-low", sample_timeline(390.0, 62.0, &faults)),
     ]
 }
 
-fn timed(width: f64, height: f64, faults: &[FaultSpan]) -> Scene {
+fn sample_timeline(width: f64, height: f64, faults: &[FaultSpan]) -> Scene {
     timeline::draw(&timeline::TimelineOptions {
         width,
         height,

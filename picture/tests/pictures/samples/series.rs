@@ -6,7 +6,7 @@ use netsplit_picture::chart::ChartOptions;
 
 use super::system::Rng;
 
-/// Two faults that follow each other, and one that overlaps both.
+/// Three overlapping faults, followed by a separate network partition.
 pub(crate) fn faults() -> Vec<FaultSpan> {
     let fault = |label: &str, from: f64, to: f64| FaultSpan {
         origin: 0,
@@ -29,8 +29,8 @@ pub(crate) fn latency() -> Chart {
         let mut values: Vec<f64> = (0..120)
             .map(|bin| {
                 let seconds = f64::from(bin) * 0.25;
-                let inside = (8.0..14.0).contains(&seconds);
-                base * (1.0 + 0.2 * rng.share()) + if inside { hump } else { 0.0 }
+                let is_during_fault = (8.0..14.0).contains(&seconds);
+                base * (1.0 + 0.2 * rng.share()) + if is_during_fault { hump } else { 0.0 }
             })
             .collect();
         values[70..76].fill(f64::NAN);
@@ -57,12 +57,12 @@ pub(crate) fn latency() -> Chart {
 /// Responses over thirty seconds.
 pub(crate) fn answers() -> Chart {
     let mut rng = Rng(5);
-    let mut line = |name: &str, base: f64, other: f64| Line {
+    let mut line = |name: &str, base: f64, fault_rate: f64| Line {
         name: name.to_owned(),
         values: (0..120)
             .map(|bin| {
-                let inside = (32..56).contains(&bin);
-                (if inside { other } else { base }) * (0.9 + 0.2 * rng.share())
+                let is_during_fault = (32..56).contains(&bin);
+                (if is_during_fault { fault_rate } else { base }) * (0.9 + 0.2 * rng.share())
             })
             .collect(),
     };
@@ -85,16 +85,18 @@ pub(crate) fn histogram() -> Histogram {
     let bounds: Vec<f64> = (0..=60)
         .map(|i| 0.005 * libm::pow(1.1, f64::from(i)))
         .collect();
-    let height = |bin: i32, middle: f64, wide: f64| {
-        libm::exp(-(f64::from(bin) - middle) * (f64::from(bin) - middle) / wide)
+    let bell_curve = |bin: i32, middle: f64, spread: f64| {
+        libm::exp(-(f64::from(bin) - middle) * (f64::from(bin) - middle) / spread)
     };
     let counts = (0..60)
-        .map(|bin| (1800.0 * height(bin, 28.0, 60.0) + 90.0 * height(bin, 50.0, 30.0)) as u64)
+        .map(|bin| {
+            (1800.0 * bell_curve(bin, 28.0, 60.0) + 90.0 * bell_curve(bin, 50.0, 30.0)) as u64
+        })
         .collect();
     Histogram { bounds, counts }
 }
 
-/// A ratio by age. It includes age zero, which a logarithmic axis cannot show.
+/// The ratio of fresh reads by age. It includes age zero, which a logarithmic axis cannot show.
 pub(crate) fn curve() -> Curve {
     Curve {
         id: "freshness".to_owned(),

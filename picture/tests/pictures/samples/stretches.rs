@@ -40,34 +40,47 @@ pub(crate) fn stretches() -> Vec<(&'static str, Scene)> {
         interactive: true,
         ..wide
     };
-    let (few, proof) = (operations(), [7, 9]);
-    let plain = Highlight::default();
-    let proven = Highlight {
-        evidence: &proof,
+    let (history, evidence_ids) = (operations(), [7, 9]);
+    let no_highlight = Highlight::default();
+    let highlight = Highlight {
+        evidence: &evidence_ids,
         chosen: Some(3),
     };
     let topology = chain().topology;
-    let (apart, tied) = (space_time(false), space_time(true));
-    let counted = SpaceTime {
+    let (unselected, with_selection) = (space_time(false), space_time(true));
+    let with_histogram = SpaceTime {
         traffic: (0..120)
             .map(|part| (part * 37 % 23) * u32::from(part / 40 != 1))
             .collect(),
         ..space_time(false)
     };
-    let guilty = process_evidence();
-    let across = |diagram, options| space_time::draw(&topology, diagram, Some(&guilty), options);
+    let evidence = process_evidence();
+    let draw_space_time =
+        |diagram, options| space_time::draw(&topology, diagram, Some(&evidence), options);
     let states = states();
-    let banded = |width| state_timelines::draw(&states, width, 30.0, &faults, Some(12.43));
+    let draw_states = |width| state_timelines::draw(&states, width, 30.0, &faults, Some(12.43));
     vec![
-        ("operations", operations::draw(&few, plain, &wide)),
-        ("operations-proof", operations::draw(&few, proven, &wide)),
-        ("operations-phone", operations::draw(&few, proven, &phone)),
-        ("space-time", across(&apart, &wide)),
-        ("space-time-chosen", across(&tied, &wide)),
-        ("space-time-counted", across(&counted, &wide)),
-        ("space-time-phone", across(&apart, &phone)),
-        ("state_timelines", banded(860.0)),
-        ("state_timelines-phone", banded(390.0)),
+        (
+            "operations",
+            operations::draw(&history, no_highlight, &wide),
+        ),
+        (
+            "operations-proof",
+            operations::draw(&history, highlight, &wide),
+        ),
+        (
+            "operations-phone",
+            operations::draw(&history, highlight, &phone),
+        ),
+        ("space-time", draw_space_time(&unselected, &wide)),
+        ("space-time-chosen", draw_space_time(&with_selection, &wide)),
+        (
+            "space-time-counted",
+            draw_space_time(&with_histogram, &wide),
+        ),
+        ("space-time-phone", draw_space_time(&unselected, &phone)),
+        ("state_timelines", draw_states(860.0)),
+        ("state_timelines-phone", draw_states(390.0)),
     ]
 }
 
@@ -114,21 +127,21 @@ fn bar(request: u32, from: f64, duration: f64) -> Bar {
         3 => (format!("r k{key}: {}", request * 1000), Tone::Plain, false),
         _ => (format!("r k{key}"), Tone::Bad, false),
     };
-    let ends = !request.is_multiple_of(11);
+    let is_complete = !request.is_multiple_of(11);
     Bar {
         request,
         key,
         from,
-        to: ends.then_some(from + duration),
-        open: open || !ends,
+        to: is_complete.then_some(from + duration),
+        open: open || !is_complete,
         says: format!("Request {request}: {label}"),
         label,
-        tone: if ends { tone } else { Tone::Busy },
+        tone: if is_complete { tone } else { Tone::Busy },
     }
 }
 
 /// Messages along a chain of processes, with every delivery outcome.
-pub(crate) fn space_time(chosen: bool) -> SpaceTime {
+pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
     let mut rng = Rng(23);
     let kinds = [
         "read",
@@ -140,7 +153,7 @@ pub(crate) fn space_time(chosen: bool) -> SpaceTime {
         "entries",
     ];
     let tie = |number: u32| match number {
-        _ if !chosen => Tie::Apart,
+        _ if !has_selection => Tie::Apart,
         12 => Tie::Chosen,
         0..12 => Tie::Past,
         20..30 => Tie::Future,
@@ -183,7 +196,7 @@ pub(crate) fn space_time(chosen: bool) -> SpaceTime {
         traffic: Vec::new(),
         events: events.collect(),
         statuses: statuses(),
-        chosen: chosen.then(|| Chosen {
+        chosen: has_selection.then(|| Chosen {
             number: 12,
             at: 12.45,
             says: "message 12".to_owned(),
@@ -208,7 +221,7 @@ fn statuses() -> Vec<StatusSpan> {
     ]
 }
 
-/// States of three rows, in every tone.
+/// A state timeline with three rows, which uses every tone.
 pub(crate) fn states() -> StateTimeline {
     let tones = [Tone::Plain, Tone::Good, Tone::Busy, Tone::Bad];
     let row = |index: u32| StateTimelineRow {

@@ -63,12 +63,16 @@ impl System {
                 zone: "eu/a".to_owned(),
             });
             let busy = (first + replica * 3) % 9;
-            let limited = kind != "client" && kind != "balancer";
+            let has_thread_limit = kind != "client" && kind != "balancer";
             self.frame.processes.push(ProcessFrame {
                 status: "up".to_owned(),
-                busy: if limited { busy } else { 0 },
-                queued: if limited && busy == 8 { 3 } else { 0 },
-                utilisation: if limited { f64::from(busy) / 8.0 } else { 0.0 },
+                busy: if has_thread_limit { busy } else { 0 },
+                queued: if has_thread_limit && busy == 8 { 3 } else { 0 },
+                utilisation: if has_thread_limit {
+                    f64::from(busy) / 8.0
+                } else {
+                    0.0
+                },
                 rows: Vec::new(),
                 mark: None,
                 impairments: Vec::new(),
@@ -106,13 +110,13 @@ impl System {
         self
     }
 
-    /// Gives a process a state.
+    /// Sets the status of a process.
     pub(crate) fn state(mut self, process: usize, status: &str) -> Self {
         status.clone_into(&mut self.frame.processes[process].status);
         self
     }
 
-    /// Lets a fault impair a process.
+    /// Adds an impairment to a process.
     pub(crate) fn impaired(mut self, process: usize, kind: Kind, says: &str) -> Self {
         self.frame.processes[process].impairments.push(Impairment {
             kind,
@@ -127,7 +131,7 @@ impl System {
         self
     }
 
-    /// Puts processes into three zones, in turn.
+    /// Assigns the processes to three zones, round robin.
     pub(crate) fn zones(mut self) -> Self {
         for (index, process) in self.topology.processes.iter_mut().enumerate() {
             ["eu/a", "eu/b", "us/a"][index % 3].clone_into(&mut process.zone);

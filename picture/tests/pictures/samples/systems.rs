@@ -1,4 +1,4 @@
-//! Made-up systems.
+//! Synthetic systems for the diagram tests.
 
 use netsplit_core::frame::{Impairment, Kind};
 use netsplit_core::panel::{Mark, Tone};
@@ -70,7 +70,7 @@ pub(crate) fn trouble() -> System {
     system
 }
 
-/// One service that calls twelve.
+/// A gateway that calls twelve services.
 pub(crate) fn fan_out() -> System {
     let mut system = System::default()
         .node("clients", "client", "1,200 /s", 1)
@@ -127,7 +127,7 @@ pub(crate) fn fifty() -> System {
     system.call(3, 45, 77.0).call(14, 47, 12.0).messages(400)
 }
 
-/// A service with `replicas` replicas, a few of them in trouble.
+/// A service with `replicas` replicas, four of which are crashed, paused or on a failed host.
 pub(crate) fn crowd(replicas: u32) -> System {
     let mut system = System::default()
         .node("clients", "client", "20,000 /s", 1)
@@ -147,7 +147,7 @@ pub(crate) fn crowd(replicas: u32) -> System {
     system
 }
 
-/// Several zones.
+/// A system whose replicas are spread over three zones.
 pub(crate) fn zones() -> System {
     System::default()
         .node("clients", "client", "320 /s", 2)
@@ -159,7 +159,7 @@ pub(crate) fn zones() -> System {
         .zones()
 }
 
-/// Five replicas that talk to each other, two of them cut off from the rest.
+/// Five replicas that exchange peer messages. Two of them are partitioned from the rest.
 pub(crate) fn ring() -> System {
     let mut system = System::default()
         .node("clients", "client", "200 /s", 1)
@@ -167,10 +167,12 @@ pub(crate) fn ring() -> System {
         .call(0, 1, 200.0)
         .call(1, 1, 900.0)
         .messages(40);
-    let is_cut = |process: u32| (1..3).contains(&process);
+    let is_in_minority = |process: u32| (1..3).contains(&process);
     let links = system.topology.links.iter().enumerate();
-    let cut = links.filter(|(_, link)| link.route == 1 && is_cut(link.from) != is_cut(link.to));
-    system.frame.cut = cut.map(|(index, _)| index as u32).collect();
+    let partitioned_links = links.filter(|(_, link)| {
+        link.route == 1 && is_in_minority(link.from) != is_in_minority(link.to)
+    });
+    system.frame.cut = partitioned_links.map(|(index, _)| index as u32).collect();
     system
 }
 
@@ -218,7 +220,7 @@ pub(crate) fn placed() -> System {
 
 /// Names that attempt markup injection.
 pub(crate) fn hostile() -> System {
-    let long = "W".repeat(4000);
+    let long_name = "W".repeat(4000);
     System::default()
         .node(
             "<script>alert('x')</script>",
@@ -232,7 +234,7 @@ pub(crate) fn hostile() -> System {
             "&amp; ]]> <!-- -->",
             2,
         )
-        .node(&long, "store", &long, 1)
+        .node(&long_name, "store", &long_name, 1)
         .node(
             "\u{202e}gnp.exe \u{5e9}\u{5dc}\u{5d5}\u{5dd}",
             "store",

@@ -14,14 +14,14 @@ const MAX_ROWS: usize = 4;
 const MAX_ROW_EVENTS: u32 = 10;
 
 pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
-    let (log, system, steady) = (&index.log, &index.system, moment.steady());
+    let (log, system, steady_moment) = (&index.log, &index.system, moment.steady());
     let mut drawing = system.drawing(moment);
-    let active = subscriptions(index, &steady);
-    let (mut rows, mut notes, mut worst) = (Vec::new(), Vec::new(), (0, Label::default()));
-    for (history, state) in active.iter().take(MAX_ROWS) {
+    let active_subscriptions = subscriptions(index, &steady_moment);
+    let (mut rows, mut notes, mut worst_status) = (Vec::new(), Vec::new(), (0, Label::default()));
+    for (history, state) in active_subscriptions.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
         notes.extend(state.counters.iter().map(counter));
-        let mut status = status(history, state, active.len());
+        let mut status = status(history, state, active_subscriptions.len());
         match (history.route, &state.partitions[..]) {
             (None, [only]) => rows.push(Row {
                 label: history.subscriber.clone(),
@@ -31,10 +31,10 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
                 ..Row::default()
             }),
             (_, [only]) if history.poll.is_some() => {
-                rows = vec![events(only.end, only.end)];
+                rows = vec![event_row(only.end, only.end)];
                 if let Some(card) = system.card(&mut drawing, history.processes.start) {
-                    card.rows = vec![events(only.offset, only.end)];
-                    card.notes = vec![staleness(lag)];
+                    card.rows = vec![event_row(only.offset, only.end)];
+                    card.notes = vec![staleness_label(lag)];
                 }
                 if lag > 0 && state.tone != Tone::Bad {
                     let reader = &history.subscriber;
@@ -42,45 +42,46 @@ pub(super) fn of(index: &Index, moment: &Cursor<'_>) -> Drawing {
                 }
             }
             _ => {
-                let shown = state.most_lagging(MAX_ROWS / active.len().min(MAX_ROWS));
+                let shown_partitions =
+                    state.most_lagging(MAX_ROWS / active_subscriptions.len().min(MAX_ROWS));
                 rows.extend(
-                    shown
+                    shown_partitions
                         .into_iter()
-                        .map(|partition| backlog(index, &steady, history, partition)),
+                        .map(|partition| backlog_row(index, &steady_moment, history, partition)),
                 );
                 if lag >= super::SIGNIFICANT_LAG && state.tone != Tone::Good {
                     notes.push(Style::Waiting.says(format!("{} waiting", counted(lag, "event"))));
                 }
             }
         }
-        if state.tone != Tone::Plain && history.replaying.at(steady.at) > 0 {
+        if state.tone != Tone::Plain && history.replaying.at(steady_moment.at) > 0 {
             notes.insert(0, status.clone());
         }
-        let harm = state
+        let error_counter = state
             .counters
             .first()
             .filter(|&&(_, tone)| tone == Tone::Bad && state.tone != Tone::Bad);
-        let (rank, label) = harm.map_or((state.severity() * 2, status), |(text, _)| {
+        let (rank, label) = error_counter.map_or((state.severity() * 2, status), |(text, _)| {
             (3, Style::Bad.says(format!("{text} so far")))
         });
-        if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst.0 {
-            worst = (rank.max(2), label);
+        if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst_status.0 {
+            worst_status = (rank.max(2), label);
         }
     }
-    // Each queue stands opposite its consumer.
+    // Order the rows so that each queue is drawn opposite its consumer.
     netsplit_base::sort::by_key(&mut rows, |row| row.callees.first().copied());
     let card = system.card(&mut drawing, log.leader(moment.at));
     if let Some(card) = card.filter(|_| !rows.is_empty()) {
         (card.rows, card.notes) = (rows, notes);
     }
-    if let (2.., Label { style, text }) = worst {
+    if let (2.., Label { style, text }) = worst_status {
         let text = capital(&text);
         (drawing.callout, drawing.subject) = (Label { style, text }, None);
     }
     drawing
 }
 
-/// The subscriptions that get events, with their state. Those that ever lose or repeat one come first.
+/// The subscriptions that receive events, each with its state. Subscriptions that lose or repeat an event at any time in the run come first.
 fn subscriptions<'a>(
     index: &'a Index,
     moment: &Moment<'_>,
@@ -108,19 +109,19 @@ fn subscriptions<'a>(
 }
 
 fn counter((text, tone): &(String, Tone)) -> Label {
-    let is_harm = *tone == Tone::Bad;
-    if is_harm { Style::Bad } else { Style::Repeat }.says(text)
+    let is_error = *tone == Tone::Bad;
+    if is_error { Style::Bad } else { Style::Repeat }.says(text)
 }
 
-fn staleness(lag: u32) -> Label {
+fn staleness_label(lag: u32) -> Label {
     match lag {
         0 => Style::Good.says("up to date"),
         _ => Style::Waiting.says(format!("stale: {} behind", counted(lag, "event"))),
     }
 }
 
-/// The newest events of a log that ends at `end`, as a reader at `offset` has them.
-fn events(offset: u32, end: u32) -> Row {
+/// A row with the newest events of a log that ends at `end`. Events beyond the reader's `offset` are blank.
+fn event_row(offset: u32, end: u32) -> Row {
     let chip = |event: u32| {
         if event <= offset {
             Style::Active.says(event.to_string())
@@ -137,7 +138,7 @@ fn events(offset: u32, end: u32) -> Row {
     }
 }
 
-/// The status of one of `count` subscriptions.
+/// The status label of a subscription. It names the subscriber if `count`, the number of subscriptions, is more than one.
 fn status(history: &SubscriptionHistory, state: &Subscription, count: usize) -> Label {
     let style = Style::from(state.tone);
     if count > 1 {
@@ -148,7 +149,7 @@ fn status(history: &SubscriptionHistory, state: &Subscription, count: usize) -> 
 }
 
 /// The row of a partition. It is named after its topic, or after its subscriber if the topic has several.
-fn backlog(
+fn backlog_row(
     index: &Index,
     moment: &Moment<'_>,
     history: &SubscriptionHistory,
@@ -169,7 +170,7 @@ fn backlog(
         1 => (name.clone(), index.system.graph.cards_of(node.into())),
         _ => (format!("{name} P{}", partition.number), Vec::new()),
     };
-    let first = partition.in_flight.saturating_sub(partition.redelivered);
+    let first_deliveries = partition.in_flight.saturating_sub(partition.redelivered);
     Row {
         label,
         queue: vec![(
@@ -180,7 +181,7 @@ fn backlog(
         callees,
         slots: vec![
             (partition.redelivered, Style::Repeat),
-            (first, Style::Active),
+            (first_deliveries, Style::Active),
         ],
         places: partition.in_flight.max(16),
         ..Row::default()

@@ -29,13 +29,13 @@ pub(super) const FAMILY: Family = Family {
     prepare,
 };
 
-/// The maximum number of subscriptions, of partitions of a subscription, and of its consumers.
+/// The maximum number of subscriptions in the figure. The same limit applies to each subscription's partitions and consumers.
 const MAX_ROWS: usize = 16;
 
-/// Rates are averaged over this time range before the instant.
+/// The length of the trailing window over which rates are averaged.
 const RATE_WINDOW: Span = Span::from_millis(1_000);
 
-/// A shorter backlog is ordinary queueing.
+/// The minimum lag, in events, that counts as falling behind. A smaller lag is ordinary queueing.
 const SIGNIFICANT_LAG: u32 = 5;
 
 /// The data of the event log figure: partitions, offsets and consumer lag at one instant.
@@ -119,8 +119,10 @@ impl Log {
     /// The `count` subscriptions with the most severe status, in their original order.
     pub fn most_serious(&self, count: usize) -> Vec<&Subscription> {
         let ranks = self.subscriptions.iter().map(Subscription::severity);
-        let kept = highest(ranks.collect(), count).into_iter();
-        kept.map(|index| &self.subscriptions[index]).collect()
+        let top_indices = highest_ranked(ranks.collect(), count).into_iter();
+        top_indices
+            .map(|index| &self.subscriptions[index])
+            .collect()
     }
 }
 
@@ -131,8 +133,8 @@ impl Subscription {
             partition.lag / SIGNIFICANT_LAG + partition.attempts.saturating_sub(1)
         };
         let ranks = self.partitions.iter().map(rank);
-        let kept = highest(ranks.collect(), count).into_iter();
-        kept.map(|index| &self.partitions[index]).collect()
+        let top_indices = highest_ranked(ranks.collect(), count).into_iter();
+        top_indices.map(|index| &self.partitions[index]).collect()
     }
 
     fn severity(&self) -> u32 {
@@ -144,13 +146,13 @@ impl Subscription {
     }
 }
 
-/// The indices of the `count` highest ranks, ascending. Among equal ranks the first is preferred.
-fn highest(ranks: Vec<u32>, count: usize) -> Vec<usize> {
+/// The indices of the `count` highest ranks, in ascending order. Ties go to the lower index.
+fn highest_ranked(ranks: Vec<u32>, count: usize) -> Vec<usize> {
     let mut ranked: Vec<_> = ranks.into_iter().map(|rank| !rank).zip(0..).collect();
     sort::ascending(&mut ranked);
-    let mut kept: Vec<usize> = ranked.iter().take(count).map(|(_, index)| *index).collect();
-    sort::ascending(&mut kept);
-    kept
+    let mut top_indices: Vec<usize> = ranked.iter().take(count).map(|(_, index)| *index).collect();
+    sort::ascending(&mut top_indices);
+    top_indices
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
@@ -192,15 +194,15 @@ impl Source for Index {
             .map(|history| subscription(&self.log, history, moment))
             .unzip();
         let ranks = subscriptions.iter().map(Subscription::severity);
-        let described = highest(ranks.collect(), 2).into_iter();
-        let described: Vec<_> = described.map(|index| sentences[index].as_str()).collect();
+        let most_severe = highest_ranked(ranks.collect(), 2).into_iter();
+        let top_sentences: Vec<_> = most_severe.map(|index| sentences[index].as_str()).collect();
         let mut log = Log {
             total: subscriptions.len() as u32 + self.log.omitted,
             subscriptions,
             scale: self.log.scale(moment.at),
         };
         log.subscriptions = log.most_serious(MAX_ROWS).into_iter().cloned().collect();
-        (Body::Log(log), described.join(" "))
+        (Body::Log(log), top_sentences.join(" "))
     }
 
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
@@ -223,8 +225,8 @@ fn subscription(
     let partitions = partitions
         .map(|(number, partition_history)| partition(number, partition_history, history, at));
     let partitions: Vec<_> = partitions.collect();
-    let health = history.processes.clone();
-    let health: Vec<_> = health
+    let processes = history.processes.clone();
+    let health: Vec<_> = processes
         .map(|process| Health::of(moment, log.leader(at), history.route, process))
         .collect();
     let cause = status::cause(log, history, &partitions, &health, moment);
@@ -257,8 +259,8 @@ fn partition(
     subscription: &SubscriptionHistory,
     at: Instant,
 ) -> Partition {
-    let before = Instant(at.0.saturating_sub(RATE_WINDOW.0));
-    let rate = |count: u32| f64::from(count) / (at - before).as_secs().max(0.1);
+    let window_start = Instant(at.0.saturating_sub(RATE_WINDOW.0));
+    let rate = |count: u32| f64::from(count) / (at - window_start).as_secs().max(0.1);
     let (offset, end) = (history.offset.at(at), history.end(at));
     Partition {
         number,
@@ -268,8 +270,8 @@ fn partition(
         in_flight: history.in_flight.at(at),
         redelivered: history.redelivered.at(at),
         attempts: history.attempts(offset, at),
-        produce_rate: rate(end - history.end(before)),
-        consume_rate: rate(history.consumed.at(at) - history.consumed.at(before)),
+        produce_rate: rate(end - history.end(window_start)),
+        consume_rate: rate(history.consumed.at(at) - history.consumed.at(window_start)),
         owner: match subscription.assignment {
             Assignment::Group => history.owner.at(at).checked_sub(1),
             Assignment::Any | Assignment::Snapshot => Some(0),

@@ -8,7 +8,7 @@ use netsplit_engine::observer::Moment;
 use super::{Consumer, Partition, SIGNIFICANT_LAG};
 use netsplit_scenario::internal::log_history::{Assignment, LogHistory, SubscriptionHistory};
 
-/// An event that has been delivered this often is called a poison message.
+/// The number of deliveries at which an event counts as a poison message.
 const POISON_ATTEMPTS: u32 = 3;
 
 /// Whether a process can receive events.
@@ -24,7 +24,7 @@ impl Health {
     /// The health of `process`, which reads from the process `log` over `route`.
     pub(super) fn of(moment: &Moment<'_>, log: u32, route: Option<u16>, process: u32) -> Self {
         let shape = &moment.plan.shape;
-        let is_cut = |route: u16| {
+        let is_partitioned = |route: u16| {
             let route = &shape.routes[route as usize];
             let [log, reader] = [log, process].map(|index| &shape.processes[index as usize]);
             let link = if route.from == log.node {
@@ -32,13 +32,13 @@ impl Health {
             } else {
                 route.link(reader.replica, log.replica)
             };
-            let mut both_ways = moment.conditions.links.iter().skip(link as usize).take(2);
-            both_ways.any(|link| link.cut)
+            let mut link_pair = moment.conditions.links.iter().skip(link as usize).take(2);
+            link_pair.any(|link| link.cut)
         };
         match moment.condition(process) {
             condition if !condition.is_running() => Self::Down,
             condition if condition.paused => Self::Paused,
-            _ if route.is_some_and(is_cut) => Self::Unreachable,
+            _ if route.is_some_and(is_partitioned) => Self::Unreachable,
             _ => Self::Up,
         }
     }
@@ -81,7 +81,7 @@ fn totals(partitions: &[Partition]) -> (u32, f64, f64) {
     })
 }
 
-/// Outages come first, then blocked partitions, then a lack of capacity.
+/// Finds the cause of a subscription's lag. Checks for outages first, then for blocked partitions, then for a lack of capacity.
 pub(super) fn cause(
     log: &LogHistory,
     history: &SubscriptionHistory,
@@ -94,22 +94,27 @@ pub(super) fn cause(
         return new_cause(Tone::Plain, format!("{events} since the snapshot"), "");
     }
     let leader = log.leader(moment.at);
-    let source = Health::of(moment, leader, None, leader);
-    if source != Health::Up {
-        let label = format!("{} is {}", moment.name(leader), source.word());
+    let leader_health = Health::of(moment, leader, None, leader);
+    if leader_health != Health::Up {
+        let label = format!("{} is {}", moment.name(leader), leader_health.word());
         return new_cause(Tone::Bad, label, ", so no event is accepted or delivered");
     }
-    if let Some(first) = health.first().filter(|_| !health.contains(&Health::Up)) {
-        return new_cause(Tone::Bad, format!("consumer {}", first.word()), "");
+    if let Some(consumer_health) = health.first().filter(|_| !health.contains(&Health::Up)) {
+        return new_cause(
+            Tone::Bad,
+            format!("consumer {}", consumer_health.word()),
+            "",
+        );
     }
     if history.replaying.at(moment.at) > 0 {
         let detail = ", and no request is served until the replay ends";
         return new_cause(Tone::Busy, "replaying the log", detail);
     }
-    blocked(history, partitions, health).unwrap_or_else(|| capacity(history, partitions, moment))
+    blocking_cause(history, partitions, health)
+        .unwrap_or_else(|| capacity_cause(history, partitions, moment))
 }
 
-fn blocked(
+fn blocking_cause(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
@@ -120,34 +125,38 @@ fn blocked(
             return Some(new_cause(Tone::Busy, "rebalancing", detail));
         }
         let mut owners = partitions.iter().filter_map(|partition| partition.owner);
-        let failed =
+        let owner_failure =
             owners.find_map(|owner| health.get(owner as usize).filter(|h| **h != Health::Up));
-        if let Some(health) = failed {
+        if let Some(health) = owner_failure {
             let label = format!("partition owner {}", health.word());
             let detail = ", and its partitions are reassigned only after the session timeout";
             return Some(new_cause(Tone::Bad, label, detail));
         }
     }
-    let worst = partitions
+    let most_retried = partitions
         .iter()
         .max_by_key(|partition| partition.attempts)?;
-    (history.is_ordered && worst.attempts >= POISON_ATTEMPTS).then(|| {
-        let (number, attempts) = (worst.number, worst.attempts);
+    (history.is_ordered && most_retried.attempts >= POISON_ATTEMPTS).then(|| {
+        let (number, attempts) = (most_retried.number, most_retried.attempts);
         let label = format!("P{number} stuck on a likely poison message ({attempts} deliveries)");
         let detail = ", and the events behind it wait until it is acknowledged or dead-lettered";
         new_cause(Tone::Bad, label, detail)
     })
 }
 
-fn capacity(history: &SubscriptionHistory, partitions: &[Partition], moment: &Moment<'_>) -> Cause {
-    let (lag, produced, consumed) = totals(partitions);
-    let waiting = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
-    let Some(worst) = partitions.iter().max_by_key(|partition| waiting(partition)) else {
+fn capacity_cause(
+    history: &SubscriptionHistory,
+    partitions: &[Partition],
+    moment: &Moment<'_>,
+) -> Cause {
+    let (lag, total_produce_rate, total_consume_rate) = totals(partitions);
+    let backlog = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
+    let Some(worst_partition) = partitions.iter().max_by_key(|partition| backlog(partition)) else {
         return new_cause(Tone::Plain, "no partitions", "");
     };
-    let published = &history.partitions[worst.number as usize - 1].published;
-    let oldest = published.get(worst.offset as usize);
-    let age = oldest.map_or(Span::ZERO, |at| moment.at.max(*at) - *at);
+    let publish_times = &history.partitions[worst_partition.number as usize - 1].published;
+    let oldest_publish_time = publish_times.get(worst_partition.offset as usize);
+    let age = oldest_publish_time.map_or(Span::ZERO, |at| moment.at.max(*at) - *at);
     // The margin covers the round trip and the time to apply a batch.
     let is_recent = history.poll.is_some_and(|poll| age <= poll.scaled(1.25));
     let in_flight: u32 = partitions.iter().map(|partition| partition.in_flight).sum();
@@ -155,7 +164,7 @@ fn capacity(history: &SubscriptionHistory, partitions: &[Partition], moment: &Mo
         .iter()
         .map(|partition| partition.redelivered)
         .sum();
-    let is_behind = waiting(worst) >= SIGNIFICANT_LAG;
+    let is_behind = backlog(worst_partition) >= SIGNIFICANT_LAG;
     let is_idle = history.assignment == Assignment::Group && in_flight == 0;
     if lag > 0 && (is_recent || is_idle) {
         return new_cause(Tone::Busy, "waiting for the next poll", "");
@@ -170,20 +179,23 @@ fn capacity(history: &SubscriptionHistory, partitions: &[Partition], moment: &Mo
     if !is_behind {
         return new_cause(Tone::Good, "keeping up", "");
     }
-    let others = (produced - worst.produce_rate) / (partitions.len() - 1).max(1) as f64;
-    let is_hot = partitions.len() > 1 && worst.produce_rate > 2.0 * others && 2 * worst.lag > lag;
-    let has_idle =
+    let mean_other_rate =
+        (total_produce_rate - worst_partition.produce_rate) / (partitions.len() - 1).max(1) as f64;
+    let is_hot = partitions.len() > 1
+        && worst_partition.produce_rate > 2.0 * mean_other_rate
+        && 2 * worst_partition.lag > lag;
+    let has_idle_consumers =
         history.assignment == Assignment::Group && history.processes.len() > partitions.len();
-    if consumed > produced {
+    if total_consume_rate > total_produce_rate {
         new_cause(Tone::Busy, "catching up", "")
     } else if is_hot {
         let detail = ", which receives the most events and is consumed one event at a time";
         new_cause(
             Tone::Bad,
-            format!("hot partition P{}", worst.number),
+            format!("hot partition P{}", worst_partition.number),
             detail,
         )
-    } else if has_idle {
+    } else if has_idle_consumers {
         let detail = ", so the extra consumers are idle and add no throughput";
         new_cause(Tone::Bad, "more consumers than partitions", detail)
     } else {
@@ -215,9 +227,9 @@ pub(super) fn consumers(
         )];
     }
     if history.assignment == Assignment::Any {
-        let mut failed = health.iter().filter(|state| **state != Health::Up);
-        let (count, total) = (failed.clone().count(), health.len());
-        let state = match failed.next() {
+        let mut failures = health.iter().filter(|state| **state != Health::Up);
+        let (count, total) = (failures.clone().count(), health.len());
+        let state = match failures.next() {
             None => (String::new(), Tone::Good),
             Some(failure) if count == total => (failure.word().to_owned(), Tone::Bad),
             Some(failure) => (format!("{count} of {total} {}", failure.word()), Tone::Busy),
@@ -263,9 +275,9 @@ pub(super) fn sentence(
         return format!("The snapshot of {topic} is {events} behind the end of the log.");
     }
     let counters: Vec<_> = counters.iter().map(|(text, _)| text.as_str()).collect();
-    let so_far = if counters.is_empty() { "" } else { "; " };
+    let separator = if counters.is_empty() { "" } else { "; " };
     format!(
-        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{so_far}{}): {}{}.",
+        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{separator}{}): {}{}.",
         history.subscriber,
         counters.join(", "),
         cause.label,

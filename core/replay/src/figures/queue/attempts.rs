@@ -1,6 +1,6 @@
 //! Reconstructs every attempt from the trace: when it was sent, queued, started and answered.
 //!
-//! The trace has messages and queue lengths. When a queue shrinks, its discipline tells which request has started.
+//! The trace records only messages and queue lengths. When a queue shrinks, the queue discipline determines which request has started.
 
 use std::collections::VecDeque;
 
@@ -14,7 +14,7 @@ use netsplit_machines::traffic::{Order, STANDING};
 
 use super::latest::{Key, Latest};
 
-/// One attempt of a call. An event that did not happen is at [`Instant::NEVER`].
+/// One attempt of a call. The timestamp of an event that never happened is [`Instant::NEVER`].
 #[derive(Clone, Copy, Debug)]
 pub(in crate::figures) struct Attempt {
     pub route: u16,
@@ -30,28 +30,28 @@ pub(in crate::figures) struct Attempt {
     pub left: Instant,
     /// When the caller stopped waiting.
     pub ended: Instant,
-    /// When its caller, or a caller further upstream, times out.
+    /// When the attempt's caller, or a caller further upstream, times out.
     pub expires: Instant,
     /// Whether the response was a success, if there was one.
     pub succeeded: Option<bool>,
-    /// The attempt that its caller was handling.
+    /// The index of the attempt that the caller was handling when it sent this attempt.
     pub parent: Option<usize>,
-    /// The previous attempt with the same link, request and number: upstream retries repeat them.
+    /// The previous attempt with the same link, request and attempt number. Upstream retries produce such duplicate keys.
     previous_with_key: Option<usize>,
     is_lost: bool,
-    /// True if one of its transmissions was lost.
+    /// True if any transmission of the attempt was lost.
     pub was_lost: bool,
 }
 
 impl Attempt {
-    /// The outcome of its error response, if the callee sent one.
+    /// The outcome in the attempt's error response, if the callee sent one.
     pub(in crate::figures) fn failure(&self, recording: &Recording) -> Option<Outcome> {
         let mut failures = traced_failures(recording, self.left, self.left).iter();
-        let found = failures.find(|failure| {
+        let response_failure = failures.find(|failure| {
             (failure.request, failure.source)
                 == (self.request, FailureSource::Response(self.link ^ 1))
         });
-        found.map(|failure| failure.outcome)
+        response_failure.map(|failure| failure.outcome)
     }
 
     pub(in crate::figures) fn is_handshake(&self) -> bool {
@@ -63,11 +63,11 @@ impl Attempt {
 #[derive(Debug, Default)]
 pub(in crate::figures) struct Attempts {
     pub all: Vec<Attempt>,
-    /// By process: the attempts that it sent, in order.
+    /// The indices of the attempts that each process sent, in order.
     pub sent: Vec<Vec<usize>>,
-    /// By process: the attempts that it received, in order.
+    /// The indices of the attempts that each process received, in order.
     pub received: Vec<Vec<usize>>,
-    /// By process: the longest time that it waited for an attempt.
+    /// The longest time that each process waited for an attempt.
     longest: Vec<Span>,
 }
 
@@ -90,7 +90,7 @@ struct TraceReader<'a> {
     attempts: Attempts,
     queues: Vec<ProcessQueue>,
     latest: Latest,
-    /// The latest attempt that a process has received for a request. The key has the process in place of the link, and no number.
+    /// The latest attempt that each process has received for each request. The key is `(process, request, 0)`.
     handling: Latest,
     /// True once a request has been lost. Only then can a message be a retransmission.
     any_lost: bool,
@@ -103,23 +103,23 @@ const NEVER: Instant = Instant::NEVER;
 
 impl Attempts {
     pub(in crate::figures) fn of(plan: &Plan, recording: &Recording) -> Self {
-        let processes = plan.shape.processes.len();
-        let sends =
+        let process_count = plan.shape.processes.len();
+        let is_sent_request =
             |entry: &&Entry| matches!(entry.what, What::Sent { kind, .. } if is_request(kind));
-        let requests = recording.entries.iter().filter(sends).count();
+        let request_count = recording.entries.iter().filter(is_sent_request).count();
         let mut reader = TraceReader {
             plan,
             recording,
             settings: &plan.settings[0],
             attempts: Self {
-                all: Vec::with_capacity(requests),
-                sent: vec![Vec::new(); processes],
-                received: vec![Vec::new(); processes],
+                all: Vec::with_capacity(request_count),
+                sent: vec![Vec::new(); process_count],
+                received: vec![Vec::new(); process_count],
                 ..Self::default()
             },
-            queues: vec![ProcessQueue::default(); processes],
-            latest: Latest::with_capacity(requests),
-            handling: Latest::with_capacity(requests),
+            queues: vec![ProcessQueue::default(); process_count],
+            latest: Latest::with_capacity(request_count),
+            handling: Latest::with_capacity(request_count),
             any_lost: false,
         };
         for entry in &recording.entries {
@@ -135,9 +135,10 @@ impl Attempts {
                 attempts.all[index].expires = attempts.all[index].expires.min(parent.expires);
             }
         }
-        let waited = |index: &usize| attempts.all[*index].ended - attempts.all[*index].sent;
-        let longest = |sent: &Vec<usize>| sent.iter().map(waited).max().unwrap_or(Span::ZERO);
-        attempts.longest = attempts.sent.iter().map(longest).collect();
+        let wait_time = |index: &usize| attempts.all[*index].ended - attempts.all[*index].sent;
+        let longest_wait =
+            |sent: &Vec<usize>| sent.iter().map(wait_time).max().unwrap_or(Span::ZERO);
+        attempts.longest = attempts.sent.iter().map(longest_wait).collect();
         attempts
     }
 
@@ -218,7 +219,7 @@ impl TraceReader<'_> {
         }
     }
 
-    /// The oldest of the recent attempts with this key that meets a condition.
+    /// The index of the oldest recent attempt that has `key` and satisfies `predicate`.
     #[inline]
     fn find(&self, key: Key, predicate: impl Fn(&Attempt) -> bool) -> Option<usize> {
         let (mut next, mut oldest) = (self.latest.get(key), None);
@@ -233,7 +234,8 @@ impl TraceReader<'_> {
         oldest
     }
 
-    /// A request that is sent into a network partition is recorded only as lost, and its caller waits all the same.
+    /// Marks an attempt as lost. A request sent into a network partition has no send entry in the trace, but its caller still waits, so the attempt is
+    /// created here.
     fn lose(&mut self, now: Instant, key: Key, kind: MessageKind) {
         let is_in_transit = |attempt: &Attempt| attempt.arrived == NEVER;
         if is_request(kind) && self.find(key, is_in_transit).is_none() {
@@ -250,10 +252,11 @@ impl TraceReader<'_> {
         let link = &self.plan.shape.topology.links[key.0 as usize];
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
-            let is_inside = |attempt: &Attempt| attempt.arrived != NEVER && attempt.left == NEVER;
-            let is_rejected = |attempt: &Attempt| attempt.arrived == now && is_inside(attempt);
-            let rejected = kind.is_bad().then(|| self.find(key, is_rejected)).flatten();
-            if let Some(index) = rejected.or_else(|| self.find(key, is_inside)) {
+            let is_at_callee =
+                |attempt: &Attempt| attempt.arrived != NEVER && attempt.left == NEVER;
+            let is_rejected = |attempt: &Attempt| attempt.arrived == now && is_at_callee(attempt);
+            let rejected_attempt = kind.is_bad().then(|| self.find(key, is_rejected)).flatten();
+            if let Some(index) = rejected_attempt.or_else(|| self.find(key, is_at_callee)) {
                 self.leave(now, link.from, index);
                 self.attempts.all[index].succeeded = Some(!kind.is_bad());
             }
@@ -311,15 +314,15 @@ impl TraceReader<'_> {
             self.attempts.all[index].arrived = now;
             self.attempts.received[process as usize].push(index);
             self.handling.insert((process, key.1, 0), index);
-            let class = match self.order(process) {
+            let priority_class = match self.order(process) {
                 Order::Priority => self.priority(key.1),
                 _ => 0,
             };
             let queue = &mut self.queues[process as usize];
-            if queue.classes.len() <= class {
-                queue.classes.resize(class + 1, VecDeque::new());
+            if queue.classes.len() <= priority_class {
+                queue.classes.resize(priority_class + 1, VecDeque::new());
             }
-            queue.classes[class].push_back(index);
+            queue.classes[priority_class].push_back(index);
             if queue.length == 0 {
                 queue.since = now;
             }
@@ -352,8 +355,8 @@ impl TraceReader<'_> {
         }
         let order = self.order(process);
         let queue = &mut self.queues[process as usize];
-        let is_standing = now - queue.since >= STANDING;
-        let is_lifo = order == Order::Lifo || order == Order::Adaptive && is_standing;
+        let has_standing_queue = now - queue.since >= STANDING;
+        let is_lifo = order == Order::Lifo || order == Order::Adaptive && has_standing_queue;
         while queue.length > length {
             let next = queue.classes.iter_mut().rev().find_map(|class| {
                 if is_lifo {
@@ -368,7 +371,7 @@ impl TraceReader<'_> {
             if attempt.left == NEVER {
                 attempt.started = now;
                 queue.length -= 1;
-                // A cancelled request is dropped when its turn comes.
+                // A cancelled request is dropped when it is dequeued.
                 let route = &self.settings.routes[usize::from(attempt.route)];
                 if route.cancels && attempt.ended < now {
                     attempt.left = now;

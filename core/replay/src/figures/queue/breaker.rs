@@ -10,7 +10,7 @@ use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
 use super::GateState;
 use super::gate::Gates;
 
-/// The most recent calls that are examined.
+/// The maximum number of recent calls to examine.
 const MAX_CALLS: usize = 20_000;
 
 /// The number of slices in a breaker's time window.
@@ -18,16 +18,16 @@ const SLICES: u64 = 20;
 
 pub(in crate::figures) struct Breaker {
     pub state: BreakerState,
-    /// The calls that count towards the next transition, or that opened the breaker, and the failures among them.
+    /// The number of calls that count towards the next transition, or that opened the breaker. `failed` counts the failures among them.
     pub calls: u32,
     pub failed: u32,
     pub has_failed_probe: bool,
-    /// The open period and its remainder, in seconds.
+    /// How long the breaker stays open, in seconds. `left` is the time remaining.
     pub period: f64,
     pub left: f64,
 }
 
-/// The first calling process whose breaker has tripped, or else the first.
+/// The first calling process whose breaker has tripped. Falls back to the caller's first process.
 pub(super) fn shown_caller(moment: &Moment<'_>, route: u16) -> u32 {
     let shape = &moment.plan.shape;
     let caller = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)];
@@ -51,24 +51,24 @@ impl Gates {
         route: u16,
     ) -> Breaker {
         let (at, process) = (moment.at, shown_caller(moment, route));
-        let before = &self.0[..self.0.partition_point(|change| change.0 <= at)];
-        let transitions = before
+        let past_changes = &self.0[..self.0.partition_point(|change| change.0 <= at)];
+        let transitions = past_changes
             .iter()
             .rev()
             .filter(|&&(_, caller, call, _)| (caller, call) == (process, route));
-        let [since, earlier] = [0, 1].map(|back| {
+        let [last_change, previous_change] = [0, 1].map(|steps_back| {
             transitions
                 .clone()
-                .nth(back)
+                .nth(steps_back)
                 .map_or(Instant::ZERO, |change| change.0)
         });
         let outage = transitions.take_while(|change| change.3 != BreakerState::Closed);
-        let trials = outage
+        let probe_rounds = outage
             .filter(|change| change.3 == BreakerState::HalfOpen)
             .count();
         let (state, period) = (
             moment.breaker(process, route),
-            settings.open_after(trials as u32),
+            settings.open_after(probe_rounds as u32),
         );
         let is_open = state == BreakerState::Open;
         let results = results(
@@ -76,24 +76,27 @@ impl Gates {
             settings,
             (process, route),
             if is_open {
-                (earlier, since)
+                (previous_change, last_change)
             } else {
-                (since, at)
+                (last_change, at)
             },
         );
-        let counted = &results[..if trials > 0 {
+        let counted_results = &results[..if probe_rounds > 0 {
             results.len()
         } else {
             window(&results, settings.trip)
         }];
         Breaker {
             state,
-            calls: counted.len() as u32,
-            failed: counted.iter().filter(|result| result.has_failed).count() as u32,
-            has_failed_probe: trials > 0,
+            calls: counted_results.len() as u32,
+            failed: counted_results
+                .iter()
+                .filter(|result| result.has_failed)
+                .count() as u32,
+            has_failed_probe: probe_rounds > 0,
             period: period.as_secs(),
             left: if is_open {
-                (period - (at - since)).as_secs()
+                (period - (at - last_change)).as_secs()
             } else {
                 0.0
             },
@@ -108,17 +111,17 @@ struct CallResult {
     has_failed: bool,
 }
 
-/// The calls through a breaker that began and ended in a time range, the last to end first.
+/// The results of the calls through a breaker that began and ended within a time range, newest first.
 fn results(
     moment: &Moment<'_>,
     settings: &BreakerSettings,
     breaker: (u32, u16),
     (from, to): (Instant, Instant),
 ) -> Vec<CallResult> {
-    let guarded = &moment.recording.guarded;
-    let before = &guarded[..guarded.partition_point(|call| call.asked.at <= to)];
+    let guarded_calls = &moment.recording.guarded;
+    let started_calls = &guarded_calls[..guarded_calls.partition_point(|call| call.asked.at <= to)];
     let mut results = Vec::new();
-    for call in before
+    for call in started_calls
         .iter()
         .rev()
         .take(MAX_CALLS)
@@ -143,7 +146,7 @@ fn results(
     results
 }
 
-/// The number of the latest results that a closed breaker counts.
+/// How many of the most recent results fall within a closed breaker's window.
 fn window(results: &[CallResult], trip: Trip) -> usize {
     let is_counted = |(index, result): &(usize, &CallResult)| match trip {
         Trip::Failures { .. } => result.has_failed,

@@ -16,7 +16,7 @@ use super::{Gate, GateState};
 use netsplit_scenario::internal::cache_of;
 
 /// The number of keys that are shown.
-const KEYS: usize = 6;
+const MAX_SHOWN_KEYS: usize = 6;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Change {
@@ -33,7 +33,7 @@ pub(in crate::figures) struct CacheIndex {
     pub node: usize,
     /// The hottest keys, each with its changes in order.
     keys: Vec<(u32, Vec<(Instant, Change)>)>,
-    /// Every lookup, with the number of hits up to it.
+    /// The time of every lookup, with the cumulative hit count.
     lookups: Vec<(Instant, u32)>,
 }
 
@@ -50,7 +50,7 @@ fn operations(
         .all()
         .flat_map(Program::ops);
     let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
-    let served = attempts
+    let served_accesses = attempts
         .received_by(process, Instant::NEVER)
         .map(|(_, attempt)| {
             let change = match attempt.kind {
@@ -61,12 +61,12 @@ fn operations(
             };
             (attempt, attempt.left, change)
         });
-    let loaded = attempts.sent_by(process, Instant::NEVER);
-    let loaded =
-        loaded.filter(|attempt| attempt.kind == MessageKind::Read && attempt.left <= attempt.ended);
+    let outbound_attempts = attempts.sent_by(process, Instant::NEVER);
+    let origin_reads = outbound_attempts
+        .filter(|attempt| attempt.kind == MessageKind::Read && attempt.left <= attempt.ended);
     let mut accesses = Vec::new();
     for (attempt, at, change) in
-        served.chain(loaded.map(|attempt| (attempt, attempt.ended, Change::Filled)))
+        served_accesses.chain(origin_reads.map(|attempt| (attempt, attempt.ended, Change::Filled)))
     {
         if let Some(request) = recording.operations.get(attempt.request as usize)
             && attempt.succeeded == Some(true)
@@ -74,17 +74,20 @@ fn operations(
             accesses.push((at, request.key, change));
         }
     }
-    let empty = What::Report {
+    let empty_report = What::Report {
         process,
         name: ReportName::Keys,
         value: 0,
     };
-    let cleared = recording.entries.iter().filter(|entry| entry.what == empty);
-    accesses.extend(cleared.map(|entry| (entry.at, 0, Change::Cleared)));
+    let clear_entries = recording
+        .entries
+        .iter()
+        .filter(|entry| entry.what == empty_report);
+    accesses.extend(clear_entries.map(|entry| (entry.at, 0, Change::Cleared)));
     // The reads are most of the list and already in reverse order, so the sort only has to merge them in.
-    let (mut order, others): (Vec<_>, Vec<_>) =
+    let (mut order, non_reads): (Vec<_>, Vec<_>) =
         (0..accesses.len()).partition(|index| accesses[*index].2 == Change::Read);
-    order.extend(others);
+    order.extend(non_reads);
     sort::by_key(&mut order, |index| (accesses[*index].0, *index));
     order.into_iter().map(|index| accesses[index]).collect()
 }
@@ -94,39 +97,43 @@ fn histories(
     accesses: &[(Instant, u32, Change)],
     capacity: u32,
 ) -> Vec<(u32, Vec<(Instant, Change)>)> {
-    let (mut histories, mut known) = (Vec::new(), Latest::with_capacity(accesses.len()));
-    let slot = |&(_, key, _): &(Instant, u32, Change)| {
-        known.get((0, key, 0)).unwrap_or_else(|| {
-            known.insert((0, key, 0), histories.len());
+    let (mut histories, mut slot_by_key) = (Vec::new(), Latest::with_capacity(accesses.len()));
+    let slot_of = |&(_, key, _): &(Instant, u32, Change)| {
+        slot_by_key.get((0, key, 0)).unwrap_or_else(|| {
+            slot_by_key.insert((0, key, 0), histories.len());
             histories.push((key, Vec::new()));
             histories.len() - 1
         })
     };
-    let slots: Vec<_> = accesses.iter().map(slot).collect();
+    let slots: Vec<_> = accesses.iter().map(slot_of).collect();
     // For each cached key, the position of its last use.
-    let mut used = vec![None; histories.len()];
+    let mut last_use = vec![None; histories.len()];
     let (mut size, mut oldest) = (0, 0);
     for (position, &(at, _, change)) in accesses.iter().enumerate() {
         let key_slot = slots[position];
         histories[key_slot].1.push((at, change));
-        size -= u32::from(used[key_slot].is_some());
-        used[key_slot] = match change {
-            Change::Read => used[key_slot].and(Some(position)),
+        size -= u32::from(last_use[key_slot].is_some());
+        last_use[key_slot] = match change {
+            Change::Read => last_use[key_slot].and(Some(position)),
             Change::Filled => Some(position),
             _ => None,
         };
-        size += u32::from(used[key_slot].is_some());
-        let room = if change == Change::Cleared {
+        size += u32::from(last_use[key_slot].is_some());
+        let max_size = if change == Change::Cleared {
             0
         } else {
             capacity
         };
-        while size > room {
+        while size > max_size {
             let victim = slots[oldest];
-            if used[victim].take_if(|last| *last == oldest).is_some() {
+            if last_use[victim].take_if(|last| *last == oldest).is_some() {
                 size -= 1;
-                let why = if room == 0 { change } else { Change::Evicted };
-                histories[victim].1.push((at, why));
+                let removal = if max_size == 0 {
+                    change
+                } else {
+                    Change::Evicted
+                };
+                histories[victim].1.push((at, removal));
             }
             oldest += 1;
         }
@@ -134,7 +141,7 @@ fn histories(
     sort::by_key(&mut histories, |(key, changes)| {
         (u32::MAX - changes.len() as u32, *key)
     });
-    histories.truncate(KEYS);
+    histories.truncate(MAX_SHOWN_KEYS);
     for (_, changes) in &mut histories {
         changes.retain(|&(_, change)| change != Change::Read);
     }
@@ -152,14 +159,14 @@ impl CacheIndex {
         let settings = cache_of(&plan.settings[0].nodes[node])?;
         let process = plan.shape.topology.nodes[node].first;
         let (mut lookups, mut hits) = (Vec::new(), 0);
-        for seen in recording
+        for observation in recording
             .observations
             .iter()
             .filter(|observation| observation.process == process)
         {
-            if let Observed::Lookup { hit } = seen.what {
+            if let Observed::Lookup { hit } = observation.what {
                 hits += u32::from(hit);
-                lookups.push((seen.at, hits));
+                lookups.push((observation.at, hits));
             }
         }
         let keys = if plan.tracing.share < 1.0 {
@@ -179,26 +186,28 @@ impl CacheIndex {
 
     /// The hit ratio in a time range that ends at an instant.
     fn hit_ratio(&self, at: Instant, range: Span) -> Option<f64> {
-        let first = self
+        let start = self
             .lookups
             .partition_point(|&(time, _)| time + range <= at);
         let end = self.lookups.partition_point(|&(time, _)| time <= at);
-        let hits = |count: usize| count.checked_sub(1).map_or(0, |last| self.lookups[last].1);
-        (end > first).then(|| f64::from(hits(end) - hits(first)) / (end - first) as f64)
+        let hits_before =
+            |count: usize| count.checked_sub(1).map_or(0, |last| self.lookups[last].1);
+        (end > start)
+            .then(|| f64::from(hits_before(end) - hits_before(start)) / (end - start) as f64)
     }
 
     pub(in crate::figures) fn at(&self, moment: &Moment<'_>, settings: &Settings) -> Option<Gate> {
         let (at, cache) = (moment.at, cache_of(&settings.nodes[self.node])?);
         let node = &moment.plan.shape.topology.nodes[self.node];
         let entry = |(key, changes): &(u32, Vec<(Instant, Change)>)| {
-            let last = changes[..changes.partition_point(|&(time, _)| time <= at)].last();
-            let (left, state) = match (last, cache.ttl) {
-                (Some((filled, Change::Filled)), Some(ttl)) if at - *filled < ttl => {
-                    let left = (ttl - (at - *filled)).as_secs();
+            let last_change = changes[..changes.partition_point(|&(time, _)| time <= at)].last();
+            let (ttl_fraction, state) = match (last_change, cache.ttl) {
+                (Some((filled_at, Change::Filled)), Some(ttl)) if at - *filled_at < ttl => {
+                    let seconds_left = (ttl - (at - *filled_at)).as_secs();
                     // The jitter of an entry is not recorded, so its TTL is an upper bound.
-                    let bound = if cache.jitter > 0.0 { "\u{2264} " } else { "" };
-                    let state = format!("TTL {bound}{}", Unit::Seconds.print(left));
-                    return (*key, left / ttl.as_secs(), state);
+                    let bound_prefix = if cache.jitter > 0.0 { "\u{2264} " } else { "" };
+                    let state = format!("TTL {bound_prefix}{}", Unit::Seconds.print(seconds_left));
+                    return (*key, seconds_left / ttl.as_secs(), state);
                 }
                 (Some((_, Change::Filled)), Some(_)) => (0.0, "expired"),
                 (Some((_, Change::Filled)), None) => (1.0, "no expiry"),
@@ -206,12 +215,12 @@ impl CacheIndex {
                 (Some((_, Change::Evicted)), _) => (0.0, "evicted"),
                 _ => (0.0, "not cached"),
             };
-            (*key, left, state.to_owned())
+            (*key, ttl_fraction, state.to_owned())
         };
         let entries = moment.report(node.first, ReportName::Keys).unwrap_or(0);
         let ratio = self.recent_hit_ratio(moment);
         let is_running = moment.condition(node.first).is_running();
-        let is_missing = !is_running || ratio.is_some_and(|ratio| ratio < 0.5);
+        let is_degraded = !is_running || ratio.is_some_and(|ratio| ratio < 0.5);
         Some(Gate {
             title: if node.members() > 1 {
                 format!("{}, instance 1", node.label)
@@ -227,12 +236,12 @@ impl CacheIndex {
                 Some(ratio) => format!("hit ratio now {:.0} %", ratio * 100.0),
                 None => "no lookups served".to_owned(),
             },
-            tone: if is_missing { Tone::Bad } else { Tone::Plain },
+            tone: if is_degraded { Tone::Bad } else { Tone::Plain },
             state: GateState::Entries(self.keys.iter().map(entry).collect()),
         })
     }
 
-    /// `None` if the cache is down or has served no recent lookup.
+    /// The hit ratio of recent lookups; `None` if the cache is down or has served none.
     pub(in crate::figures) fn recent_hit_ratio(&self, moment: &Moment<'_>) -> Option<f64> {
         let process = moment.plan.shape.topology.nodes[self.node].first;
         self.hit_ratio(

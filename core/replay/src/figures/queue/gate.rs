@@ -57,7 +57,8 @@ impl Policy {
         }
     }
 
-    /// The policy that a route's figure shows, with its rejections per second: the one that has rejected most lately, or else the first.
+    /// The policy that a route's figure shows, with its rejections per second. It is the policy that recently rejected most often; ties go to the
+    /// first in `ALL`.
     pub(in crate::figures) fn shown(
         moment: &Moment<'_>,
         settings: &RouteSettings,
@@ -70,20 +71,22 @@ impl Policy {
                 .0
                 .saturating_sub((Course::of(recording).window() + recording.bin).0),
         );
-        let recent = traced_failures(recording, since, moment.at)
+        let recent_rejections = traced_failures(recording, since, moment.at)
             .iter()
             .filter(|failure| failure.source == FailureSource::Policy(route));
-        let count = |policy: Self| {
-            recent
+        let rejection_count = |policy: Self| {
+            recent_rejections
                 .clone()
                 .filter(|failure| failure.outcome == policy.rejection())
                 .count()
         };
-        let present = Self::ALL
+        let configured_policies = Self::ALL
             .into_iter()
             .filter(|policy| policy.name(settings).is_some());
-        let policy = present.rev().max_by_key(|policy| count(*policy))?;
-        let ratio = count(policy) as f64 / recent.count().max(1) as f64;
+        let policy = configured_policies
+            .rev()
+            .max_by_key(|policy| rejection_count(*policy))?;
+        let ratio = rejection_count(policy) as f64 / recent_rejections.count().max(1) as f64;
         Some((
             policy,
             ratio * rate(moment, &recording.routes[usize::from(route)].refused),
@@ -91,7 +94,7 @@ impl Policy {
     }
 }
 
-/// The name of a route's first gate.
+/// The display name of a route's first admission policy.
 pub(in crate::figures) fn name(route: &RouteSettings) -> Option<&'static str> {
     Policy::ALL.iter().find_map(|policy| policy.name(route))
 }
@@ -107,11 +110,11 @@ fn limit_name(limit: &RateSettings) -> &'static str {
     }
 }
 
-fn gate(title: String, (state, status): (GateState, String), rejected: f64) -> Gate {
-    let (tone, effect) = if rejected > 0.0 {
+fn gate(title: String, (state, status): (GateState, String), rejection_rate: f64) -> Gate {
+    let (tone, effect) = if rejection_rate > 0.0 {
         (
             Tone::Bad,
-            format!("rejecting {}", text::rate(rejected, "attempts")),
+            format!("rejecting {}", text::rate(rejection_rate, "attempts")),
         )
     } else {
         (Tone::Plain, String::new())
@@ -125,7 +128,7 @@ fn gate(title: String, (state, status): (GateState, String), rejected: f64) -> G
     }
 }
 
-fn unknown() -> (GateState, String) {
+fn unknown_level() -> (GateState, String) {
     let status = "level not recorded in a run this large";
     (GateState::Unknown, status.to_owned())
 }
@@ -133,14 +136,17 @@ fn unknown() -> (GateState, String) {
 impl Gates {
     pub(in crate::figures) fn new(recording: &Recording) -> Self {
         let observations = recording.observations.iter();
-        let changes = observations.filter_map(|seen| match seen.what {
-            Observed::Breaker { route, to, .. } => Some((seen.at, seen.process, route, to)),
+        let changes = observations.filter_map(|observation| match observation.what {
+            Observed::Breaker { route, to, .. } => {
+                Some((observation.at, observation.process, route, to))
+            }
             _ => None,
         });
         Self(changes.collect())
     }
 
-    /// The gate of a route. Each calling process has its own: the figure shows the first one, or one whose breaker has tripped.
+    /// The state of a route's admission policy. Each calling process has its own state; the figure shows a process whose breaker has tripped, or else
+    /// the first process.
     pub(in crate::figures) fn at(
         &self,
         moment: &Moment<'_>,
@@ -150,7 +156,7 @@ impl Gates {
     ) -> Option<Gate> {
         let (index, at) = (usize::from(route), moment.at);
         let (policies, shape) = (&settings.routes[index], &moment.plan.shape);
-        let (policy, rejected) = Policy::shown(moment, policies, route)?;
+        let (policy, rejection_rate) = Policy::shown(moment, policies, route)?;
         let mut title = policy.name(policies)?.to_owned();
         let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
         let process = super::breaker::shown_caller(moment, route);
@@ -161,7 +167,7 @@ impl Gates {
         let state = if let (Policy::Breaker, Some(breaker)) = (policy, policies.gate_as()) {
             self.breaker(moment, breaker, route).describe(breaker)
         } else if moment.plan.tracing.share < 1.0 {
-            unknown()
+            unknown_level()
         } else if let (Policy::Pool, Some(pool)) = (policy, policies.gate_as::<ResolvedPool>()) {
             let used = caller.processes().map(in_flight);
             let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
@@ -174,7 +180,7 @@ impl Gates {
             let exists = |process: &u32| moment.status(*process) != Status::Absent;
             let callers = caller.processes().filter(exists).count().max(1) as u32;
             let size = pool.pool.size.saturating_mul(pools_per_caller * callers);
-            return Some(pools(moment, settings, index, used, size));
+            return Some(pool_gate(moment, settings, index, used, size));
         } else if let (Policy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) =
             (policy, policies.gate_as())
         {
@@ -182,10 +188,10 @@ impl Gates {
             let status = format!("{used} of {permits} permits in use");
             (GateState::Permits(used, 0, permits), status)
         } else if let Some(ResolvedLimit::Rate(limit)) = policies.gate_as() {
-            let passed = attempts
+            let admitted = attempts
                 .sent_by(process, at)
                 .filter(|attempt| attempt.route == route);
-            level(limit, at, &mut passed.map(|attempt| attempt.sent))
+            level(limit, at, &mut admitted.map(|attempt| attempt.sent))
         } else {
             (
                 GateState::Unknown,
@@ -196,40 +202,40 @@ impl Gates {
             title = format!("{title} of {}", moment.name(process));
         }
 
-        let mut gate = gate(title, state, rejected);
-        if rejected > 0.0 && caller.replicas > 1 {
+        let mut gate = gate(title, state, rejection_rate);
+        if rejection_rate > 0.0 && caller.replicas > 1 {
             gate.effect += " in total";
         }
         Some(gate)
     }
 }
 
-/// The connections of all pools to a callee, against the callee's limit if it has one.
-fn pools(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size: u32) -> Gate {
+/// Describes the connections of all pools to a callee. The capacity shown is the callee's connection limit if it has one.
+fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size: u32) -> Gate {
     let node = usize::from(moment.plan.shape.routes[route].to);
     let callee = &moment.plan.shape.topology.nodes[node];
-    let reports = callee.processes();
-    let reports = reports.filter_map(|process| moment.report(process, ReportName::Connections));
-    let open = (reports.sum::<u64>() as u32).max(used);
+    let processes = callee.processes();
+    let reports = processes.filter_map(|process| moment.report(process, ReportName::Connections));
+    let open_count = (reports.sum::<u64>() as u32).max(used);
     let limit = settings.nodes[node].accepts;
     let limit = limit.map(|limit| limit.saturating_mul(callee.members()));
-    let capacity = limit.unwrap_or(size).max(open);
-    let state = GateState::Permits(used, open - used, capacity);
-    let status = format!("{open} of {capacity} open, {used} in use");
-    let rejected = rate(moment, &moment.recording.routes[route].refused);
+    let capacity = limit.unwrap_or(size).max(open_count);
+    let state = GateState::Permits(used, open_count - used, capacity);
+    let status = format!("{open_count} of {capacity} open, {used} in use");
+    let rejection_rate = rate(moment, &moment.recording.routes[route].refused);
     let mut gate = gate(
         format!("Connections to {}", callee.label),
         (state, status),
-        rejected,
+        rejection_rate,
     );
-    if limit == Some(open) {
+    if limit == Some(open_count) {
         gate.tone = Tone::Bad;
         "new connections are refused".clone_into(&mut gate.effect);
     }
     gate
 }
 
-/// The gate of a limiter node. With per-key limits it shows the first key, which is the hottest.
+/// The state of a rate limiter node. With per-key limits, the state is that of key 0, the hottest key.
 pub(in crate::figures) fn limiter(
     moment: &Moment<'_>,
     settings: &Settings,
@@ -246,35 +252,40 @@ pub(in crate::figures) fn limiter(
             .get(request as usize)
             .map(|operation| operation.key)
     };
-    let passed = attempts.received_by(process, at).filter(|(_, attempt)| {
+    let admitted_attempts = attempts.received_by(process, at).filter(|(_, attempt)| {
         attempt.succeeded == Some(true) && (!per_key || key(attempt.request) == Some(0))
     });
     let state = if !moment.condition(process).is_running() {
         (GateState::Unknown, moment.status(process).word().to_owned())
     } else if moment.plan.tracing.share < 1.0 {
-        unknown()
+        unknown_level()
     } else {
-        level(&limit, at, &mut passed.map(|(_, attempt)| attempt.arrived))
+        level(
+            &limit,
+            at,
+            &mut admitted_attempts.map(|(_, attempt)| attempt.arrived),
+        )
     };
     let routes = shape.routes.iter().zip(&moment.recording.routes);
-    let incoming = routes.filter(|(route, _)| usize::from(route.to) == node);
-    let rejected = incoming.map(|(_, series)| rate(moment, &series.failures));
+    let inbound_routes = routes.filter(|(route, _)| usize::from(route.to) == node);
+    let rejection_rates = inbound_routes.map(|(_, series)| rate(moment, &series.failures));
     let title = limit_name(&limit).to_owned() + if per_key { " of key 0" } else { "" };
-    Some(gate(title, state, rejected.sum()))
+    Some(gate(title, state, rejection_rates.sum()))
 }
 
-/// The level of a rate limit, given the times at which it passed requests, newest first.
+/// The remaining capacity of a rate limit, given the times at which it admitted requests, newest first.
 pub(in crate::figures) fn level(
     limit: &RateSettings,
     at: Instant,
-    passed: &mut dyn Iterator<Item = Instant>,
+    admission_times: &mut dyn Iterator<Item = Instant>,
 ) -> (GateState, String) {
     let (used, capacity, unit) = match limit {
         RateSettings::Bucket(bucket) => {
             // The deficit is the largest excess of tokens taken over tokens added in any range that ends now.
             let mut deficit = 0.0_f64;
-            for (taken, when) in passed.enumerate() {
-                let excess = (taken + 1) as f64 - (at - when).as_secs() / bucket.interval.as_secs();
+            for (index, admitted_at) in admission_times.enumerate() {
+                let excess =
+                    (index + 1) as f64 - (at - admitted_at).as_secs() / bucket.interval.as_secs();
                 if excess + f64::from(bucket.burst) < deficit && bucket.wait == Span::ZERO {
                     break;
                 }
@@ -284,7 +295,7 @@ pub(in crate::figures) fn level(
         }
         RateSettings::Window(settings) => {
             let (window, elapsed) = (settings.window.0.max(1), at.0 % settings.window.0.max(1));
-            let weight = |when: Instant| match ((at - when).0, settings.counting) {
+            let weight = |admitted_at: Instant| match ((at - admitted_at).0, settings.counting) {
                 (age, _) if age <= elapsed => 1.0,
                 (age, Counting::Log) if age < window => 1.0,
                 (age, Counting::Sliding) if age <= elapsed + window => {
@@ -292,18 +303,21 @@ pub(in crate::figures) fn level(
                 }
                 _ => 0.0,
             };
-            let used: f64 = passed.map(weight).take_while(|weight| *weight > 0.0).sum();
+            let used: f64 = admission_times
+                .map(weight)
+                .take_while(|weight| *weight > 0.0)
+                .sum();
             (used as u32, settings.limit, "requests")
         }
     };
-    let left = capacity.saturating_sub(used);
+    let remaining = capacity.saturating_sub(used);
     let unit = if capacity == 1 {
         unit.trim_end_matches('s')
     } else {
         unit
     };
     (
-        GateState::Tokens(left, capacity),
-        format!("{left} of {capacity} {unit} left"),
+        GateState::Tokens(remaining, capacity),
+        format!("{remaining} of {capacity} {unit} left"),
     )
 }

@@ -1,9 +1,9 @@
 //! A hash table from a message's key to the latest attempt with that key.
 //!
-//! The trace of a lab has up to a million messages, and each needs a lookup. A `BTreeMap` took as long for them as the simulation.
-//! The table cannot be iterated, so its order affects nothing.
+//! The trace of a lab has up to a million messages, and each needs a lookup. With a `BTreeMap`, the lookups took as long as the simulation itself. The
+//! table cannot be iterated, so its order affects nothing.
 
-/// The link of the request, the client's request and the attempt number.
+/// The index of the request's link, the client request ID and the attempt number.
 pub(super) type Key = (u32, u32, u16);
 
 #[derive(Clone, Copy)]
@@ -12,14 +12,14 @@ struct Slot {
     index: u32,
 }
 
-/// The index of an unused slot.
+/// The `index` value that marks a slot as unused.
 const VACANT: u32 = u32::MAX;
 
-/// Open addressing with linear probing. The number of slots is a power of two, and a third of them stays vacant.
+/// A hash table with open addressing and linear probing. The number of slots is a power of two, and at least a third of them stay vacant.
 pub struct Latest(Vec<Slot>);
 
 impl Latest {
-    /// A table for at most this many keys.
+    /// Creates a table that holds at most `keys` keys.
     pub fn with_capacity(keys: usize) -> Self {
         let vacant = Slot {
             key: (0, 0, 0),
@@ -39,18 +39,18 @@ impl Latest {
     pub fn insert(&mut self, key: Key, index: usize) -> Option<usize> {
         let position = self.position(key);
         let index = index as u32;
-        let old = std::mem::replace(&mut self.0[position], Slot { key, index }).index;
-        (old != VACANT).then_some(old as usize)
+        let previous_index = std::mem::replace(&mut self.0[position], Slot { key, index }).index;
+        (previous_index != VACANT).then_some(previous_index as usize)
     }
 
-    /// The slot that has the key, or else the vacant one where it belongs.
+    /// The position of the slot that holds `key`, or of the vacant slot where `key` would be inserted.
     #[inline]
     pub fn position(&self, key: Key) -> usize {
         let (link, request, attempt) = key;
         let mask = self.0.len() - 1;
-        let word = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request);
+        let packed_key = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request);
         // Fibonacci hashing spreads consecutive request numbers evenly, so collisions are rare.
-        let hash = word.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+        let hash = packed_key.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
         let mut position = ((hash * self.0.len() as u64) >> 32) as usize;
         while self.0[position].index != VACANT && self.0[position].key != key {
             position = (position + 1) & mask;

@@ -1,12 +1,12 @@
-//! The queue figure: the threads and queues of a node, with its callers, its dependencies and the gate in front of it.
+//! The queue figure: the threads and queues of a node, with its callers, its dependencies and the admission control ("gate") in front of it.
 //!
 //! ```text
 //! caller --> gate --> [ queue | threads ] --> dependency
 //!                 \-> [ queue | threads ] -/
 //! ```
 //!
-//! The figure of a call shows the callee behind that call's gate. The figure of a cache or a limiter shows it as the gate of the
-//! node that it protects.
+//! If the subject is a call, the figure shows the callee behind that call's gate. If the subject is a cache or a limiter, it is drawn as the gate of
+//! the node that it protects.
 
 pub(super) mod attempts;
 pub(super) mod breaker;
@@ -172,21 +172,21 @@ impl Stage {
     }
 }
 
-/// Calls with a gate, then nodes with threads, each in the order in which requests reach them.
+/// Lists the calls that have admission control, then the nodes that have threads. Both groups are in the order in which requests reach them.
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    const KINDS: [&str; 6] = ["service", "store", "cache", "limiter", "database", "table"];
+    const THREADED_KINDS: [&str; 6] = ["service", "store", "cache", "limiter", "database", "table"];
     let (shape, topology) = (&plan.shape, &plan.shape.topology);
-    let count = topology.nodes.len();
-    let mut order: Vec<_> = (0..count).filter(|n| shape.traits[*n].sends).collect();
+    let node_count = topology.nodes.len();
+    let mut visit_order: Vec<_> = (0..node_count).filter(|n| shape.traits[*n].sends).collect();
     let mut subjects = Vec::new();
-    for next in 0..count {
-        if next == order.len() {
-            order.extend((0..count).find(|node| !order.contains(node)));
+    for position in 0..node_count {
+        if position == visit_order.len() {
+            visit_order.extend((0..node_count).find(|node| !visit_order.contains(node)));
         }
-        for &index in &shape.routes_of[order[next]] {
+        for &index in &shape.routes_of[visit_order[position]] {
             let route = &topology.routes[usize::from(index)];
-            if !order.contains(&(route.to as usize)) {
-                order.push(route.to as usize);
+            if !visit_order.contains(&(route.to as usize)) {
+                visit_order.push(route.to as usize);
             }
             let mut settings = plan.settings.iter();
             if let Some(kind) =
@@ -200,12 +200,12 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
             }
         }
     }
-    for index in order {
+    for index in visit_order {
         let node = &topology.nodes[index];
         let kind = match node.kind.as_str() {
             "cache" => "Cache entries",
             "limiter" => "Rate limiter",
-            kind if KINDS.contains(&kind) => "Queue and threads",
+            kind if THREADED_KINDS.contains(&kind) => "Queue and threads",
             _ => continue,
         };
         subjects.push(Subject {

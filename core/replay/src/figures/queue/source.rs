@@ -25,16 +25,16 @@ use netsplit_scenario::internal::NOT_STARTED;
 /// The maximum number of replicas whose requests are shown one by one.
 const MAX_DETAILED_REPLICAS: u32 = 8;
 
-/// The maximum number of ages per queue, and messages per replica.
-const SAMPLES: usize = 120;
+/// The maximum number of request ages sampled per queue, and of messages sampled per replica.
+const MAX_SAMPLES: usize = 120;
 
-/// The most recent arrivals that are searched for the requests inside a process.
-const MAX_INSIDE: usize = 20_000;
+/// The maximum number of recent arrivals to scan for the requests that a process is queueing or serving.
+const MAX_SCANNED_ARRIVALS: usize = 20_000;
 
 /// A message is visible for this fraction of the run.
 const TRANSIT_FRACTION: f64 = 1.0 / 40.0;
 
-/// The mean number of requests that are visible on their way to a replica.
+/// The mean number of requests that are drawn in transit to a replica.
 const MEAN_VISIBLE_REQUESTS: f64 = 4.0;
 
 #[derive(Debug)]
@@ -49,7 +49,7 @@ pub(super) struct Index {
     calls: Vec<u16>,
     /// The routes from the clients to the node.
     path: Vec<u16>,
-    /// The subject, if it is a cache or a limiter.
+    /// The index of the figure's subject node, if that node is a cache or a limiter.
     front: Option<usize>,
     has_queue: bool,
 }
@@ -59,8 +59,8 @@ fn busiest_route(plan: &Plan, recording: &Recording, node: usize) -> Option<u16>
     let routes = plan.shape.routes.iter().zip(&recording.routes).enumerate();
     let inbound =
         routes.filter(|(_, (route, _))| usize::from(route.to) == node && route.from != route.to);
-    let attempts = |series: &RouteSeries| series.outcomes.iter().sum::<u64>();
-    let (index, _) = inbound.max_by_key(|(_, (_, series))| attempts(series))?;
+    let attempt_count = |series: &RouteSeries| series.outcomes.iter().sum::<u64>();
+    let (index, _) = inbound.max_by_key(|(_, (_, series))| attempt_count(series))?;
     Some(index as u16)
 }
 
@@ -83,15 +83,15 @@ fn protected_route(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u1
 /// The rate of a route's events just before an instant, per second.
 pub(in crate::figures) fn rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
     let course = Course::of(moment.recording);
-    let place = course.before(moment.at);
-    let sum = course.sum(place, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
-    sum * 1e9 / course.time_before(place).max(1.0)
+    let position = course.before(moment.at);
+    let sum = course.sum(position, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
+    sum * 1e9 / course.time_before(position).max(1.0)
 }
 
 impl Index {
     pub(super) fn new(plan: &Plan, recording: &Recording, subject: &Subject) -> Self {
         let shape = &plan.shape;
-        let ends = |route: u16| shape.routes[usize::from(route)];
+        let route_shape = |route: u16| shape.routes[usize::from(route)];
         let index = subject.index as usize;
         let is_node = shape.node(&subject.name).is_some();
         let kind = is_node.then(|| shape.topology.nodes[index].kind.as_str());
@@ -104,9 +104,9 @@ impl Index {
         if front.is_some() {
             route = protected_route(plan, index, route).or(route);
         }
-        let node = route.map_or(index, |route| usize::from(ends(route).to));
-        let upstream = |route: &u16| {
-            let caller = usize::from(ends(*route).from);
+        let node = route.map_or(index, |route| usize::from(route_shape(route).to));
+        let upstream_route = |route: &u16| {
+            let caller = usize::from(route_shape(*route).from);
             busiest_route(plan, recording, caller).filter(|_| !shape.traits[caller].calls_later)
         };
         let calls = shape.routes_of[node].iter().copied();
@@ -124,12 +124,14 @@ impl Index {
             node,
             route,
             calls: calls.take(DEPENDENCIES).collect(),
-            path: std::iter::successors(route, upstream).take(16).collect(),
+            path: std::iter::successors(route, upstream_route)
+                .take(16)
+                .collect(),
             front,
         }
     }
 
-    /// A node; `calls` are the routes by which its blocked threads are counted.
+    /// Builds the state of one node. Its blocked threads are counted separately for each route in `calls`.
     fn stage(&self, moment: &Moment<'_>, settings: &Settings, node: usize, calls: &[u16]) -> Stage {
         let shape = &moment.plan.shape.topology.nodes[node];
         let pool = settings.nodes[node].pool;
@@ -166,16 +168,17 @@ impl Index {
     }
 
     fn messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
-        let (at, travel) = (moment.at, moment.plan.duration.scaled(TRANSIT_FRACTION));
+        let (at, transit_time) = (moment.at, moment.plan.duration.scaled(TRANSIT_FRACTION));
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
-        let received = processes.map(|member| self.system.attempts.received[member as usize].len());
-        let stride = (received.max().unwrap_or(0) as f64 * TRANSIT_FRACTION / MEAN_VISIBLE_REQUESTS)
-            as usize
+        let received_counts =
+            processes.map(|member| self.system.attempts.received[member as usize].len());
+        let stride = (received_counts.max().unwrap_or(0) as f64 * TRANSIT_FRACTION
+            / MEAN_VISIBLE_REQUESTS) as usize
             + 1;
         // Retries often alternate with first attempts, and an even stride would show only one kind.
         let stride = stride | 1;
-        let part = |span: Span| span.as_secs() / travel.as_secs();
-        let sample = self.system.attempts.received_by(process, at + travel);
+        let transit_progress = |span: Span| span.as_secs() / transit_time.as_secs();
+        let sample = self.system.attempts.received_by(process, at + transit_time);
         let sample = sample.filter(|(position, _)| position % stride == 0);
         let visible = sample.filter_map(|(_, attempt)| {
             if attempt.arrived > at {
@@ -184,22 +187,23 @@ impl Index {
                 } else {
                     Message::Request
                 };
-                return Some((kind, 1.0 - part(attempt.arrived - at)));
+                return Some((kind, 1.0 - transit_progress(attempt.arrived - at)));
             }
-            let is_good = attempt.succeeded.unwrap_or(false) && attempt.left <= attempt.ended;
-            let kind = if is_good {
+            let is_timely_success =
+                attempt.succeeded.unwrap_or(false) && attempt.left <= attempt.ended;
+            let kind = if is_timely_success {
                 Message::Success
             } else {
                 Message::Failure
             };
-            (attempt.left <= at && at - attempt.left < travel)
-                .then(|| (kind, part(at - attempt.left)))
+            (attempt.left <= at && at - attempt.left < transit_time)
+                .then(|| (kind, transit_progress(at - attempt.left)))
         });
-        visible.take(SAMPLES).collect()
+        visible.take(MAX_SAMPLES).collect()
     }
 }
 
-/// Adds the requests inside a process at an instant, and returns those that hold a thread and those that are queued.
+/// Fills in `replica` from the requests that a process holds at an instant. Returns the IDs of the running requests and of the queued requests.
 pub(in crate::figures) fn requests(
     moment: &Moment<'_>,
     attempts: &Attempts,
@@ -208,22 +212,22 @@ pub(in crate::figures) fn requests(
     replica: &mut Replica,
 ) -> (Vec<u32>, Vec<u32>) {
     let node = usize::from(moment.plan.shape.processes[process as usize].node);
-    let is_known = moment.plan.tracing.share >= 1.0
+    let can_reconstruct = moment.plan.tracing.share >= 1.0
         && settings_at(moment.plan, at).nodes[node].pool.order != Order::Shares;
-    if !is_known || replica.busy + replica.queued == 0 {
+    if !can_reconstruct || replica.busy + replica.queued == 0 {
         return Default::default();
     }
-    let blocking = attempts.in_flight(process, at).filter_map(|outbound| {
+    let blocking_calls = attempts.in_flight(process, at).filter_map(|outbound| {
         Some((
             outbound.request,
             calls.iter().position(|call| *call == outbound.route)?,
         ))
     });
-    let mut blocking: Vec<_> = blocking.collect();
-    sort::by_key(&mut blocking, |(request, _)| *request);
+    let mut blocking_calls: Vec<_> = blocking_calls.collect();
+    sort::by_key(&mut blocking_calls, |(request, _)| *request);
     let (mut busy, mut queued, mut ages) = (Vec::new(), Vec::new(), Vec::new());
-    let inside = attempts.received_by(process, at).take(MAX_INSIDE);
-    for (_, attempt) in inside.filter(|(_, attempt)| attempt.left > at) {
+    let recent_arrivals = attempts.received_by(process, at).take(MAX_SCANNED_ARRIVALS);
+    for (_, attempt) in recent_arrivals.filter(|(_, attempt)| attempt.left > at) {
         let is_expired = attempt.expires <= at;
         if attempt.started > at && ages.len() < replica.queued as usize {
             ages.push(((at - attempt.arrived).as_secs(), is_expired));
@@ -231,8 +235,8 @@ pub(in crate::figures) fn requests(
             replica.expired += u32::from(is_expired);
         } else if attempt.started <= at && busy.len() < replica.busy as usize {
             busy.push(attempt.request);
-            match blocking.binary_search_by_key(&attempt.request, |(request, _)| *request) {
-                Ok(position) => replica.blocked[blocking[position].1] += 1,
+            match blocking_calls.binary_search_by_key(&attempt.request, |(request, _)| *request) {
+                Ok(position) => replica.blocked[blocking_calls[position].1] += 1,
                 Err(_) => replica.wasted += u32::from(is_expired),
             }
         }
@@ -241,9 +245,9 @@ pub(in crate::figures) fn requests(
         }
     }
     if ages.len() == replica.queued as usize {
-        let (total, shown) = (ages.len(), ages.len().min(SAMPLES));
-        replica.ages = (0..shown)
-            .map(|n| ages[total - 1 - n * total / shown])
+        let (total, sample_size) = (ages.len(), ages.len().min(MAX_SAMPLES));
+        replica.ages = (0..sample_size)
+            .map(|n| ages[total - 1 - n * total / sample_size])
             .collect();
     }
     (busy, queued)
@@ -293,7 +297,7 @@ pub(in crate::figures) fn replica(moment: &Moment<'_>, process: u32) -> Replica 
 impl Source for Index {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let settings = settings_at(moment.plan, moment.at);
-        let ends = |route: u16| moment.plan.shape.routes[usize::from(route)];
+        let route_shape = |route: u16| moment.plan.shape.routes[usize::from(route)];
         let gate_of = |route| {
             self.system
                 .gates
@@ -301,9 +305,10 @@ impl Source for Index {
         };
         let dependency = |route: &u16| Stage {
             note: gate_of(*route).map_or(String::new(), |gate| text::gate(&gate)),
-            ..self.stage(moment, settings, usize::from(ends(*route).to), &[])
+            ..self.stage(moment, settings, usize::from(route_shape(*route).to), &[])
         };
-        let caller = |route| self.stage(moment, settings, usize::from(ends(route).from), &[]);
+        let caller =
+            |route| self.stage(moment, settings, usize::from(route_shape(route).from), &[]);
         let cache = self
             .system
             .caches

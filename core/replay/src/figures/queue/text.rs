@@ -57,15 +57,15 @@ pub(super) fn describe(queue: &Queue) -> String {
 /// The main reason why requests fail or wait.
 fn cause(queue: &Queue) -> Option<String> {
     let node = &queue.node;
-    let blocked = |index: usize| {
+    let blocked_threads = |index: usize| {
         node.replicas
             .iter()
             .map(|replica| replica.blocked[index])
             .sum::<u32>()
     };
     let mut dependencies = queue.dependencies.iter().enumerate();
-    let bottleneck =
-        dependencies.find(|(index, _)| blocked(*index) * 2 > node.total(|replica| replica.busy));
+    let bottleneck = dependencies
+        .find(|(index, _)| blocked_threads(*index) * 2 > node.total(|replica| replica.busy));
     let is_queueing = node.total(|replica| replica.queued) > 0;
     let mut clauses = Vec::new();
     let stages = [node]
@@ -73,12 +73,12 @@ fn cause(queue: &Queue) -> Option<String> {
         .chain(&queue.dependencies)
         .chain(&queue.caller);
     for stage in stages {
-        let mut faulty = stage
+        let mut faulty_replicas = stage
             .replicas
             .iter()
             .filter(|replica| !replica.fault.is_empty());
-        if let Some(replica) = faulty.next() {
-            clauses.push(match faulty.count() {
+        if let Some(replica) = faulty_replicas.next() {
+            clauses.push(match faulty_replicas.count() {
                 0 => format!("{}: {}", replica.label, replica.fault),
                 more => format!(
                     "{}: {} ({} replicas are affected)",
@@ -96,11 +96,11 @@ fn cause(queue: &Queue) -> Option<String> {
             dependency.label
         ));
     }
-    let oldest = node
+    let oldest_per_replica = node
         .replicas
         .iter()
         .filter_map(|replica| replica.ages.first());
-    if let Some(age) = oldest.map(|&(age, _)| age).reduce(f64::max) {
+    if let Some(age) = oldest_per_replica.map(|&(age, _)| age).reduce(f64::max) {
         let age = Unit::Seconds.print(age);
         clauses.push(format!("The oldest queued request has waited {age}"));
     }
@@ -111,12 +111,12 @@ fn cause(queue: &Queue) -> Option<String> {
     {
         clauses.push("A full queue rejects new requests".to_owned());
     }
-    clauses.extend(timed_out(node));
+    clauses.extend(describe_timed_out(node));
     (!clauses.is_empty()).then(|| clauses.join(". ") + ".")
 }
 
-/// The requests inside a node whose callers no longer wait.
-fn timed_out(node: &Stage) -> Option<String> {
+/// A sentence about a node's queued and running requests whose callers have timed out.
+fn describe_timed_out(node: &Stage) -> Option<String> {
     let requests = match (
         node.total(|replica| replica.expired),
         node.total(|replica| replica.wasted),

@@ -15,7 +15,7 @@ use crate::replay::retries::{Repeat, Window};
 pub(super) struct Traffic {
     route: usize,
     repeat: Option<Repeat>,
-    /// By bin: the retries and hedges that were sent. Empty if the trace is sampled.
+    /// The number of retries and hedges sent in each time bin. Empty if the trace is sampled.
     repeats: Vec<u32>,
     /// The attempts that failed and were retried: the bin of the failure, and the time of the retry.
     retried: Vec<(usize, Instant)>,
@@ -35,19 +35,21 @@ impl Traffic {
         let course = Course::of(recording);
         traffic.repeats = vec![0; course.bins()];
         let indexed = attempts.all.iter().enumerate();
-        let on_route =
+        let route_attempts =
             indexed.filter(|(_, attempt)| attempt.route == route && !attempt.is_handshake());
-        let mut latest = Latest::with_capacity(on_route.clone().count());
-        for (index, attempt) in on_route {
-            let before = latest.insert(
+        let mut latest = Latest::with_capacity(route_attempts.clone().count());
+        for (index, attempt) in route_attempts {
+            let previous_attempt = latest.insert(
                 (attempt.parent.unwrap_or(0) as u32, attempt.request, 0),
                 index,
             );
             if attempt.number > 1 {
                 traffic.repeats[course.bin_of(attempt.sent)] += 1;
-                let ended = before.map(|before| attempts.all[before].ended);
-                if let Some(failed) = ended.filter(|ended| *ended <= attempt.sent) {
-                    traffic.retried.push((course.bin_of(failed), attempt.sent));
+                let previous_end = previous_attempt.map(|previous| attempts.all[previous].ended);
+                if let Some(failed_at) = previous_end.filter(|ended| *ended <= attempt.sent) {
+                    traffic
+                        .retried
+                        .push((course.bin_of(failed_at), attempt.sent));
                 }
             }
         }
@@ -84,22 +86,22 @@ impl Traffic {
             return;
         }
         let rate = |counts: &[u32]| source::rate(moment, counts);
-        let (repeats, failed) = (rate(&self.repeats), rate(&series.failures));
-        let including = match self.repeat.filter(|_| repeats > 0.0) {
-            Some(repeat) => format!(", including {}", text::rate(repeats, repeat.nouns().1)),
+        let (repeat_rate, failure_rate) = (rate(&self.repeats), rate(&series.failures));
+        let repeat_clause = match self.repeat.filter(|_| repeat_rate > 0.0) {
+            Some(repeat) => format!(", including {}", text::rate(repeat_rate, repeat.nouns().1)),
             None => String::new(),
         };
-        let sent = text::rate(rate(&series.attempts), "attempts");
+        let attempt_rate = text::rate(rate(&series.attempts), "attempts");
         let (from, to) = (from.as_secs(), to.as_secs());
-        queue.traffic = format!("{sent}{including} ({from}\u{2013}{to} s)");
-        if failed > 0.0 {
-            let percent = (failed / rate(&series.ended) * 100.0).max(1.0);
-            let (requests, tone) = if Window::before(moment).all_succeeded {
+        queue.traffic = format!("{attempt_rate}{repeat_clause} ({from}\u{2013}{to} s)");
+        if failure_rate > 0.0 {
+            let percent = (failure_rate / rate(&series.ended) * 100.0).max(1.0);
+            let (request_clause, tone) = if Window::before(moment).all_succeeded {
                 (", but no request did", Tone::Busy)
             } else {
                 ("", Tone::Bad)
             };
-            let text = format!("{percent:.0} % of attempts failed{requests}");
+            let text = format!("{percent:.0} % of attempts failed{request_clause}");
             queue.failures = Some((text, tone));
         }
     }

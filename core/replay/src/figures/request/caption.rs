@@ -16,13 +16,13 @@ use crate::figures::consensus::Caption;
 use crate::figures::queue::attempts::settings_at;
 use netsplit_scenario::internal::RaceKind;
 
-/// A task with at least this many calls is worth a headline.
-const MANY_CALLS: usize = 8;
+/// The minimum number of calls by one task for the call count to become the headline.
+const MIN_HEADLINE_CALLS: usize = 8;
 
-/// The rows that the text alternative lists.
+/// The maximum number of rows that the text alternative lists.
 const MAX_DESCRIBED_ROWS: u32 = 9;
 
-/// The subject of a caption, as far as the drawing depends on it.
+/// What a caption is about. Only the topics that affect the drawing are distinguished.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Topic {
     Hedge,
@@ -39,7 +39,7 @@ fn caption(headline: &str, reason: String, tone: Tone) -> Caption {
     }
 }
 
-/// The figure of a run without an example, and its text alternative.
+/// The figure and text alternative for a run that has no request to show.
 pub(super) fn empty(recording: &Recording, selection: Selection) -> (RequestTrace, String) {
     let reason = match selection {
         _ if recording.sampled > 0 => "Requests cannot be traced in a sampled run.",
@@ -103,10 +103,10 @@ fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Optio
     } else {
         format!("#{rival_number}")
     };
-    let stale = |process: u32, verb: &str| {
+    let stale_write_reason = |process: u32, verb: &str| {
         let (old, new) = (
-            tokens(request).min().unwrap_or(0),
-            tokens(rival).max().unwrap_or(0),
+            fencing_tokens(request).min().unwrap_or(0),
+            fencing_tokens(rival).max().unwrap_or(0),
         );
         let store = request.plan.process_label(process);
         format!(
@@ -115,7 +115,7 @@ fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Optio
     };
     let reason = match finding {
         Finding::Latency | Finding::Failure | Finding::KeyedRetry => return None,
-        Finding::Duplicate(process) => duplicate(request, request.node(*process)),
+        Finding::Duplicate(process) => duplicate_reason(request, request.node(*process)),
         Finding::Race(RaceKind::Violation) => {
             request.notes.iter().find_map(|note| match &note.fact {
                 Fact::Transaction(access) => Some(format!(
@@ -141,8 +141,10 @@ fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Optio
         Finding::TwoHolders => {
             format!("#{number} was still in its locked step when the lock passed to {holder}.")
         }
-        Finding::StaleWrite(process) => stale(*process, "accepted"),
-        Finding::Fenced(process) => return Some((stale(*process, "rejected"), Tone::Good)),
+        Finding::StaleWrite(process) => stale_write_reason(*process, "accepted"),
+        Finding::Fenced(process) => {
+            return Some((stale_write_reason(*process, "rejected"), Tone::Good));
+        }
         Finding::MissingEvent => format!(
             "Request #{number} committed its row, but its event was not published. The row stays, and no subscriber learns of it."
         ),
@@ -154,7 +156,7 @@ fn finding(request: &Traced<'_>, rival: &Traced<'_>, finding: &Finding) -> Optio
     Some((reason, Tone::Bad))
 }
 
-fn tokens(request: &Traced<'_>) -> impl Iterator<Item = u32> {
+fn fencing_tokens(request: &Traced<'_>) -> impl Iterator<Item = u32> {
     request
         .journey
         .tasks
@@ -163,7 +165,7 @@ fn tokens(request: &Traced<'_>) -> impl Iterator<Item = u32> {
         .filter(|token| *token > 0)
 }
 
-fn duplicate(request: &Traced<'_>, node: usize) -> String {
+fn duplicate_reason(request: &Traced<'_>, node: usize) -> String {
     let notes = request
         .notes
         .iter()
@@ -191,14 +193,18 @@ fn duplicate(request: &Traced<'_>, node: usize) -> String {
 /// A request without an anomaly.
 struct Request<'a> {
     traced: &'a Traced<'a>,
-    /// Callers come before their callees.
+    /// The attempts that the request waited for. Callers come before their callees.
     attempts: Vec<(&'a Call, &'a Attempt)>,
     latency: Span,
 }
 
 impl Request<'_> {
-    fn timed(&self, what: &str, reason: String, tone: Tone) -> Caption {
-        caption(&format!("{what} {}", duration(self.latency)), reason, tone)
+    fn latency_caption(&self, prefix: &str, reason: String, tone: Tone) -> Caption {
+        caption(
+            &format!("{prefix} {}", duration(self.latency)),
+            reason,
+            tone,
+        )
     }
 
     fn label(&self, process: u32) -> &str {
@@ -211,21 +217,27 @@ impl Request<'_> {
             return None;
         }
         let Some(outcome) = traced.operation.outcome else {
-            return Some(self.timed("No response after", self.longest_part().reason, Tone::Busy));
+            return Some(self.latency_caption(
+                "No response after",
+                self.longest_part().reason,
+                Tone::Busy,
+            ));
         };
         let (mut call, mut cause) = (traced.journey.calls.first(), String::new());
-        while let Some(failed) = call
-            && let Some(last) = failed.decisive()
+        while let Some(failed_call) = call
+            && let Some(decisive_attempt) = failed_call.decisive()
         {
-            let route = Place::Call(failed.route).name(&traced.plan.shape);
+            let route = Place::Call(failed_call.route).name(&traced.plan.shape);
             cause = format!(
                 "The call from {route} failed ({}).",
-                last.outcome.unwrap_or(outcome).word()
+                decisive_attempt.outcome.unwrap_or(outcome).word()
             );
-            let task = traced.task(last).filter(|task| task.left <= last.over);
+            let task = traced
+                .task(decisive_attempt)
+                .filter(|task| task.left <= decisive_attempt.over);
             call = task.and_then(|task| task.failed_call(&traced.journey));
         }
-        Some(self.timed(
+        Some(self.latency_caption(
             "Failed after",
             joined(&cause, " ", &self.longest_part().reason),
             Tone::Bad,
@@ -274,7 +286,7 @@ impl Request<'_> {
     }
 
     fn throttling(&self) -> Option<Caption> {
-        let total = |attempt| {
+        let throttled_nanos = |attempt| {
             self.traced
                 .throttled(attempt)
                 .iter()
@@ -284,7 +296,7 @@ impl Request<'_> {
         let (time, process) = self
             .attempts
             .iter()
-            .map(|(_, attempt)| (total(attempt), attempt.to))
+            .map(|(_, attempt)| (throttled_nanos(attempt), attempt.to))
             .max()?;
         let process = process.filter(|_| time > 0)?;
         let (name, quota, time) = (
@@ -295,7 +307,7 @@ impl Request<'_> {
         let reason = format!(
             "{name} stops until the next period whenever its requests use up {quota}. That cost this request {time}."
         );
-        Some(self.timed("Throttled request:", reason, Tone::Busy))
+        Some(self.latency_caption("Throttled request:", reason, Tone::Busy))
     }
 
     fn hedge(&self) -> Option<Caption> {
@@ -303,29 +315,30 @@ impl Request<'_> {
             call.is_hedge(attempt) && attempt.sent < self.traced.operation.completed
         });
         let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
-        let first = call.attempts.first()?;
-        let (slow, second) = (self.label(first.to?), self.label(hedge.to?));
-        let slower = self.attempts.iter().filter(|(sibling, _)| {
+        let first_attempt = call.attempts.first()?;
+        let (slow_replica, hedge_replica) = (self.label(first_attempt.to?), self.label(hedge.to?));
+        let slower_siblings = self.attempts.iter().filter(|(sibling, _)| {
             sibling.route == call.route && sibling.from == call.from && sibling.to > call.to
         });
-        let result = if let Some((_, slowest)) = slower.max_by_key(|(sibling, _)| sibling.to) {
-            format!(
-                "The slowest call, to {}, was not hedged.",
-                self.label(slowest.to?)
-            )
-        } else if hedge.outcome.is_some_and(Outcome::is_success) {
-            format!(
-                "The hedge responded first, in {}.",
-                duration(hedge.over - hedge.sent)
-            )
-        } else {
-            "The hedge did not win.".to_owned()
-        };
-        let delay = duration(hedge.sent - first.sent);
+        let result =
+            if let Some((_, slowest)) = slower_siblings.max_by_key(|(sibling, _)| sibling.to) {
+                format!(
+                    "The slowest call, to {}, was not hedged.",
+                    self.label(slowest.to?)
+                )
+            } else if hedge.outcome.is_some_and(Outcome::is_success) {
+                format!(
+                    "The hedge responded first, in {}.",
+                    duration(hedge.over - hedge.sent)
+                )
+            } else {
+                "The hedge did not win.".to_owned()
+            };
+        let delay = duration(hedge.sent - first_attempt.sent);
         let reason = format!(
-            "{slow} had not responded after {delay}, so the same call also went to {second}. {result}"
+            "{slow_replica} had not responded after {delay}, so the same call also went to {hedge_replica}. {result}"
         );
-        Some(self.timed("Hedged request:", reason, Tone::Plain))
+        Some(self.latency_caption("Hedged request:", reason, Tone::Plain))
     }
 
     fn many_calls(&self) -> Option<Caption> {
@@ -335,8 +348,8 @@ impl Request<'_> {
             .filter_map(|(_, attempt)| self.traced.task(attempt));
         let task = tasks
             .max_by_key(|task| task.calls.len())
-            .filter(|task| task.calls.len() >= MANY_CALLS)?;
-        let (mut rounds, mut busy, mut end) = (0, 0, Instant::ZERO);
+            .filter(|task| task.calls.len() >= MIN_HEADLINE_CALLS)?;
+        let (mut rounds, mut waiting_nanos, mut end) = (0, 0, Instant::ZERO);
         for call in task
             .calls
             .iter()
@@ -344,29 +357,31 @@ impl Request<'_> {
         {
             let to = call.to.min(task.left).min(self.traced.horizon);
             rounds += u64::from(call.from >= end);
-            busy += (to - call.from.max(end)).0;
+            waiting_nanos += (to - call.from.max(end)).0;
             end = end.max(to);
         }
-        let (name, calls, round) = (
+        let (name, calls, mean_round_trip) = (
             self.label(task.process),
             task.calls.len(),
-            duration(Span(busy / rounds)),
+            duration(Span(waiting_nanos / rounds)),
         );
-        let ended = task
+        let completed_calls = task
             .calls
             .iter()
             .filter(|call| self.traced.journey.calls[**call].to <= task.left)
             .count();
         let reason = match rounds {
-            1 if ended < calls => format!(
-                "{name} made {calls} calls in parallel and waited for only {ended} of them."
+            1 if completed_calls < calls => format!(
+                "{name} made {calls} calls in parallel and waited for only {completed_calls} of them."
             ),
-            1 => format!("{name} made {calls} calls in parallel and waited {round} for them."),
+            1 => format!(
+                "{name} made {calls} calls in parallel and waited {mean_round_trip} for them."
+            ),
             _ => format!(
-                "{name} made {calls} calls for one request, in {rounds} sequential round trips of {round} on average."
+                "{name} made {calls} calls for one request, in {rounds} sequential round trips of {mean_round_trip} on average."
             ),
         };
-        Some(self.timed(&format!("{calls} calls in"), reason, Tone::Plain))
+        Some(self.latency_caption(&format!("{calls} calls in"), reason, Tone::Plain))
     }
 
     fn longest_part(&self) -> Caption {
@@ -416,6 +431,6 @@ impl Request<'_> {
         {
             reason = format!("{reason} {} stayed within {quota}.", self.label(process));
         }
-        self.timed("Response after", reason, Tone::Plain)
+        self.latency_caption("Response after", reason, Tone::Plain)
     }
 }

@@ -15,7 +15,7 @@ use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
 /// A call shorter than this fraction of the time axis gets no lane.
 const MIN_LANE_FRACTION: f64 = 0.05;
 
-/// Work for a caller that has given up extends the axis by at most this factor.
+/// Work that continues after its caller has timed out extends the axis by at most this factor.
 const MAX_AXIS_EXTENSION: f64 = 1.2;
 
 /// The drawing of a figure without rows.
@@ -43,13 +43,15 @@ struct Painter<'a> {
 /// The start and length of the time axis, in seconds.
 fn extent(trace: &RequestTrace) -> Option<(f64, f64)> {
     let start = trace.lanes.first()?.from;
-    let last = trace.lanes.iter().map(|lane| lane.to).fold(start, f64::max);
+    let last_row_end = trace.lanes.iter().map(|lane| lane.to).fold(start, f64::max);
     let segments = trace.lanes.iter().flat_map(|lane| &lane.segments);
-    let end = segments.map(|segment| segment.1).fold(last, f64::max);
+    let end = segments
+        .map(|segment| segment.1)
+        .fold(last_row_end, f64::max);
     Some((
         start,
         (end - start)
-            .min((last - start) * MAX_AXIS_EXTENSION)
+            .min((last_row_end - start) * MAX_AXIS_EXTENSION)
             .max(1e-6)
             / 0.97,
     ))
@@ -107,12 +109,12 @@ impl Painter<'_> {
     }
 
     fn rows(&mut self, rows: &[Row]) {
-        // The lane at each depth of the current row, and a wait that belongs before the next attempt.
+        // `path` holds the lane index of each ancestor of the current row. `wait` is a backoff bar to draw before the next attempt.
         let (mut path, mut wait): (Vec<usize>, Option<Bar>) = (Vec::new(), None);
         for row @ Row { lane, .. } in rows {
             path.truncate(lane.depth as usize);
             let (from, to) = (self.x(lane.from), self.x(lane.to));
-            let reach = lane
+            let right_edge = lane
                 .segments
                 .iter()
                 .map(|segment| self.x(segment.1))
@@ -121,21 +123,21 @@ impl Painter<'_> {
             if row.role == Role::Backoff {
                 wait = Some(Style::Repeat.says("backoff").during(from, to));
             } else if row.role == Role::Throttling {
-                let stops = lane.segments.iter().map(|stop| {
+                let throttle_bars = lane.segments.iter().map(|segment| {
                     Style::Waiting
                         .says("CPU throttled")
-                        .during(self.x(stop.0), self.x(stop.1))
+                        .during(self.x(segment.0), self.x(segment.1))
                 });
-                let stops: Vec<_> = stops.collect();
+                let throttle_bars: Vec<_> = throttle_bars.collect();
                 let bars = &mut self.drawing.lanes[index].bars;
-                for idle in bars
+                for idle_bar in bars
                     .iter_mut()
                     .filter(|bar| bar.label.style == Style::Plain)
                 {
-                    idle.label.text.clear();
+                    idle_bar.label.text.clear();
                 }
-                bars.extend(stops);
-            } else if lane.depth > 0 && reach - from < MIN_LANE_FRACTION && !needs_lane(row) {
+                bars.extend(throttle_bars);
+            } else if lane.depth > 0 && right_edge - from < MIN_LANE_FRACTION && !needs_lane(row) {
                 if row.is_detached {
                     index = self.lane_for(row, 1.0);
                 }
@@ -152,7 +154,7 @@ impl Painter<'_> {
         }
     }
 
-    /// Adds a lane, or continues the one that a row's process has if that is free from `start`.
+    /// Returns the lane index for a row. Reuses the lane of the row's process if it is free from `start` on, and otherwise adds a lane.
     fn lane_for(&mut self, row: &Row, start: f64) -> usize {
         let (id, lanes) = (
             row.lane
@@ -161,31 +163,32 @@ impl Painter<'_> {
                 .map_or(&row.process, |target| &target.0),
             &mut self.drawing.lanes,
         );
-        let new = Lane {
+        let new_lane = Lane {
             rank: row.lane.rank,
             ..Lane::new(id, &row.name)
         };
         let is_free = |other: &Lane| {
-            (&other.id, &other.name) == (&new.id, &new.name)
+            (&other.id, &other.name) == (&new_lane.id, &new_lane.name)
                 && other.strands.is_empty()
                 && other.bars.iter().all(|bar| bar.to <= start + 0.002)
         };
-        let free = lanes
+        let free_lane = lanes
             .iter()
             .position(is_free)
             .filter(|_| row.lane.calls.is_empty() && row.lane.depth > 0);
-        free.unwrap_or_else(|| {
-            lanes.push(new);
+        free_lane.unwrap_or_else(|| {
+            lanes.push(new_lane);
             lanes.len() - 1
         })
     }
 
     fn fill(&mut self, index: usize, row: &Row) {
-        let (lane, is_single) = (&row.lane, self.trace.requests.len() == 1);
-        let is_redelivery =
-            is_single && lane.from > self.trace.lanes[0].to && self.interrupted.contains(&index);
+        let (lane, is_single_request) = (&row.lane, self.trace.requests.len() == 1);
+        let is_redelivery = is_single_request
+            && lane.from > self.trace.lanes[0].to
+            && self.interrupted.contains(&index);
         let bar = |&(from, to, spent): &(f64, f64, Spent)| {
-            activity(row, spent, is_redelivery).during(self.x(from), self.x(to))
+            activity_label(row, spent, is_redelivery).during(self.x(from), self.x(to))
         };
         let width = |segment: &(f64, f64, Spent)| self.x(segment.1) - self.x(segment.0);
         let (mut bars, end) = (Vec::new(), self.x(lane.to));
@@ -203,7 +206,7 @@ impl Painter<'_> {
                 .filter(|segment| width(segment) > 0.002)
                 .map(bar),
         );
-        if lane.depth == 0 && is_single && outcome(row).is_none() {
+        if lane.depth == 0 && is_single_request && outcome_label(row).is_none() {
             bars.push(Style::Good.says(&row.brief).at(end));
         }
         self.drawing.lanes[index].strands = lane
@@ -212,17 +215,17 @@ impl Painter<'_> {
             .map(|call| call.iter().map(bar).collect())
             .collect();
         self.drawing.lanes[index].bars.append(&mut bars);
-        // A transaction reads when it starts.
-        let read = lane
+        // A transaction reads when it starts, so the read is marked at the start of the work.
+        let read_segment = lane
             .segments
             .iter()
             .find(|segment| segment.2 == Spent::Work && row.ending == Ending::Read);
-        self.mark(index, row, read.map_or(end, |work| self.x(work.0)));
+        self.mark(index, row, read_segment.map_or(end, |work| self.x(work.0)));
     }
 
     /// Marks the end of a row, and makes the callout more specific if that end is the waterfall's main event.
     fn mark(&mut self, index: usize, row: &Row, at: f64) {
-        let Some(mut label) = outcome(row) else {
+        let Some(mut label) = outcome_label(row) else {
             return;
         };
         let Drawing { lanes, callout, .. } = &mut self.drawing;
@@ -255,7 +258,7 @@ impl Painter<'_> {
     }
 }
 
-/// True for a call that deserves a lane however short it is: a hedge, a retry, one to a crashed process, or the delivery of an event.
+/// True for a call that gets a lane however short it is: a hedge, a retry, a call to a crashed process, or an event delivery.
 fn needs_lane(row: &Row) -> bool {
     row.lane.target.is_some()
         && (matches!(row.role, Role::Retry | Role::Hedge)
@@ -274,7 +277,7 @@ fn is_interrupted(row: &Row) -> bool {
             .any(|segment| segment.2 == Spent::Work)
 }
 
-fn activity(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
+fn activity_label(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
     match spent {
         Spent::Work if row.role == Role::Retry => Style::Repeat.says("retry"),
         Spent::Work if row.role == Role::Hedge => Style::Repeat.says("hedge"),
@@ -291,8 +294,8 @@ fn activity(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
     }
 }
 
-/// The end of a row in a few words, unless it is only a duration.
-fn outcome(row: &Row) -> Option<Label> {
+/// A short label for how a row ended; `None` if there is only a duration to report.
+fn outcome_label(row: &Row) -> Option<Label> {
     let (lane, text) = (&row.lane, &row.brief);
     Some(match row.ending {
         Ending::Outcome(Outcome::Timeout) => Style::Waiting.says("timed out"),

@@ -13,13 +13,13 @@ use netsplit_scenario::internal::races;
 use netsplit_scenario::internal::torn_writes;
 
 /// A run is divided into this many time ranges, each with one example that the reader can step to.
-const PARTS: u64 = 5;
+const TIME_RANGE_COUNT: u64 = 5;
 
-/// A link rounds its time to this many nanoseconds.
+/// The precision of the time in a shared link, in nanoseconds.
 const LINK_PRECISION: u64 = 1000;
 
-/// A median is taken from about this many requests.
-const SAMPLE: usize = 500;
+/// The approximate number of requests sampled to find a median.
+const MEDIAN_SAMPLE_SIZE: usize = 500;
 
 /// The requests that a figure chooses from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -52,7 +52,7 @@ pub(super) enum Finding {
 }
 
 impl Finding {
-    /// Anomalies come first, then the mechanisms that prevent them, then failures.
+    /// The finding's rank. Anomalies rank highest, then the mechanisms that prevent them, then failures.
     fn priority(&self) -> u8 {
         match self {
             Self::Latency => 0,
@@ -94,7 +94,7 @@ pub(super) struct Example {
     pub(super) request: u32,
     /// The other request of a race.
     pub(super) rival: Option<u32>,
-    /// Decides between findings of equal priority.
+    /// The tie-breaker between findings of equal priority.
     score: u64,
     /// The request's arrival time.
     pub(super) from: Instant,
@@ -119,9 +119,9 @@ pub(super) struct Candidates {
     pub(super) selection: Selection,
     /// The requests with a finding other than their own latency or failure.
     notable: Vec<Example>,
-    /// The best example of each part of the run, in time order.
+    /// The best example of each time range of the run, in time order.
     pub(super) listed: Vec<Example>,
-    /// The length of a part, in nanoseconds.
+    /// The length of each time range, in nanoseconds.
     length: u64,
 }
 
@@ -138,15 +138,15 @@ impl Candidates {
             search.anomalies(facts, &mut clarity);
             search.observations(facts, &mut clarity);
         }
-        let length = facts.plan.duration.0 / PARTS + 1;
+        let length = facts.plan.duration.0 / TIME_RANGE_COUNT + 1;
         let mut candidates = Self {
             selection,
             notable: search.found,
             listed: Vec::new(),
             length,
         };
-        for part in 0..PARTS {
-            let range = part * length..(part + 1) * length;
+        for range_index in 0..TIME_RANGE_COUNT {
+            let range = range_index * length..(range_index + 1) * length;
             candidates
                 .listed
                 .extend(candidates.best(recording, &|from, _| range.contains(&from.0)));
@@ -154,8 +154,9 @@ impl Candidates {
         candidates
     }
 
-    /// A request without a finding, if the selection admits it. The requests of a sampled run have lost their numbers.
-    fn plain(&self, recording: &Recording, request: u32) -> Option<Example> {
+    /// A request as an example of only its latency or failure. Returns `None` if the selection excludes it, or if the run is sampled, because sampling
+    /// discards request numbers.
+    fn ordinary_example(&self, recording: &Recording, request: u32) -> Option<Example> {
         let operation = recording
             .operations
             .get(request as usize)
@@ -176,45 +177,51 @@ impl Candidates {
         })
     }
 
-    /// The best of the requests whose start and end pass a test.
+    /// The best example among the requests whose start and end times satisfy `time_filter`.
     fn best(
         &self,
         recording: &Recording,
-        admits: &dyn Fn(Instant, Instant) -> bool,
+        time_filter: &dyn Fn(Instant, Instant) -> bool,
     ) -> Option<Example> {
         let requests = (0..)
             .zip(&recording.operations)
-            .filter(|(_, request)| admits(request.arrived, request.completed));
-        let plain = requests.filter_map(|(id, _)| self.plain(recording, id));
+            .filter(|(_, request)| time_filter(request.arrived, request.completed));
+        let ordinary_examples = requests.filter_map(|(id, _)| self.ordinary_example(recording, id));
         if self.selection == Selection::Typical {
-            let mut sample: Vec<_> = plain.clone().step_by(plain.count() / SAMPLE + 1).collect();
+            let mut sample: Vec<_> = ordinary_examples
+                .clone()
+                .step_by(ordinary_examples.count() / MEDIAN_SAMPLE_SIZE + 1)
+                .collect();
             netsplit_base::sort::by_key(&mut sample, |example| example.score);
             return sample.get(sample.len() / 2).cloned();
         }
         let notable = self
             .notable
             .iter()
-            .filter(|example| admits(example.from, example.until));
-        plain.chain(notable.cloned()).max_by_key(Example::rank)
+            .filter(|example| time_filter(example.from, example.until));
+        ordinary_examples
+            .chain(notable.cloned())
+            .max_by_key(Example::rank)
     }
 
-    /// The request in focus, or the best listed one, and among equals the nearest, for a focus without a request.
+    /// The example for the focused request. If the focus names no request, returns the listed example with the highest priority; ties go to the
+    /// nearest in time.
     pub(super) fn focused(&self, recording: &Recording, focus: Focus) -> Option<Example> {
         let Some(request) = focus.request else {
-            let nearness = |example: &&Example| {
+            let preference = |example: &&Example| {
                 (
                     example.finding.priority(),
                     !example.from.0.abs_diff(focus.at.0),
                 )
             };
-            return self.listed.iter().max_by_key(nearness).cloned();
+            return self.listed.iter().max_by_key(preference).cloned();
         };
-        let plain = self.plain(recording, request)?;
+        let fallback = self.ordinary_example(recording, request)?;
         if self.selection == Selection::Typical
             && self
                 .listed
                 .iter()
-                .all(|median| median.score * 2 < plain.score)
+                .all(|median| median.score * 2 < fallback.score)
         {
             return None;
         }
@@ -223,49 +230,49 @@ impl Candidates {
             .iter()
             .filter(|example| example.request == request || example.rival == Some(request));
         notable
-            .chain([&plain])
+            .chain([&fallback])
             .max_by_key(|example| example.rank())
             .cloned()
     }
 
-    /// The index of the listed example for the part of the run around an instant, or else of an earlier or the first one.
+    /// The index of the listed example whose time range contains `at`. Falls back to the latest earlier example, or to index 0.
     pub(super) fn position(&self, at: Instant) -> usize {
         self.listed
             .partition_point(|example| example.from.0 / self.length <= at.0 / self.length)
             .saturating_sub(1)
     }
 
-    /// Each request costs a rerun, so playback without a focus shows only the listed ones.
+    /// The example to draw at the cursor. Tracing a request needs a rerun, so playback without a focus shows only the listed examples.
     pub(super) fn at(&self, cursor: &Cursor<'_>) -> Option<Example> {
         let (recording, at) = (cursor.recording, cursor.at);
-        let stepped_to = self
+        let step_target = self
             .listed
             .iter()
             .find(|example| example.until.0.abs_diff(at.0) <= LINK_PRECISION && !cursor.is_playing);
-        let chosen = stepped_to
+        let chosen = step_target
             .cloned()
             .or_else(|| self.focused(recording, cursor.focus?));
-        let listed = self
+        let latest_listed = self
             .listed
             .iter()
             .rfind(|example| example.from <= at)
             .or(self.listed.first());
         if chosen.is_some()
             || cursor.is_playing
-            || listed.is_some_and(|example| (example.from..example.until).contains(&at))
+            || latest_listed.is_some_and(|example| (example.from..example.until).contains(&at))
         {
-            return chosen.or(listed.cloned());
+            return chosen.or(latest_listed.cloned());
         }
-        let arrived = recording
+        let arrival_count = recording
             .operations
             .partition_point(|request| request.arrived <= at) as u32;
         self.best(recording, &|from, until| (from..=until).contains(&at))
             .or_else(|| {
-                (0..arrived).rev().find_map(|request| {
+                (0..arrival_count).rev().find_map(|request| {
                     self.focused(recording, Focus::request(recording, request)?)
                 })
             })
-            .or(listed.cloned())
+            .or(latest_listed.cloned())
     }
 }
 
@@ -277,7 +284,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    fn offer(
+    fn add_candidate(
         &mut self,
         finding: &Finding,
         (request, rival): (u32, Option<u32>),
@@ -304,10 +311,10 @@ impl Search<'_> {
             .map_or(0, |span| span.0)
     }
 
-    /// Retried writes, stale lock holders and late events.
+    /// Collects retried writes, stale lock holders and late events.
     fn observations(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
         let (shape, recording) = (&facts.plan.shape, facts.recording);
-        // A single retry is the easiest to read, and a slow one has not overtaken the first attempt.
+        // Prefer a single retry, which is the easiest to read, and a slow request, in which the retry has not overtaken the first attempt.
         for call in &recording.store_calls {
             if call.attempts > 1
                 && call.kind.mutates()
@@ -316,7 +323,7 @@ impl Search<'_> {
             {
                 *score = u64::from(call.attempts == 2) * self.latency(call.request);
                 if shape.traits[usize::from(call.store)].remembers_requests {
-                    self.offer(
+                    self.add_candidate(
                         &Finding::KeyedRetry,
                         (call.request, None),
                         Instant::ZERO,
@@ -325,12 +332,12 @@ impl Search<'_> {
                 }
             }
         }
-        for seen in &recording.observations {
-            match seen.what {
+        for observation in &recording.observations {
+            match observation.what {
                 Observed::Repeated { request } => {
                     let score = clarity.get(request as usize).copied().unwrap_or(0);
-                    self.offer(
-                        &Finding::Duplicate(seen.process),
+                    self.add_candidate(
+                        &Finding::Duplicate(observation.process),
                         (request, None),
                         Instant::ZERO,
                         score,
@@ -341,18 +348,18 @@ impl Search<'_> {
                     newer,
                     refused,
                 } => {
-                    let node = shape.processes[seen.process as usize].node;
+                    let node = shape.processes[observation.process as usize].node;
                     let finding = if refused {
-                        Finding::Fenced(seen.process)
+                        Finding::Fenced(observation.process)
                     } else if shape.traits[usize::from(node)].takes_events {
                         Finding::TwoHolders
                     } else {
-                        Finding::StaleWrite(seen.process)
+                        Finding::StaleWrite(observation.process)
                     };
-                    self.offer(
+                    self.add_candidate(
                         &finding,
                         (request, Some(newer)),
-                        seen.at,
+                        observation.at,
                         clarity.get(request as usize).unwrap_or(&0) + u64::from(u32::MAX - newer),
                     );
                 }
@@ -361,15 +368,17 @@ impl Search<'_> {
                     ..
                 } => {
                     let operation = self.operations.get(request as usize);
-                    let delay = operation.map_or(0, |operation| (seen.at - operation.arrived).0);
-                    self.offer(&Finding::Latency, (request, None), seen.at, delay);
+                    let delay =
+                        operation.map_or(0, |operation| (observation.at - operation.arrived).0);
+                    self.add_candidate(&Finding::Latency, (request, None), observation.at, delay);
                 }
                 _ => {}
             }
         }
     }
 
-    /// Races, dual writes and the evidence of failed checks. A request that does visible harm gains `clarity`, its score as an example.
+    /// Collects races, dual writes and the evidence of failed checks. A request that violates an invariant gets a high `clarity`, its score as an
+    /// example.
     fn anomalies(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
         for race in races(facts) {
             if race.kind == RaceKind::Violation
@@ -377,12 +386,12 @@ impl Search<'_> {
             {
                 *score = 1 << 32;
             }
-            // Two requests of a type are the easiest to compare, and the fastest pair has the fewest retries.
+            // Two requests of the same type are the easiest to compare, and the fastest pair has the fewest retries.
             let kinds = [race.request, race.rival]
                 .map(|request| facts.recording.kinds.get(request as usize));
-            let slowest = self.latency(race.request).max(self.latency(race.rival));
-            let score = u64::from(kinds[0] == kinds[1]) << 63 | !slowest >> 1;
-            self.offer(
+            let max_latency = self.latency(race.request).max(self.latency(race.rival));
+            let score = u64::from(kinds[0] == kinds[1]) << 63 | !max_latency >> 1;
+            self.add_candidate(
                 &Finding::Race(race.kind),
                 (race.request, Some(race.rival)),
                 race.at,
@@ -395,7 +404,7 @@ impl Search<'_> {
             } else {
                 Finding::PhantomEvent
             };
-            self.offer(
+            self.add_candidate(
                 &finding,
                 (request, None),
                 Instant::ZERO,
@@ -412,7 +421,7 @@ impl Search<'_> {
                 [first, ..] => (first, None),
             };
             let finding = Finding::Evidence(verdict.name, evidence.says);
-            self.offer(&finding, requests, Instant::from_secs(evidence.at), 0);
+            self.add_candidate(&finding, requests, Instant::from_secs(evidence.at), 0);
         }
     }
 }

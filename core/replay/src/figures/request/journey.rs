@@ -92,7 +92,10 @@ pub struct Task {
 pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Journey> {
     let mut journeys: BTreeMap<u32, Journey> = BTreeMap::new();
     for step in steps {
-        journeys.entry(step.request).or_default().take(shape, step);
+        journeys
+            .entry(step.request)
+            .or_default()
+            .apply_step(shape, step);
     }
     let calls = journeys.values_mut().flat_map(|journey| &mut journey.calls);
     calls.for_each(|call| call.switch_wait(end, None));
@@ -108,27 +111,27 @@ impl Journey {
     /// The `(start, end, category)` intervals in which `task` was queued, processing or blocked within its process. Waits for
     /// downstream calls are excluded.
     pub fn phases(&self, task: &Task) -> Vec<(Instant, Instant, Spent)> {
-        let mut since = task.begun.min(task.left);
-        let mut phases = vec![(task.entered, since, Spent::Queue)];
+        let mut covered_until = task.begun.min(task.left);
+        let mut phases = vec![(task.entered, covered_until, Spent::Queue)];
         phases.extend(task.works.iter().map(|&(from, to)| (from, to, Spent::Work)));
-        let mut busy = task.works.clone();
-        busy.extend(
+        let mut busy_ranges = task.works.clone();
+        busy_ranges.extend(
             task.calls
                 .iter()
                 .map(|call| (self.calls[*call].from, self.calls[*call].to)),
         );
-        netsplit_base::sort::by_key(&mut busy, |(from, _)| *from);
-        busy.push((task.left, task.left));
-        for (from, to) in busy {
-            if since < from {
-                phases.push((since, from, Spent::Inside));
+        netsplit_base::sort::by_key(&mut busy_ranges, |(from, _)| *from);
+        busy_ranges.push((task.left, task.left));
+        for (from, to) in busy_ranges {
+            if covered_until < from {
+                phases.push((covered_until, from, Spent::Inside));
             }
-            since = since.max(to);
+            covered_until = covered_until.max(to);
         }
         phases
     }
 
-    /// Cancels the calls whose caller crashed, which no step records.
+    /// Cancels the calls whose caller crashed. The recorded steps do not include these cancellations.
     pub(super) fn cancel_orphans(&mut self, shape: &Shape, outages: &[Vec<Outage>]) {
         for call in self
             .calls
@@ -180,7 +183,7 @@ impl Journey {
         }
     }
 
-    fn take(&mut self, shape: &Shape, step: &Step) {
+    fn apply_step(&mut self, shape: &Shape, step: &Step) {
         let at = step.at;
         match step.what {
             Stepped::Called { call, by, route } => self.begin_call(at, call, by, route),
@@ -231,10 +234,11 @@ impl Journey {
                     task.works.push((at, until));
                 }
             }
-            // The work and the calls of a subtask count as its parent's.
+            // A subtask's work and calls are attributed to its parent task.
             Stepped::Forked { task, parent } => {
-                let place = self.tasks_at.get(&parent).copied();
-                self.tasks_at.extend(place.map(|place| (task, place)));
+                let parent_index = self.tasks_at.get(&parent).copied();
+                self.tasks_at
+                    .extend(parent_index.map(|index| (task, index)));
             }
             Stepped::Left { task } => {
                 if let Some(task) = self.task(task) {
@@ -245,20 +249,20 @@ impl Journey {
     }
 
     fn call(&mut self, call: CallId) -> Option<&mut Call> {
-        self.places.get(&call).map(|place| &mut self.calls[*place])
+        self.places.get(&call).map(|index| &mut self.calls[*index])
     }
 
     fn task(&mut self, task: TaskId) -> Option<&mut Task> {
-        let place = self.tasks_at.get(&task);
-        place.map(|place| &mut self.tasks[*place])
+        let index = self.tasks_at.get(&task);
+        index.map(|index| &mut self.tasks[*index])
     }
 
-    fn begin_call(&mut self, at: Instant, id: CallId, by: Option<TaskId>, route: u16) {
-        let place = self.calls.len();
-        self.places.insert(id, place);
-        let waiter = by.and_then(|task| self.task(task));
+    fn begin_call(&mut self, at: Instant, id: CallId, calling_task: Option<TaskId>, route: u16) {
+        let call_index = self.calls.len();
+        self.places.insert(id, call_index);
+        let waiter = calling_task.and_then(|task| self.task(task));
         let caller = waiter.as_ref().map(|task| task.process);
-        let is_awaited = waiter.map(|task| task.calls.push(place)).is_some();
+        let is_awaited = waiter.map(|task| task.calls.push(call_index)).is_some();
         self.calls.push(Call {
             route,
             is_awaited,
@@ -273,7 +277,7 @@ impl Journey {
 
     /// Records the arrival of an attempt. If the network duplicated it, the first copy counts.
     fn enter(&mut self, at: Instant, id: TaskId, call: CallId, attempt: u16) {
-        let place = self.tasks.len();
+        let task_index = self.tasks.len();
         let Some(call) = self.call(call) else {
             return;
         };
@@ -282,9 +286,9 @@ impl Journey {
         let Some(attempt) = attempts.find(|candidate| candidate.number == attempt) else {
             return;
         };
-        attempt.task.get_or_insert(place);
+        attempt.task.get_or_insert(task_index);
         let process = attempt.to.unwrap_or_default();
-        self.tasks_at.insert(id, place);
+        self.tasks_at.insert(id, task_index);
         self.tasks.push(Task {
             process,
             caller,
@@ -318,8 +322,8 @@ impl Call {
     }
 
     pub fn has_failed(&self) -> bool {
-        let failed = |attempt: &Attempt| attempt.outcome.is_some_and(Outcome::is_failure);
-        self.to != Instant::NEVER && self.decisive().is_none_or(failed)
+        let is_failure = |attempt: &Attempt| attempt.outcome.is_some_and(Outcome::is_failure);
+        self.to != Instant::NEVER && self.decisive().is_none_or(is_failure)
     }
 
     /// Ends the current wait, and starts one of category `next`, if given.
@@ -338,11 +342,11 @@ impl Call {
         if !is_known {
             self.attempts.push(Attempt::new(number, None, at));
         }
-        let ended = self
+        let matching_attempts = self
             .attempts
             .iter_mut()
             .filter(|attempt| attempt.number == number);
-        ended.for_each(|attempt| (attempt.over, attempt.outcome) = (at, Some(outcome)));
+        matching_attempts.for_each(|attempt| (attempt.over, attempt.outcome) = (at, Some(outcome)));
         if self
             .attempts
             .iter()
@@ -357,11 +361,11 @@ impl Call {
         if at < self.to {
             return self.attempt_before(at);
         }
-        let ended = |attempt: &&Attempt| {
+        let ended_the_call = |attempt: &&Attempt| {
             let is_last = attempt.over == self.to && attempt.to.is_some();
             is_last && attempt.outcome != Some(Outcome::Cancelled)
         };
-        self.attempts.iter().rfind(ended)
+        self.attempts.iter().rfind(ended_the_call)
     }
 
     /// The wait in progress just before `moment`, if any.
@@ -399,22 +403,22 @@ impl Task {
     /// Returns a downstream call of this task that was in flight at the time `before` or, if there was none, the call that ended most
     /// recently before that time.
     pub fn last_call<'a>(&self, journey: &'a Journey, before: Instant) -> Option<&'a Call> {
-        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
-        let began = calls.filter(|call| call.from < before);
-        began.max_by_key(|call| (call.to.min(before), call.to <= before))
+        let calls = self.calls.iter().map(|index| &journey.calls[*index]);
+        let started_calls = calls.filter(|call| call.from < before);
+        started_calls.max_by_key(|call| (call.to.min(before), call.to <= before))
     }
 
     /// The call that made this task fail: the first to fail in the task's last step. `None` if no call caused the failure.
     pub fn failed_call<'a>(&self, journey: &'a Journey) -> Option<&'a Call> {
-        let calls = self.calls.iter().map(|place| &journey.calls[*place]);
-        let began = calls.clone().next_back()?.from;
-        let last_step = calls.filter(|call| call.from == began);
-        let ended_it = last_step.clone().any(|call| call.to == self.left);
-        let failed = last_step.filter(|call| ended_it && call.has_failed());
-        failed.min_by_key(|call| call.to)
+        let calls = self.calls.iter().map(|index| &journey.calls[*index]);
+        let last_step_start = calls.clone().next_back()?.from;
+        let last_step = calls.filter(|call| call.from == last_step_start);
+        let step_ended_task = last_step.clone().any(|call| call.to == self.left);
+        let failed_calls = last_step.filter(|call| step_ended_task && call.has_failed());
+        failed_calls.min_by_key(|call| call.to)
     }
 
-    /// The fencing token that its request carried; 0 if none.
+    /// The fencing token that the task's request carried; 0 if none.
     pub(super) fn token(&self) -> u32 {
         match self.payload {
             Some(Payload::Transaction(order)) => order.token,
@@ -439,8 +443,8 @@ pub fn outages(plan: &Plan, recording: &Recording) -> Vec<Vec<Outage>> {
             continue;
         };
         let (process_outages, from) = (&mut by_process[process as usize], entry.at);
-        if let Some(last) = process_outages.last_mut() {
-            last.to = last.to.min(from);
+        if let Some(last_outage) = process_outages.last_mut() {
+            last_outage.to = last_outage.to.min(from);
         }
         if !matches!(status, Status::Up | Status::Terminating) {
             let to = Instant::NEVER;

@@ -1,4 +1,4 @@
-//! Turns the call tree of a request into rows, and ranks them for figures that cannot show all.
+//! Turns the call tree of a request into rows, and ranks them so that a small figure can show the most important ones.
 
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
@@ -22,12 +22,14 @@ const MAX_PARALLEL: usize = 3;
 const MAX_ROUNDS: usize = 8;
 /// The maximum number of calls that the row of a group draws.
 const MAX_STRANDS: usize = 100;
-/// An attempt below this ratio of the time axis is drawn as a single event.
+/// An attempt shorter than this fraction of the time axis is drawn as a single event.
 const MIN_BAR_FRACTION: f64 = 0.06;
 
-/// The rows of the requests, and the number of rows left out. `last` is the last event.
-pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Vec<Row>, u32) {
-    let scale = (last - traced[0].operation.arrived).as_secs().max(1e-9);
+/// The rows of the requests, and the number of rows left out. `last_event` is the time at which the axis ends.
+pub(super) fn of(traced: &[Traced<'_>], example: &Example, last_event: Instant) -> (Vec<Row>, u32) {
+    let scale = (last_event - traced[0].operation.arrived)
+        .as_secs()
+        .max(1e-9);
     let mut rows = Vec::new();
     for request in traced {
         let finding = if request.number == example.request {
@@ -50,7 +52,7 @@ pub(super) fn of(traced: &[Traced<'_>], example: &Example, last: Instant) -> (Ve
     (rows, omitted)
 }
 
-/// Failures come first, then effects and long rows. A row never ranks before its parent.
+/// Ranks the rows: failures first, then side effects and long rows. A row never ranks before its parent.
 fn rank(rows: &mut [Row], scale: f64) {
     let mut weights = vec![0.0; rows.len()];
     let mut path = Vec::new();
@@ -108,14 +110,14 @@ impl<'a> Builder<'a> {
         &mut self.rows[index].lane
     }
 
-    fn wait(
+    fn add_wait(
         &mut self,
         depth: u32,
         label: &str,
         (from, to, spent): (Instant, Instant, Spent),
-        what: &str,
+        verb: &str,
     ) {
-        let text = format!("{what} {}", duration(to - from));
+        let text = format!("{verb} {}", duration(to - from));
         let tone = if spent == Spent::Backoff {
             Tone::Plain
         } else {
@@ -129,8 +131,10 @@ impl<'a> Builder<'a> {
         }
     }
 
-    fn take(&mut self, belongs: &dyn Fn(&Note) -> bool) -> Vec<&'a Note> {
-        self.unplaced.extract_if(.., |note| belongs(note)).collect()
+    fn take_notes(&mut self, predicate: &dyn Fn(&Note) -> bool) -> Vec<&'a Note> {
+        self.unplaced
+            .extract_if(.., |note| predicate(note))
+            .collect()
     }
 
     fn outcome(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> Remark {
@@ -157,7 +161,7 @@ impl<'a> Builder<'a> {
     }
 
     fn request(&mut self, is_race: bool) {
-        let (traced, first) = (self.traced, self.rows.len());
+        let (traced, first_row) = (self.traced, self.rows.len());
         let span = (traced.operation.arrived, traced.operation.completed);
         let root = traced.journey.calls.first();
         let is_direct = root.is_some_and(
@@ -173,18 +177,18 @@ impl<'a> Builder<'a> {
             );
         }
         if let Some(call) = root {
-            self.call(call, u32::from(!is_direct));
+            self.add_call(call, u32::from(!is_direct));
         }
         let Row {
             lane: head, name, ..
-        } = &mut self.rows[first];
+        } = &mut self.rows[first_row];
         if is_race && !traced.kind.is_empty() {
             traced.kind.clone_into(name);
         }
         head.label = format!("#{} {}", traced.number, head.label);
         head.text = joined(traced.kind, ": ", &head.text);
         if let Some((committed, published)) = traced.outbox() {
-            self.wait(
+            self.add_wait(
                 1,
                 "outbox",
                 (committed.at, published.at, Spent::Queue),
@@ -195,22 +199,22 @@ impl<'a> Builder<'a> {
                     traced.plan.process_label(published.process),
                     format!("{} for", outage.status.word()),
                 );
-                self.wait(
+                self.add_wait(
                     2,
                     broker,
                     (outage.from, outage.to, Spent::Standstill),
                     &text,
                 );
-                self.locate(published.process).is_down = outage.status != Status::Paused;
+                self.assign_process(published.process).is_down = outage.status != Status::Paused;
             }
         }
         self.add_background();
     }
 
     /// Assigns the last row to a process.
-    fn locate(&mut self, process: u32) -> &mut Row {
-        let last = self.rows.len() - 1;
-        let row = &mut self.rows[last];
+    fn assign_process(&mut self, process: u32) -> &mut Row {
+        let last_row = self.rows.len() - 1;
+        let row = &mut self.rows[last_row];
         row.process
             .clone_from(&self.traced.plan.shape.topology.processes[process as usize].name);
         row
@@ -220,9 +224,9 @@ impl<'a> Builder<'a> {
     fn add_background(&mut self) {
         let traced = self.traced;
         let background: Vec<_> = traced.journey.background().collect();
-        let first = self.rows.len();
-        self.calls(&background, 1);
-        for row in &mut self.rows[first..] {
+        let first_row = self.rows.len();
+        self.add_calls(&background, 1);
+        for row in &mut self.rows[first_row..] {
             row.is_detached = row.lane.depth == 1;
         }
         for note in std::mem::take(&mut self.unplaced) {
@@ -232,9 +236,9 @@ impl<'a> Builder<'a> {
                 (note.at, note.at),
                 note.fact.describe(),
             );
-            self.locate(note.process).is_detached = !matches!(note.fact, Fact::Packet(..));
+            self.assign_process(note.process).is_detached = !matches!(note.fact, Fact::Packet(..));
         }
-        let missing = match self.finding {
+        let inconsistency = match self.finding {
             Finding::MissingEvent => "the event is never published",
             Finding::PhantomEvent => "the event has no row",
             _ => return,
@@ -244,54 +248,60 @@ impl<'a> Builder<'a> {
             1,
             "result",
             (end, end),
-            Ending::Other.says(missing, Tone::Bad),
+            Ending::Other.says(inconsistency, Tone::Bad),
         );
     }
 
-    /// Calls in the order of their start. Fan-outs and long series of calls to one node are grouped.
-    fn calls(&mut self, calls: &[&Call], depth: u32) {
+    /// Adds rows for calls in the order in which they started. Fan-outs and long series of calls to one node are grouped.
+    fn add_calls(&mut self, calls: &[&Call], depth: u32) {
         for series in calls.chunk_by(|call, next| call.route == next.route) {
             let rounds = || series.chunk_by(|call, next| call.from == next.from);
-            let (total, count) = (series.len(), rounds().count());
-            if count
+            let (total, round_count) = (series.len(), rounds().count());
+            if round_count
                 > if series[0].is_awaited {
                     MAX_ROUNDS
                 } else {
                     MAX_PARALLEL
                 }
             {
-                let text = if count == total {
+                let text = if round_count == total {
                     format!("{total} calls in turn")
                 } else {
-                    format!("{total} calls in {count} rounds")
+                    format!("{total} calls in {round_count} rounds")
                 };
-                self.group(series, depth, &text, true);
+                self.add_group(series, depth, &text, true);
                 continue;
             }
-            let mut done = 0;
+            let mut calls_added = 0;
             for round in rounds() {
                 if round.len() <= MAX_PARALLEL {
                     for call in round {
-                        self.call(call, depth);
+                        self.add_call(call, depth);
                     }
-                } else if count == 1 {
-                    self.group(round, depth, &format!("{total} calls in parallel"), true);
+                } else if round_count == 1 {
+                    self.add_group(round, depth, &format!("{total} calls in parallel"), true);
                 } else {
-                    let text = format!("calls {}\u{2013}{}", done + 1, done + round.len());
-                    self.group(round, depth, &text, false);
+                    let text = format!(
+                        "calls {}\u{2013}{}",
+                        calls_added + 1,
+                        calls_added + round.len()
+                    );
+                    self.add_group(round, depth, &text, false);
                 }
-                done += round.len();
+                calls_added += round.len();
             }
         }
     }
 
-    /// One row for many calls. The slowest call that failed, was retried or was hedged follows it, and so may the last to end.
-    fn group(&mut self, calls: &[&Call], depth: u32, text: &str, shows_last: bool) {
+    /// Adds one row for a group of calls. The slowest call that failed, was retried or was hedged gets its own row below. If `shows_last` is true, so
+    /// does the last call to end.
+    fn add_group(&mut self, calls: &[&Call], depth: u32, text: &str, shows_last: bool) {
         let (traced, shape) = (self.traced, &self.traced.plan.shape);
-        let Some(last) = calls.iter().max_by_key(|call| call.to) else {
+        let Some(last_call) = calls.iter().max_by_key(|call| call.to) else {
             return;
         };
-        let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(last.route)].to)];
+        let node =
+            &shape.topology.nodes[usize::from(shape.routes[usize::from(last_call.route)].to)];
         let text = match calls.iter().filter(|call| call.has_failed()).count() {
             0 => text.to_owned(),
             failed => format!("{text}, {failed} failed"),
@@ -299,25 +309,25 @@ impl<'a> Builder<'a> {
         let lane = self.push(
             depth,
             &node.label,
-            (calls[0].from, last.to),
+            (calls[0].from, last_call.to),
             Ending::Other.says(&text, Tone::Plain),
         );
         lane.target = Some((node.name.clone(), node.label.clone()));
         let sample = calls.iter().step_by(calls.len().div_ceil(MAX_STRANDS));
         lane.calls = sample.map(|call| call_segments(traced, call)).collect();
-        let unusual = calls
+        let unusual_calls = calls
             .iter()
             .filter(|call| call.attempts.len() > 1 || call.has_failed());
-        let unusual = unusual.max_by_key(|call| call.to - call.from);
-        if let Some(call) = unusual {
-            self.call(call, depth + 1);
+        let slowest_unusual = unusual_calls.max_by_key(|call| call.to - call.from);
+        if let Some(call) = slowest_unusual {
+            self.add_call(call, depth + 1);
         }
-        if shows_last && unusual.is_none_or(|call| call.to < last.to) {
-            self.call(last, depth + 1);
+        if shows_last && slowest_unusual.is_none_or(|call| call.to < last_call.to) {
+            self.add_call(last_call, depth + 1);
         }
     }
 
-    fn call(&mut self, call: &Call, depth: u32) {
+    fn add_call(&mut self, call: &Call, depth: u32) {
         let mut waits = call.waits.iter().peekable();
         for attempt in call.attempts.iter().map(Some).chain([None]) {
             while let Some(wait) =
@@ -328,18 +338,18 @@ impl<'a> Builder<'a> {
                 } else {
                     "pool or limit"
                 };
-                self.wait(depth, label, (wait.from, wait.to, wait.spent), "waits");
+                self.add_wait(depth, label, (wait.from, wait.to, wait.spent), "waits");
             }
             if let Some(attempt) = attempt {
-                self.attempt(call, attempt, depth);
+                self.add_attempt(call, attempt, depth);
             }
         }
     }
 
-    fn attempt(&mut self, call: &Call, attempt: &Attempt, depth: u32) {
+    fn add_attempt(&mut self, call: &Call, attempt: &Attempt, depth: u32) {
         let (traced, index, span) = (self.traced, self.rows.len(), (attempt.sent, attempt.over));
         let task = traced.task(attempt);
-        // The row of the lease shows the release.
+        // An unlock needs no row, because the lease's row already shows the release.
         if depth > 0 && task.is_some_and(|task| matches!(task.payload, Some(Payload::Unlock(1..))))
         {
             return;
@@ -355,7 +365,7 @@ impl<'a> Builder<'a> {
         let lane = self.push(depth, label, span, self.outcome(attempt.outcome, span));
         lane.target = Some((name.clone(), label.clone()));
         if let Some(process) = attempt.to {
-            self.timeline(index, attempt, process);
+            self.add_time_breakdown(index, attempt, process);
         }
         if let Some(task) = task {
             let calls: Vec<_> = task
@@ -363,9 +373,9 @@ impl<'a> Builder<'a> {
                 .iter()
                 .map(|call| &traced.journey.calls[*call])
                 .collect();
-            self.calls(&calls, depth + 1);
-            self.effects(index, task);
-            self.lease(index, task);
+            self.add_calls(&calls, depth + 1);
+            self.add_effects(index, task);
+            self.extend_to_lease_end(index, task);
         }
         let (role, heading) = match attempt.number {
             _ if attempt.to.is_none() => (Role::Other, "not sent".to_owned()),
@@ -382,9 +392,9 @@ impl<'a> Builder<'a> {
     }
 
     /// Adds how an attempt spent its time: queueing and work, outages, throttling and lost packets.
-    fn timeline(&mut self, index: usize, attempt: &Attempt, process: u32) {
+    fn add_time_breakdown(&mut self, index: usize, attempt: &Attempt, process: u32) {
         let traced = self.traced;
-        let seconds =
+        let to_seconds =
             |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
         let Row {
             lane,
@@ -392,9 +402,10 @@ impl<'a> Builder<'a> {
             brief,
             ..
         } = &mut self.rows[index];
-        lane.segments = traced.phases(attempt).into_iter().map(seconds).collect();
+        lane.segments = traced.phases(attempt).into_iter().map(to_seconds).collect();
         if let Some(Outage { from, to, status }) = traced.outage(process, traced.served(attempt)) {
-            lane.segments.push(seconds((from, to, Spent::Standstill)));
+            lane.segments
+                .push(to_seconds((from, to, Spent::Standstill)));
             *is_down = status != Status::Paused;
             if matches!(status, Status::Starting | Status::Absent) {
                 status.word().clone_into(brief);
@@ -428,7 +439,7 @@ impl<'a> Builder<'a> {
             lane.segments.extend(
                 throttled
                     .iter()
-                    .map(|&(from, to)| seconds((from, to, Spent::Standstill))),
+                    .map(|&(from, to)| to_seconds((from, to, Spent::Standstill))),
             );
             self.rows[row].role = Role::Throttling;
         }
@@ -437,18 +448,19 @@ impl<'a> Builder<'a> {
                 && note.process == process
                 && (attempt.sent..=attempt.over).contains(&note.at)
         };
-        for note in self.take(&is_packet) {
+        for note in self.take_notes(&is_packet) {
             self.push(depth, "network", (note.at, note.at), note.fact.describe());
         }
     }
 
     /// Adds what a task read and wrote.
-    fn effects(&mut self, index: usize, task: &Task) {
+    fn add_effects(&mut self, index: usize, task: &Task) {
         let traced = self.traced;
-        let notes = self.take(&|note| traced.is_effect_of(note, task));
-        let main = notes.iter().max_by_key(|note| note.fact.precedence());
-        let main = main.map(|note| (note.at, note.fact.describe()));
-        let Some((at, mut remark)) = main.or_else(|| Some((task.left, self.response(task)?)))
+        let notes = self.take_notes(&|note| traced.is_effect_of(note, task));
+        let main_note = notes.iter().max_by_key(|note| note.fact.precedence());
+        let main_remark = main_note.map(|note| (note.at, note.fact.describe()));
+        let Some((at, mut remark)) =
+            main_remark.or_else(|| Some((task.left, self.response_remark(task)?)))
         else {
             return;
         };
@@ -468,12 +480,12 @@ impl<'a> Builder<'a> {
             Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew)
         );
         let is_brief = (row.lane.to - row.lane.from) / self.scale < MIN_BAR_FRACTION;
-        let is_received = task.response.is_some() && task.left.as_secs() <= row.lane.to;
+        let got_response = task.response.is_some() && task.left.as_secs() <= row.lane.to;
         for note in notes {
             if let Fact::Transaction(access) = &note.fact
                 && !(access.reads.is_empty() || access.writes.is_empty())
             {
-                if is_received {
+                if got_response {
                     row.end_with(
                         Ending::Read.says(&format!("read {}", access.reads), row.lane.tone),
                     );
@@ -483,7 +495,7 @@ impl<'a> Builder<'a> {
                 }
             }
         }
-        if is_received && (is_brief || !task.mutates || row.lane.tone == Tone::Bad) {
+        if got_response && (is_brief || !task.mutates || row.lane.tone == Tone::Bad) {
             row.end_with(remark);
         } else {
             let depth = row.lane.depth + 1;
@@ -491,8 +503,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// The effect of a task that only its response shows.
-    fn response(&self, task: &Task) -> Option<Remark> {
+    /// Infers a task's effect from its response, for a task that has no note.
+    fn response_remark(&self, task: &Task) -> Option<Remark> {
         let (outcome, value) = task.response?;
         if task.is_deduplicated {
             return Some(
@@ -523,7 +535,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Extends the row of a granted lock to the end of its lease.
-    fn lease(&mut self, index: usize, task: &Task) {
+    fn extend_to_lease_end(&mut self, index: usize, task: &Task) {
         let Some(token) = self.traced.granted(task) else {
             return;
         };
@@ -550,12 +562,12 @@ impl<'a> Builder<'a> {
 
 /// How one call of a group spent its time. The first segment is the whole call, in the neutral colour of a wait.
 fn call_segments(traced: &Traced<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
-    let seconds = |at: Instant| at.min(call.to).min(traced.horizon).as_secs();
+    let to_seconds = |at: Instant| at.min(call.to).min(traced.horizon).as_secs();
     let mut phases = vec![(call.from, call.to, Spent::Backoff)];
     for attempt in &call.attempts {
         phases.extend(traced.phases(attempt));
     }
-    let segment = |(from, to, spent)| (seconds(from), seconds(to), spent);
+    let segment = |(from, to, spent)| (to_seconds(from), to_seconds(to), spent);
     phases.into_iter().map(segment).collect()
 }
 

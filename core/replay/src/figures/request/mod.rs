@@ -1,7 +1,7 @@
 //! The request figure: a waterfall of one request across nodes, or of two requests that race.
 //!
-//! `examples` picks the witness or a request at the cursor. An ordinary run records no steps, so `source` simulates it again and follows
-//! those requests. `lanes` turns their [journeys](journey) into rows, `notes` adds what they did to the data, and `caption` names the
+//! `examples` picks the focused request or a request at the cursor. An ordinary run records no steps, so `source` simulates the run again and traces
+//! the chosen requests. `lanes` turns their [call trees](journey) into rows, `notes` adds their effects on the data, and `caption` names the
 //! mechanism.
 
 mod caption;
@@ -60,7 +60,7 @@ pub struct RequestTrace {
     /// The example requests available for this run, as `(playback time in seconds, description)`. Seeking to an example's time shows
     /// that request.
     pub examples: Vec<(f64, String)>,
-    /// The index in `examples` of the example that is shown, or of the one for the same part of the run.
+    /// The index in `examples` of the request shown or, if it is not listed, of the example for the same part of the run.
     pub position: u32,
 }
 
@@ -93,11 +93,11 @@ pub struct Lane {
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let offered = SELECTIONS
+    let selections = SELECTIONS
         .iter()
         .zip(0..)
         .filter(|_| super::has_clients(plan));
-    offered
+    selections
         .map(|(&(_, name, title), index)| Subject {
             name: name.to_owned(),
             title: title.to_owned(),

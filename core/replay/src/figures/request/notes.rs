@@ -33,13 +33,13 @@ pub(super) enum Fact {
     /// True if the lease expired, false if the lock was released.
     LeaseEnded(bool),
     Published,
-    /// A packet of this attempt, to or from the note's process.
+    /// A lost or retransmitted packet, to or from the note's process. The first field is the attempt number.
     Packet(u16, Ending, &'static str),
     Other(Ending, &'static str, Tone),
 }
 
 impl Fact {
-    /// Of the facts about the same write, the one with the highest precedence is shown. 0 for other facts.
+    /// The display precedence: when several facts describe one write, the highest is shown. Facts that are not about a write have precedence 0.
     pub(super) fn precedence(&self) -> u8 {
         match self {
             Self::Stored => 1,
@@ -51,72 +51,76 @@ impl Fact {
     }
 
     pub(super) fn describe(&self) -> Remark {
-        let other = |text: &str, tone| Ending::Other.says(text, tone);
+        let remark = |text: &str, tone| Ending::Other.says(text, tone);
         match self {
-            Self::Stored => other("write committed", Tone::Good),
+            Self::Stored => remark("write committed", Tone::Good),
             Self::Transaction(access) => match access.abort {
                 None if access.writes.is_empty() => {
                     Ending::Read.says(&format!("read {}", access.reads), Tone::Plain)
                 }
                 None => {
                     let tone = access.violates.as_ref().map_or(Tone::Good, |_| Tone::Bad);
-                    other(&format!("commit {}", access.writes), tone)
+                    remark(&format!("commit {}", access.writes), tone)
                 }
                 Some(Abort::Declined) => {
-                    other("a precondition is false", Tone::Plain).under("declined")
+                    remark("a precondition is false", Tone::Plain).under("declined")
                 }
-                Some(Abort::Conflict) => other("conflict", Tone::Busy).under("aborted"),
-                Some(Abort::Deadlock) => other("deadlock", Tone::Busy).under("aborted"),
-                Some(Abort::Overflow) => other("integer overflow", Tone::Bad).under("aborted"),
-                Some(Abort::Outdated) => other("stale, write rejected", Tone::Good),
+                Some(Abort::Conflict) => remark("conflict", Tone::Busy).under("aborted"),
+                Some(Abort::Deadlock) => remark("deadlock", Tone::Busy).under("aborted"),
+                Some(Abort::Overflow) => remark("integer overflow", Tone::Bad).under("aborted"),
+                Some(Abort::Outdated) => remark("stale, write rejected", Tone::Good),
             },
             Self::Duplicate => Ending::DuplicateWrite.says("same write committed again", Tone::Bad),
-            Self::StaleWrite => other("stale, write accepted", Tone::Bad),
-            Self::LeaseEnded(true) => other("lease expired", Tone::Busy),
+            Self::StaleWrite => remark("stale, write accepted", Tone::Bad),
+            Self::LeaseEnded(true) => remark("lease expired", Tone::Busy),
             Self::LeaseEnded(false) => Ending::Released.says("released", Tone::Plain),
-            Self::Published => other("event published", Tone::Good),
+            Self::Published => remark("event published", Tone::Good),
             Self::Packet(_, ending, text) => ending.says(text, Tone::Busy),
             Self::Other(ending, text, tone) => ending.says(text, *tone),
         }
     }
 }
 
-/// The notes of a request, in the order of time.
+/// The notes of a request, in time order.
 pub(super) fn of(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note> {
-    let focus = match finding {
+    let contended_item = match finding {
         Finding::Race(RaceKind::LostUpdate(item)) => Some(*item),
         _ => None,
     };
     let mut notes = Vec::new();
-    let mut add = |at, process, fact| notes.push(Note { at, process, fact });
-    for access in accesses(facts, request, focus) {
-        add(access.at, access.process, Fact::Transaction(access));
+    let mut add_note = |at, process, fact| notes.push(Note { at, process, fact });
+    for access in accesses(facts, request, contended_item) {
+        add_note(access.at, access.process, Fact::Transaction(access));
     }
-    observations(facts, request, &mut add);
-    super::packets::note(facts, request, &mut add);
+    observations(facts, request, &mut add_note);
+    super::packets::note(facts, request, &mut add_note);
     notes.truncate(MAX_NOTES);
     netsplit_base::sort::by_key(&mut notes, |note| note.at);
     notes
 }
 
-fn observations(facts: &Facts<'_>, traced_request: u32, add: &mut dyn FnMut(Instant, u32, Fact)) {
-    const LOST: Fact = Fact::Other(Ending::WriteLost, "acknowledged write lost", Tone::Bad);
+fn observations(
+    facts: &Facts<'_>,
+    traced_request: u32,
+    add_note: &mut dyn FnMut(Instant, u32, Fact),
+) {
+    const LOST_WRITE: Fact = Fact::Other(Ending::WriteLost, "acknowledged write lost", Tone::Bad);
     let shape = &facts.plan.shape;
-    let mut events = Vec::new();
-    for seen in &facts.recording.observations {
-        let node = shape.processes[seen.process as usize].node;
-        let fact = match seen.what {
+    let mut own_events = Vec::new();
+    for observation in &facts.recording.observations {
+        let node = shape.processes[observation.process as usize].node;
+        let fact = match observation.what {
             Observed::Stored { value, .. } if writer_of(value) == Some(traced_request) => {
                 match shape.peer_routes[usize::from(node)] {
                     Some(_) => Fact::Other(Ending::Other, "write stored", Tone::Plain),
                     None => Fact::Stored,
                 }
             }
-            Observed::Lost { value, .. } if writer_of(value) == Some(traced_request) => LOST,
+            Observed::Lost { value, .. } if writer_of(value) == Some(traced_request) => LOST_WRITE,
             Observed::Transaction {
                 request,
                 change: TransactionChange::Lost { .. },
-            } if request == traced_request => LOST,
+            } if request == traced_request => LOST_WRITE,
             Observed::Repeated { request } if request == traced_request => Fact::Duplicate,
             Observed::Outdated {
                 request,
@@ -131,15 +135,15 @@ fn observations(facts: &Facts<'_>, traced_request: u32, add: &mut dyn FnMut(Inst
             },
             Observed::Event { event, change } => match change {
                 EventChange::Published { request } if request == traced_request => {
-                    events.push((node, event));
+                    own_events.push((node, event));
                     Fact::Published
                 }
                 // A new leader of a broker reuses the numbers of lost events.
                 EventChange::Published { .. } => {
-                    events.retain(|known| *known != (node, event));
+                    own_events.retain(|own_event| *own_event != (node, event));
                     continue;
                 }
-                _ if events.iter().all(|known| known.1 != event) => continue,
+                _ if own_events.iter().all(|own_event| own_event.1 != event) => continue,
                 EventChange::Handled => {
                     Fact::Other(Ending::EventHandled, "event handled", Tone::Good)
                 }
@@ -153,6 +157,6 @@ fn observations(facts: &Facts<'_>, traced_request: u32, add: &mut dyn FnMut(Inst
             },
             _ => continue,
         };
-        add(seen.at, seen.process, fact);
+        add_note(observation.at, observation.process, fact);
     }
 }

@@ -10,18 +10,18 @@ use super::notes::Fact;
 use super::row::Ending;
 use crate::figures::queue::attempts::settings_at;
 
-/// A link's latency counts as below its retransmission timeout if this many samples are.
-const SAMPLES: u64 = 2000;
+/// The number of latency samples drawn to check that a link's normal latency stays below its retransmission timeout.
+const LATENCY_SAMPLES: u64 = 2000;
 
 pub(super) fn note(
     facts: &Facts<'_>,
     traced_request: u32,
-    add: &mut dyn FnMut(Instant, u32, Fact),
+    add_note: &mut dyn FnMut(Instant, u32, Fact),
 ) {
     let operation = &facts.recording.operations[traced_request as usize];
     let entries = &facts.recording.entries;
     let entries = &entries[entries.partition_point(|entry| entry.at < operation.arrived)..];
-    let mut lost = Vec::new();
+    let mut lost_packets = Vec::new();
     for entry in entries
         .iter()
         .take_while(|entry| entry.at <= operation.completed)
@@ -52,22 +52,22 @@ pub(super) fn note(
             }
             _ => continue,
         };
-        let ends = &facts.plan.shape.topology.links[link as usize];
-        let (callee, loss) = if kind.is_response() {
-            (ends.from, "response lost")
+        let endpoints = &facts.plan.shape.topology.links[link as usize];
+        let (callee, loss_text) = if kind.is_response() {
+            (endpoints.from, "response lost")
         } else {
-            (ends.to, "packet lost")
+            (endpoints.to, "packet lost")
         };
         if !matches!(entry.what, What::Received { .. }) {
-            lost.push(packet);
-            add(
+            lost_packets.push(packet);
+            add_note(
                 entry.at,
                 callee,
-                Fact::Packet(attempt, Ending::PacketLost, loss),
+                Fact::Packet(attempt, Ending::PacketLost, loss_text),
             );
-        } else if lost.contains(&packet) {
-            lost.retain(|other| *other != packet);
-            add(
+        } else if lost_packets.contains(&packet) {
+            lost_packets.retain(|other| *other != packet);
+            add_note(
                 entry.at,
                 callee,
                 Fact::Packet(attempt, Ending::Retransmitted, "retransmitted"),
@@ -76,7 +76,7 @@ pub(super) fn note(
     }
 }
 
-/// The trace records a random loss on a TCP link only as a late arrival. True if nothing else explains the delay.
+/// True if only a retransmission explains a message's delay. The trace records a random loss on a TCP link only as a late arrival.
 pub(in crate::figures) fn is_retransmitted(
     plan: &Plan,
     recording: &Recording,
@@ -93,10 +93,11 @@ pub(in crate::figures) fn is_retransmitted(
     let condition = plan
         .conditions(is_active, &recording.resolved_targets)
         .links[link as usize];
-    let draw = |index| {
+    let random_draw = |index| {
         Luck::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
     };
     profile.loss + profile.added_loss + condition.loss > 0.0
         && arrives - sent >= profile.retransmit + condition.extra
-        && (0..SAMPLES).all(|index| profile.latency.sample(draw(index)) < profile.retransmit)
+        && (0..LATENCY_SAMPLES)
+            .all(|index| profile.latency.sample(random_draw(index)) < profile.retransmit)
 }

@@ -1,4 +1,4 @@
-//! A row of a waterfall with its typed meaning, so that the drawing never reads its words.
+//! A waterfall row with a typed role and ending, so that the drawing code never has to parse the row's text.
 
 use netsplit_base::panel::Tone;
 use netsplit_engine::vocabulary::Outcome;
@@ -65,7 +65,7 @@ pub(super) struct Row {
     pub(super) lane: Lane,
     /// The name of the row's lane in the drawing.
     pub(super) name: String,
-    /// The process of a row that is no attempt, as a fault target.
+    /// The fault target name of the row's process. Set only for a row that is not an attempt.
     pub(super) process: String,
     /// True if the row above is not this row's caller.
     pub(super) is_detached: bool,

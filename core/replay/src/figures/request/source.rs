@@ -65,13 +65,13 @@ impl Source for Examples {
         else {
             return super::drawing::empty(trace);
         };
-        let witness = moment
+        let focused_request = moment
             .witness()
             .filter(|request| trace.requests.contains(request));
         let mut drawing = waterfall.drawing.clone();
         drawing.focus = Focus::request(
             moment.recording,
-            witness.unwrap_or(waterfall.example.request),
+            focused_request.unwrap_or(waterfall.example.request),
         );
         axis.place(moment, &mut drawing);
         drawing
@@ -109,9 +109,9 @@ impl Examples {
         if cache.len() == CACHE_CAPACITY {
             cache.remove(0);
         }
-        let built = Arc::new(self.build(facts, example));
-        cache.push(Arc::clone(&built));
-        built
+        let waterfall = Arc::new(self.build(facts, example));
+        cache.push(Arc::clone(&waterfall));
+        waterfall
     }
 
     fn build(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
@@ -122,15 +122,15 @@ impl Examples {
             .iter()
             .map(|request| notes::of(facts, *request, &example.finding))
             .collect();
-        let completed = requests
+        let completion_times = requests
             .iter()
             .map(|request| recording.operations[*request as usize].completed);
-        let last = completed
+        let last_event = completion_times
             .chain(notes.iter().flatten().map(|note| note.at))
             .max();
-        let last = last.unwrap_or_default().min(recording.end);
+        let last_event = last_event.unwrap_or_default().min(recording.end);
         // Abandoned attempts and asynchronous calls outlast the request.
-        let horizon = (last + playback_second(plan) * 2).min(recording.end);
+        let horizon = (last_event + playback_second(plan) * 2).min(recording.end);
         let rerun = Rerun::of(facts, &requests, horizon);
         let (outages, throttles) = (outages(plan, recording), rerun.throttles(horizon));
         let trace = |(&number, notes): (&u32, Vec<Note>)| {
@@ -153,7 +153,7 @@ impl Examples {
         };
         let traced: Vec<_> = requests.iter().zip(notes).map(trace).collect();
         let (caption, topic) = caption::of(&traced, example);
-        let (rows, omitted) = lanes::of(&traced, example, last);
+        let (rows, omitted) = lanes::of(&traced, example, last_event);
         let figure = RequestTrace {
             caption,
             requests,
@@ -163,7 +163,7 @@ impl Examples {
                 .candidates
                 .listed
                 .iter()
-                .map(|example| entry(example, recording))
+                .map(|example| list_entry(example, recording))
                 .collect(),
             position: self.candidates.position(example.from) as u32,
         };
@@ -176,8 +176,8 @@ impl Examples {
     }
 }
 
-/// An example in the list of all examples.
-fn entry(example: &Example, recording: &Recording) -> (f64, String) {
+/// An example's entry in the list of examples, as `(playback time in seconds, description)`.
+fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
     let request = &recording.operations[example.request as usize];
     let (at, name) = (request.arrived.as_secs(), example.finding.name());
     let latency = duration(request.latency_until(recording.end));
@@ -191,9 +191,9 @@ impl Rerun {
         let mut simulation = Simulation::at_level(Arc::new(plan.clone()), seed, Level::Totals)
             .with_budget(facts.recording.events)
             .following(requests);
-        let enough = until.as_secs() / plan.duration.as_secs();
+        let target_progress = until.as_secs() / plan.duration.as_secs();
         while simulation.advance(EVENTS_PER_SLICE) == Progress::Running
-            && simulation.progress() <= enough
+            && simulation.progress() <= target_progress
         {}
         let recording = simulation.finish();
         Self {
@@ -206,7 +206,7 @@ impl Rerun {
         &self.annotations[..self.annotations.partition_point(|(at, _)| *at <= horizon)]
     }
 
-    /// Later steps are ignored, so that a figure does not depend on the length of the rerun.
+    /// Builds the call tree of a request. Steps after `horizon` are ignored, so that a figure does not depend on the length of the rerun.
     fn journey(&self, plan: &Plan, request: u32, horizon: Instant) -> Journey {
         let mut steps = self.steps.clone();
         steps.retain(|step| match step.what {
@@ -226,9 +226,10 @@ impl Rerun {
             match annotation {
                 Annotation::Throttled(process, true) => throttles.push((process, at, horizon)),
                 Annotation::Throttled(process, false) => {
-                    if let Some(open) = throttles.iter_mut().rfind(|throttle| throttle.0 == process)
+                    if let Some(open_range) =
+                        throttles.iter_mut().rfind(|throttle| throttle.0 == process)
                     {
-                        open.2 = at;
+                        open_range.2 = at;
                     }
                 }
                 _ => {}

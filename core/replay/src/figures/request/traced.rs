@@ -37,27 +37,30 @@ impl Traced<'_> {
     /// The attempts of all calls that the client waited for.
     pub(super) fn awaited(&self) -> Vec<(&Call, &Attempt)> {
         let mut calls: Vec<_> = self.journey.calls.first().into_iter().collect();
-        let mut awaited = Vec::new();
+        let mut attempts = Vec::new();
         while let Some(call) = calls.pop() {
             for attempt in &call.attempts {
-                awaited.push((call, attempt));
-                let nested = self.task(attempt).map_or(&[][..], |task| &task.calls);
-                for nested in nested.iter().rev() {
-                    calls.push(&self.journey.calls[*nested]);
+                attempts.push((call, attempt));
+                let child_calls = self.task(attempt).map_or(&[][..], |task| &task.calls);
+                for child in child_calls.iter().rev() {
+                    calls.push(&self.journey.calls[*child]);
                 }
             }
         }
-        awaited
+        attempts
     }
 
-    /// From the start of an attempt until the callee responded, or else until the caller stopped waiting.
+    /// The time range from the start of an attempt until the callee responded or, without a response, until the caller stopped waiting.
     pub(super) fn served(&self, attempt: &Attempt) -> (Instant, Instant) {
-        let left = self.task(attempt).map(|task| task.left);
-        let left = left.filter(|left| *left != Instant::NEVER);
-        (attempt.sent, left.unwrap_or(attempt.over).min(self.horizon))
+        let responded_at = self.task(attempt).map(|task| task.left);
+        let responded_at = responded_at.filter(|left| *left != Instant::NEVER);
+        (
+            attempt.sent,
+            responded_at.unwrap_or(attempt.over).min(self.horizon),
+        )
     }
 
-    /// The time of an attempt in the network and in its callee, without nested calls, outages and throttling.
+    /// The intervals that an attempt spent in the network and in its callee, excluding nested calls, outages and throttling.
     pub(super) fn phases(&self, attempt: &Attempt) -> Vec<(Instant, Instant, Spent)> {
         let Some(task) = self.task(attempt) else {
             return Vec::new();
@@ -73,20 +76,24 @@ impl Traced<'_> {
             .response
             .is_some_and(|(outcome, _)| Some(outcome) == attempt.outcome)
         {
-            // A paused caller receives the response late, which is not the network's fault.
-            let stopped = task
+            // A paused caller receives the response late. That delay does not count as network time.
+            let caller_stalled_at = task
                 .caller
-                .and_then(|caller| self.stopped(caller, attempt.over));
-            phases.push((task.left, stopped.unwrap_or(attempt.over), Spent::Travel));
+                .and_then(|caller| self.stall_start(caller, attempt.over));
+            phases.push((
+                task.left,
+                caller_stalled_at.unwrap_or(attempt.over),
+                Spent::Travel,
+            ));
         }
-        let mut stops = self.throttled(attempt);
-        stops.extend(
+        let mut stalls = self.throttled(attempt);
+        stalls.extend(
             self.outage(task.process, self.served(attempt))
                 .map(|outage| (outage.from, outage.to)),
         );
-        netsplit_base::sort::by_key(&mut stops, |(from, _)| *from);
+        netsplit_base::sort::by_key(&mut stalls, |(from, _)| *from);
         for (mut from, to, spent) in std::mem::take(&mut phases) {
-            for &(stop, resume) in &stops {
+            for &(stop, resume) in &stalls {
                 phases.push((from, to.min(stop), spent));
                 from = from.max(resume);
             }
@@ -96,7 +103,7 @@ impl Traced<'_> {
         phases
     }
 
-    /// The first outage of a process within a time range, cut to that range.
+    /// The first outage of a process within a time range, clipped to that range.
     pub(super) fn outage(&self, process: u32, (from, to): (Instant, Instant)) -> Option<Outage> {
         let mut outages = self.outages[process as usize].iter();
         let outage = outages.find(|outage| outage.from < to && from < outage.to)?;
@@ -107,8 +114,8 @@ impl Traced<'_> {
         })
     }
 
-    /// The start of the pause or throttling of a process that ends at this instant.
-    fn stopped(&self, process: u32, until: Instant) -> Option<Instant> {
+    /// If a pause or throttling period of `process` ends at `until`, returns when it began.
+    fn stall_start(&self, process: u32, until: Instant) -> Option<Instant> {
         let outage = self.outages[process as usize]
             .iter()
             .find(|outage| outage.to == until);
@@ -144,7 +151,7 @@ impl Traced<'_> {
             .then_some(token)
     }
 
-    /// An effect belongs to the task of its process that responds next.
+    /// True if `task` caused the effect in `note`. An effect is attributed to the task in the same process that responds next.
     pub(super) fn is_effect_of(&self, note: &Note, task: &Task) -> bool {
         let covers = |task: &Task| {
             task.process == note.process
@@ -157,22 +164,22 @@ impl Traced<'_> {
             && !others.any(|other| covers(other) && other.left < task.left)
     }
 
-    /// A commit, and the event that its database published for it.
+    /// The notes of an outbox write: the commit, and the event that the database later published for it.
     pub(super) fn outbox(&self) -> Option<(&Note, &Note)> {
         let published = self
             .notes
             .iter()
             .find(|note| matches!(note.fact, Fact::Published))?;
-        let relays = |note: &&Note| {
-            let ends = (self.node(note.process), self.node(published.process));
+        let is_relayed_commit = |note: &&Note| {
+            let endpoints = (self.node(note.process), self.node(published.process));
             let mut routes = self
                 .journey
                 .background()
                 .map(|call| &self.plan.shape.routes[usize::from(call.route)]);
             matches!(note.fact, Fact::Stored | Fact::Transaction(_))
                 && note.at < published.at
-                && routes.any(|route| (usize::from(route.from), usize::from(route.to)) == ends)
+                && routes.any(|route| (usize::from(route.from), usize::from(route.to)) == endpoints)
         };
-        Some((self.notes.iter().rfind(relays)?, published))
+        Some((self.notes.iter().rfind(is_relayed_commit)?, published))
     }
 }

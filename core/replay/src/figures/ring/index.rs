@@ -28,7 +28,7 @@ const MAX_KEYS: usize = 1000;
 /// The maximum number of keys listed for modulo hashing.
 const MODULO_KEYS: usize = 48;
 
-/// The time from one placement to the next.
+/// A period in which the target assignment of keys to shards does not change.
 #[derive(Debug, Default)]
 struct Epoch {
     start: Instant,
@@ -56,18 +56,18 @@ type Move = (Instant, u32, u16, u16);
 /// Each placement of a router with its start, its key counts and its migrations.
 fn placements(recording: &Recording, process: u32) -> Vec<(Instant, Vec<u32>, Vec<Move>)> {
     let mut placements: Vec<(Instant, Vec<u32>, Vec<Move>)> = Vec::new();
-    for seen in recording
+    for observation in recording
         .observations
         .iter()
-        .filter(|seen| seen.process == process)
+        .filter(|observation| observation.process == process)
     {
-        if let Observed::Placed { shard: 0, .. } = seen.what {
-            placements.push((seen.at, Vec::new(), Vec::new()));
+        if let Observed::Placed { shard: 0, .. } = observation.what {
+            placements.push((observation.at, Vec::new(), Vec::new()));
         }
-        match (seen.what, placements.last_mut()) {
+        match (observation.what, placements.last_mut()) {
             (Observed::Placed { keys, .. }, Some(last)) => last.1.push(keys),
             (Observed::Moved { key, from, to }, Some(last)) => {
-                last.2.push((seen.at, key, from, to));
+                last.2.push((observation.at, key, from, to));
             }
             _ => {}
         }
@@ -84,18 +84,20 @@ impl Index {
             system: System::new(plan, recording, Some(node as usize), &[]),
             migrations: Vec::new(),
         };
-        let Some(first) = settings_at::<RouterSettings>(plan, node, Instant::ZERO) else {
+        let Some(initial_settings) = settings_at::<RouterSettings>(plan, node, Instant::ZERO)
+        else {
             return index;
         };
-        index.routes.clone_from(&first.routes);
+        index.routes.clone_from(&initial_settings.routes);
         let process = plan.shape.topology.nodes[node as usize].first;
         let mut placements = placements(recording, process);
-        let mut owners = observed_owners(plan, recording, node, first);
+        let mut owners = observed_owners(plan, recording, node, initial_settings);
         for (_, key, from, _) in placements.iter().flat_map(|(_, _, moves)| moves).rev() {
             owners[*key as usize] = *from;
         }
-        // A restart or a new migration rate repeats the placement.
-        let settings = |at| settings_at::<RouterSettings>(plan, node, at).unwrap_or(first);
+        // A restart or a new migration rate records the same placement again, so merge consecutive duplicates.
+        let settings =
+            |at| settings_at::<RouterSettings>(plan, node, at).unwrap_or(initial_settings);
         placements.dedup_by(|next, last| {
             let is_same = next.1 == last.1 && settings(next.0).by == settings(last.0).by;
             if is_same {
@@ -107,11 +109,11 @@ impl Index {
             .first()
             .map(|(_, counts, _)| counts.clone())
             .unwrap_or_default();
-        for (start, wanted, moves) in &placements {
-            let shards = (0..).zip(counts.iter().zip(wanted));
-            let shards = shards.map(|(place, (before, after))| Shard {
-                id: first.shard(plan, place).name.clone(),
-                name: first.shard(plan, place).label.clone(),
+        for (start, target_counts, moves) in &placements {
+            let shards = (0..).zip(counts.iter().zip(target_counts));
+            let shards = shards.map(|(shard_index, (before, after))| Shard {
+                id: initial_settings.shard(plan, shard_index).name.clone(),
+                name: initial_settings.shard(plan, shard_index).label.clone(),
                 before: *before,
                 after: *after,
                 ..Shard::default()
@@ -135,8 +137,11 @@ impl Index {
         index
     }
 
-    fn add_load(&self, moment: &Moment<'_>, place: usize, shard: &mut Shard) {
-        let (course, route) = (Course::of(moment.recording), self.routes[place] as usize);
+    fn add_load(&self, moment: &Moment<'_>, shard_index: usize, shard: &mut Shard) {
+        let (course, route) = (
+            Course::of(moment.recording),
+            self.routes[shard_index] as usize,
+        );
         let (bin, shape) = (course.before(moment.at), &moment.plan.shape);
         let attempts = &moment.recording.routes[route].attempts;
         let calls = course.sum(bin, |bin| u64::from(attempts[bin]));
@@ -145,11 +150,11 @@ impl Index {
         let capacity = Capacity::of(moment.plan, node);
         for process in shape.topology.nodes[node].processes() {
             let bins = &moment.recording.processes[process as usize].bins;
-            let area = course.sum(bin, |bin| bins[bin].slot_area);
-            let busy = capacity
+            let busy_time = course.sum(bin, |bin| bins[bin].slot_area);
+            let busy_ratio = capacity
                 .as_ref()
-                .and_then(|capacity| capacity.utilisation(area, 1, course.range_before(bin)));
-            shard.utilisation = shard.utilisation.max(busy.unwrap_or(0.0));
+                .and_then(|capacity| capacity.utilisation(busy_time, 1, course.range_before(bin)));
+            shard.utilisation = shard.utilisation.max(busy_ratio.unwrap_or(0.0));
             shard.is_up |= moment.status(process) == Status::Up;
         }
     }
@@ -162,7 +167,7 @@ pub(super) fn is_router(plan: &Plan, node: u32) -> bool {
         .is_some()
 }
 
-/// The initial shard of each key: computed where the placement has no random salt, else the first shard that served the key.
+/// The initial shard of each key. It is computed directly if the placement has no random salt; otherwise it is the first shard that served the key.
 fn observed_owners(
     plan: &Plan,
     recording: &Recording,
@@ -228,11 +233,11 @@ impl Epoch {
             epoch.moves[*from as usize][0].push(*at);
             epoch.moves[*to as usize][1].push(*at);
         }
-        let mut matrix = vec![0; shards.len() * shards.len()];
+        let mut flow_matrix = vec![0; shards.len() * shards.len()];
         let mut sample: Vec<(u32, u32, Instant)> = Vec::new();
         for (key, (from, to)) in (0..).zip(owners.iter().zip(&targets)) {
             if *from != UNKNOWN_SHARD {
-                matrix[*from as usize * shards.len() + *to as usize] += u32::from(from != to);
+                flow_matrix[*from as usize * shards.len() + *to as usize] += u32::from(from != to);
                 let position = if layout == Layout::Ring {
                     ring_position(key)
                 } else {
@@ -247,16 +252,20 @@ impl Epoch {
         }
         epoch.add_keys(layout, &sample, owners, &targets);
         let figure = &mut epoch.figure;
-        for (cell, keys) in matrix.into_iter().enumerate().filter(|(_, keys)| *keys > 0) {
+        for (cell, keys) in flow_matrix
+            .into_iter()
+            .enumerate()
+            .filter(|(_, keys)| *keys > 0)
+        {
             let (from, to) = ((cell / shards.len()) as u16, (cell % shards.len()) as u16);
             figure.flows.push(Flow { from, to, keys });
             figure.moving += keys;
         }
         // The run may end before the last key of a ring has moved.
-        let gained = shards
+        let key_gains = shards
             .iter()
             .map(|shard| shard.after.saturating_sub(shard.before));
-        figure.moving = figure.moving.max(gained.sum());
+        figure.moving = figure.moving.max(key_gains.sum());
         (figure.layout, figure.shards) = (layout, shards);
         (figure.heading, figure.caption) = describe(settings, figure);
         epoch
@@ -292,9 +301,9 @@ impl Epoch {
             ));
             start = end;
         }
-        if let (Layout::Ring, Some((first, _))) = (layout, self.keys.first_mut()) {
+        if let (Layout::Ring, Some((first_range, _))) = (layout, self.keys.first_mut()) {
             // The arc of the first key begins at the last key, before the top of the ring.
-            first.start = start - 1.0;
+            first_range.start = start - 1.0;
         }
     }
 }
@@ -309,10 +318,10 @@ fn strategy(layout: Layout) -> &'static str {
 
 /// The heading and the caption.
 fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
-    let in_use = settings.in_use.len();
+    let shard_count = settings.in_use.len();
     let (heading, rule) = match figure.layout {
         Layout::Modulo => (
-            format!("Modulo hashing: shard = (key mod {in_use}) + 1"),
+            format!("Modulo hashing: shard = (key mod {shard_count}) + 1"),
             "With modulo hashing, consecutive keys go to the shards in turn.",
         ),
         Layout::Ranges => (
@@ -327,23 +336,25 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
             "Each key belongs to the next virtual node clockwise on the hash ring.",
         ),
     };
-    let Some(first) = figure.flows.first() else {
+    let Some(first_flow) = figure.flows.first() else {
         return (heading, rule.to_owned());
     };
-    let [from, to] = [first.from, first.to].map(|shard| &figure.shards[shard as usize]);
+    let [from, to] = [first_flow.from, first_flow.to].map(|shard| &figure.shards[shard as usize]);
     let reason = match figure.layout {
         Layout::Modulo => {
             "every key whose remainder changes, even between existing shards".to_owned()
         }
         Layout::Ranges => "those between an old and a new split point".to_owned(),
-        Layout::Ring if to.before == 0 && figure.flows.iter().all(|flow| flow.to == first.to) => {
+        Layout::Ring
+            if to.before == 0 && figure.flows.iter().all(|flow| flow.to == first_flow.to) =>
+        {
             format!(
                 "only those on the arcs that the new shard takes over ({})",
                 to.name
             )
         }
         Layout::Ring
-            if from.after == 0 && figure.flows.iter().all(|flow| flow.from == first.from) =>
+            if from.after == 0 && figure.flows.iter().all(|flow| flow.from == first_flow.from) =>
         {
             format!(
                 "only those on the arcs of the removed shard ({})",
@@ -364,22 +375,24 @@ fn describe(settings: &RouterSettings, figure: &Ring) -> (String, String) {
 
 impl Source for Index {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
-        let begun = self
+        let started_epochs = self
             .epochs
             .partition_point(|epoch| epoch.start <= moment.at);
-        let Some(epoch) = self.epochs[..begun].last() else {
+        let Some(epoch) = self.epochs[..started_epochs].last() else {
             let mut figure = Ring::default();
             figure.caption += "The router has not assigned any keys to shards yet.";
             return (Body::Ring(figure.clone()), figure.caption);
         };
         let mut figure = epoch.figure.clone();
-        let so_far = |times: &Vec<Instant>| times.partition_point(|at| *at <= moment.at) as u32;
-        for (place, (shard, [lost, gained])) in
+        let count_until_now =
+            |times: &Vec<Instant>| times.partition_point(|at| *at <= moment.at) as u32;
+        for (shard_index, (shard, [loss_times, gain_times])) in
             figure.shards.iter_mut().zip(&epoch.moves).enumerate()
         {
-            shard.keys = (shard.before + so_far(gained)).saturating_sub(so_far(lost));
-            figure.moved += so_far(gained);
-            self.add_load(moment, place, shard);
+            shard.keys = (shard.before + count_until_now(gain_times))
+                .saturating_sub(count_until_now(loss_times));
+            figure.moved += count_until_now(gain_times);
+            self.add_load(moment, shard_index, shard);
         }
         figure.moved = figure.moved.min(figure.moving);
         for (key, at) in &epoch.keys {
@@ -436,12 +449,12 @@ impl Source for Index {
             let route = usize::from(self.routes[usize::from(shard)]);
             vertex(shape.routes[route].to.into())
         };
-        for (shard, place) in ring.shards.iter().zip(0..) {
+        for (shard, shard_index) in ring.shards.iter().zip(0..) {
             if let Some(card) =
-                shard_vertex(place).map(|vertex| &mut drawing.cards[vertex as usize])
+                shard_vertex(shard_index).map(|vertex| &mut drawing.cards[vertex as usize])
             {
                 card.tag = Style::Plain.says(counted(shard.keys, "key", "keys"));
-                card.shard = Some(place);
+                card.shard = Some(shard_index);
             }
         }
         let playback_second = playback_second(moment.plan).as_secs();
@@ -467,7 +480,7 @@ impl Source for Index {
             }
         }
         let keys: u32 = ring.shards.iter().map(|shard| shard.after).sum();
-        let share = (f64::from(ring.moving) * 100.0 / f64::from(keys.max(1))).round();
+        let moving_percent = (f64::from(ring.moving) * 100.0 / f64::from(keys.max(1))).round();
         if let Some(card) = vertex(self.node).map(|vertex| &mut drawing.cards[vertex as usize]) {
             card.rows = vec![Row {
                 content: Content::Keys,
@@ -482,7 +495,7 @@ impl Source for Index {
         }
         if ring.moved < ring.moving && drawing.callout.style != Style::Bad {
             (drawing.callout, drawing.subject) = (
-                Style::Network.says(format!("{share} % of the keys must move")),
+                Style::Network.says(format!("{moving_percent} % of the keys must move")),
                 vertex(self.node),
             );
         }

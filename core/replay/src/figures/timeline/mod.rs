@@ -19,15 +19,15 @@ pub(super) const FAMILY: Family = Family {
 
 /// The maximum number of lanes, and of histogram bars.
 const MAX_LANES: usize = 12;
-const BINS: usize = 120;
+const HISTOGRAM_BINS: usize = 120;
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let retries = (0..plan.shape.routes.len()).any(|route| Repeat::on(plan, route).is_some());
+    let has_retries = (0..plan.shape.routes.len()).any(|route| Repeat::on(plan, route).is_some());
     let variants = [
         ("replicas", "Replicas over time"),
         ("retries", "Retries over time"),
     ];
-    let count = usize::from(super::has_clients(plan)) * (1 + usize::from(retries));
+    let count = usize::from(super::has_clients(plan)) * (1 + usize::from(has_retries));
     let subjects = variants.into_iter().zip(0..).take(count);
     subjects
         .map(|((name, title), index)| Subject {
@@ -38,7 +38,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
         .collect()
 }
 
-/// Counts an event at a position of the time axis.
+/// Adds an event to the histogram bin at `x`, a fraction of the time axis.
 fn count(histogram: &mut [(u32, u32)], x: f64, has_succeeded: bool) {
     let index = (x * histogram.len() as f64) as usize;
     if let Some(bin) = histogram.get_mut(index) {

@@ -1,4 +1,4 @@
-//! When each replica was up, starting or down, against the clients' requests.
+//! Shows when each replica was up, starting or down, on the same time axis as the clients' requests.
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
@@ -7,7 +7,7 @@ use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_machines::detection::Opinion;
 use netsplit_scenario::internal::cause::Harm;
 
-use super::{BINS, MAX_LANES, count, peak};
+use super::{HISTOGRAM_BINS, MAX_LANES, count, peak};
 use crate::figures::axis::{Axis, ticks};
 use crate::figures::consensus::fraction;
 use crate::figures::cursor::{Cursor, Focus};
@@ -24,13 +24,13 @@ const EXCERPT_OUTAGES: f64 = 4.0;
 pub(super) struct Replicas {
     history: History,
     processes: Vec<u32>,
-    /// The length of an excerpt; `None` if the time axis has the whole run.
+    /// The length of an excerpt; `None` if the time axis covers the whole run.
     excerpt: Option<Span>,
     whole: Drawing,
 }
 
-fn is_down(life: &ProcessState) -> bool {
-    matches!(life.status, Status::Crashed | Status::HostDown)
+fn is_down(process_state: &ProcessState) -> bool {
+    matches!(process_state.status, Status::Crashed | Status::HostDown)
 }
 
 impl Replicas {
@@ -40,10 +40,12 @@ impl Replicas {
         let process_states = processes
             .iter()
             .flat_map(|process| &history.process_states[*process as usize]);
-        let outages = process_states.filter(|life| is_down(life)).count();
-        let excerpt = (outages > MAX_OUTAGES).then(|| {
+        let outage_count = process_states
+            .filter(|process_state| is_down(process_state))
+            .count();
+        let excerpt = (outage_count > MAX_OUTAGES).then(|| {
             plan.duration
-                .scaled(EXCERPT_OUTAGES / outages as f64)
+                .scaled(EXCERPT_OUTAGES / outage_count as f64)
                 .max(Span(1))
         });
         let mut figure = Self {
@@ -53,12 +55,18 @@ impl Replicas {
             whole: Drawing::default(),
         };
         if excerpt.is_none() {
-            figure.whole = figure.between(plan, recording, Instant::ZERO, recording.end);
+            figure.whole = figure.draw_range(plan, recording, Instant::ZERO, recording.end);
         }
         figure
     }
 
-    fn between(&self, plan: &Plan, recording: &Recording, from: Instant, to: Instant) -> Drawing {
+    fn draw_range(
+        &self,
+        plan: &Plan,
+        recording: &Recording,
+        from: Instant,
+        to: Instant,
+    ) -> Drawing {
         let (x, mut drawing) = (|at| fraction(from, to, at), Drawing::default());
         for (&process, rank) in self.processes.iter().zip(0..) {
             let shape = &plan.shape.topology.processes[process as usize];
@@ -70,15 +78,16 @@ impl Replicas {
             let ends = process_states
                 .iter()
                 .skip(1)
-                .map(|life| life.since)
+                .map(|process_state| process_state.since)
                 .chain([recording.end]);
-            for (life, end) in process_states.iter().zip(ends) {
-                if life.status != Status::Absent
-                    && life.since < to
+            for (process_state, end) in process_states.iter().zip(ends) {
+                if process_state.status != Status::Absent
+                    && process_state.since < to
                     && from < end
-                    && life.since < end
+                    && process_state.since < end
                 {
-                    lane.bars.push(state(life).during(x(life.since), x(end)));
+                    lane.bars
+                        .push(state_label(process_state).during(x(process_state.since), x(end)));
                 }
             }
             drawing.lanes.push(lane);
@@ -87,14 +96,14 @@ impl Replicas {
         let operations = &recording.operations;
         let [first, last] =
             [from, to].map(|at| operations.partition_point(|request| request.arrived < at));
-        // An excerpt sets single requests against single outages, so each needs its exact place.
+        // An excerpt compares individual requests with individual outages, so it uses the finest bins.
         let is_excerpt = self.excerpt.is_some();
         drawing.histogram = vec![
             (0, 0);
             if is_excerpt {
-                BINS
+                HISTOGRAM_BINS
             } else {
-                (last - first).clamp(1, BINS)
+                (last - first).clamp(1, HISTOGRAM_BINS)
             }
         ];
         for request in operations[first..last]
@@ -118,10 +127,10 @@ impl Replicas {
         drawing.histogram_labels = ["Requests".to_owned(), peak];
         drawing.ticks = ticks(from.as_secs(), length, false);
         if is_excerpt {
-            let failed = operations[first..last]
+            let failed_requests = operations[first..last]
                 .iter()
                 .filter(|request| request.outcome.is_some() && !request.is_success());
-            let failures: Vec<_> = failed
+            let failures: Vec<_> = failed_requests
                 .map(|request| [request.arrived, request.completed].map(x))
                 .collect();
             drawing.callout = tally_outages(&mut drawing, &failures);
@@ -137,17 +146,20 @@ impl Replicas {
         (from, to): (Instant, Instant),
     ) {
         let observations = &recording.observations;
-        let [first, last] = [from, to].map(|at| observations.partition_point(|seen| seen.at < at));
-        for seen in &observations[first..last] {
-            let (process, label) = match seen.what {
+        let [first, last] =
+            [from, to].map(|at| observations.partition_point(|observation| observation.at < at));
+        for observation in &observations[first..last] {
+            let (process, label) = match observation.what {
                 Observed::Thinks {
                     of,
                     opinion: Opinion::Failed,
-                } if of != seen.process && self.history.life(of, seen.at).status != Status::Up => {
-                    let is_true = is_down(&self.history.life(of, seen.at));
+                } if of != observation.process
+                    && self.history.life(of, observation.at).status != Status::Up =>
+                {
+                    let is_really_down = is_down(&self.history.life(of, observation.at));
                     (
                         of,
-                        Style::Bad.says(if is_true {
+                        Style::Bad.says(if is_really_down {
                             "declared dead"
                         } else {
                             "declared dead, but alive"
@@ -160,7 +172,7 @@ impl Replicas {
                 } => (of, Style::Bad.says("killed by liveness probe")),
                 _ => continue,
             };
-            let x = fraction(from, to, seen.at);
+            let x = fraction(from, to, observation.at);
             if let Some(lane) = self
                 .processes
                 .iter()
@@ -177,47 +189,50 @@ impl Replicas {
         }
     }
 
-    /// The state of the replicas at the cursor, and of the requests.
+    /// A summary of the replicas' state at the cursor or, if recent requests have failed, the cause of the failures.
     fn callout(&self, moment: &Cursor<'_>) -> Label {
         let processes = &moment.plan.shape.processes;
         let is_sibling = |process: &u32| {
             self.history.exists(*process)
-                && self.processes.iter().any(|shown| {
-                    processes[*shown as usize].node == processes[*process as usize].node
+                && self.processes.iter().any(|shown_process| {
+                    processes[*shown_process as usize].node == processes[*process as usize].node
                 })
         };
         let process_states: Vec<_> = (0..processes.len() as u32)
             .filter(is_sibling)
             .map(|process| (process, self.history.life(process, moment.at)))
             .collect();
-        let count = |test: &dyn Fn(&ProcessState) -> bool| {
-            process_states.iter().filter(|(_, life)| test(life)).count()
+        let count = |predicate: &dyn Fn(&ProcessState) -> bool| {
+            process_states
+                .iter()
+                .filter(|(_, replica)| predicate(replica))
+                .count()
         };
         let node = |&(process, _): &(u32, ProcessState)| {
             moment.plan.shape.processes[process as usize].node
         };
         let mut leaders: Vec<_> = process_states
             .iter()
-            .filter(|(_, life)| life.leads && !is_down(life))
+            .filter(|(_, replica)| replica.leads && !is_down(replica))
             .map(node)
             .collect();
-        let claims = leaders.len();
+        let leader_claims = leaders.len();
         leaders.dedup();
         let (up, starting) = (
-            count(&|life| life.status == Status::Up),
-            count(&|life| life.status == Status::Starting),
+            count(&|replica| replica.status == Status::Up),
+            count(&|replica| replica.status == Status::Starting),
         );
-        let stopped = process_states
+        let stopped_replica = process_states
             .iter()
-            .find(|(_, life)| is_down(life) || life.status == Status::Paused);
-        let (style, text) = match (stopped, count(&is_down)) {
-            _ if claims > leaders.len() => {
+            .find(|(_, replica)| is_down(replica) || replica.status == Status::Paused);
+        let (style, text) = match (stopped_replica, count(&is_down)) {
+            _ if leader_claims > leaders.len() => {
                 (Style::Bad, "Two members claim to be the leader".to_owned())
             }
             (_, down @ 2..) => (Style::Bad, format!("{down} replicas are down")),
-            (Some((process, life)), _) => (
-                state(life).style,
-                format!("{} is {}", moment.name(*process), state(life).text),
+            (Some((process, replica)), _) => (
+                state_label(replica).style,
+                format!("{} is {}", moment.name(*process), state_label(replica).text),
             ),
             _ if starting > 0 => (
                 Style::Waiting,
@@ -242,49 +257,51 @@ impl Replicas {
     }
 }
 
-/// The processes whose state changes, with the other replicas of a small node. If none changes, all servers.
+/// The processes that get a lane: those whose state changes, plus the other replicas of a small node. If no state changes, all servers qualify.
 fn shown_processes(plan: &Plan, history: &History) -> Vec<u32> {
-    let changes = |process: u32| history.process_states[process as usize].len() > 1;
+    let changes_state = |process: u32| history.process_states[process as usize].len() > 1;
     let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
-    let (mut changing, mut servers) = (Vec::new(), Vec::new());
+    let (mut affected_processes, mut servers) = (Vec::new(), Vec::new());
     for (node, _) in nodes.filter(|(_, node)| !node.sends) {
         let is_elastic = node
             .member_processes()
             .any(|process| history.process_states[process as usize][0].status == Status::Absent);
-        let is_whole = (is_elastic || changing.is_empty() && node.members() <= 5)
-            && node.member_processes().any(changes);
+        let shows_all_replicas = (is_elastic
+            || affected_processes.is_empty() && node.members() <= 5)
+            && node.member_processes().any(changes_state);
         for process in node
             .member_processes()
             .filter(|process| history.exists(*process))
         {
             servers.push(process);
-            changing.extend((is_whole || changes(process)).then_some(process));
+            affected_processes
+                .extend((shows_all_replicas || changes_state(process)).then_some(process));
         }
     }
-    let shown = if changing.is_empty() {
+    let candidates = if affected_processes.is_empty() {
         servers
     } else {
-        changing
+        affected_processes
     };
-    shown
+    candidates
         .iter()
         .copied()
-        .step_by(shown.len().div_ceil(MAX_LANES).max(1))
+        .step_by(candidates.len().div_ceil(MAX_LANES).max(1))
         .collect()
 }
 
-fn state(life: &ProcessState) -> Label {
-    match life.status {
+fn state_label(process_state: &ProcessState) -> Label {
+    match process_state.status {
         Status::Crashed | Status::HostDown => Style::Bad.says("down"),
-        Status::Paused | Status::Starting => Style::Waiting.says(life.status.word()),
+        Status::Paused | Status::Starting => Style::Waiting.says(process_state.status.word()),
         Status::Terminating | Status::Absent => Style::Idle.says(""),
-        Status::Up if life.leads => Style::Good.says("leader"),
-        Status::Up if life.version > 1 => Style::Network.says("new version"),
+        Status::Up if process_state.leads => Style::Good.says("leader"),
+        Status::Up if process_state.version > 1 => Style::Network.says("new version"),
         Status::Up => Style::Active.says("up"),
     }
 }
 
-/// Marks the overlap of the outages at the start or end of each failed request.
+/// For each failed request, highlights the time range shared by the outages active at its start or end. Returns a summary label.
 fn tally_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
     let overlap = |x: f64| {
         let bars = drawing.lanes.iter().flat_map(|lane| &lane.bars);
@@ -294,17 +311,17 @@ fn tally_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
             (count + 1, bar.from.max(from), bar.to.min(to))
         })
     };
-    let mut fewest = u32::MAX;
-    for ends in failures {
-        let [start, end] = ends.map(overlap);
+    let mut min_outages = u32::MAX;
+    for request_span in failures {
+        let [start, end] = request_span.map(overlap);
         let (count, from, to) = if start.0 < end.0 { end } else { start };
         let band = Style::Bad.says("").during(from, to);
         if count > 0 && !drawing.bands.contains(&band) {
-            fewest = fewest.min(count);
+            min_outages = min_outages.min(count);
             drawing.bands.push(band);
         }
     }
-    match fewest {
+    match min_outages {
         _ if failures.is_empty() => Style::Good.says("No outage here fails a request"),
         u32::MAX => Style::Bad.says("Requests fail between outages"),
         1 => Style::Bad.says("One part down is enough to fail requests"),
@@ -312,12 +329,12 @@ fn tally_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
     }
 }
 
-/// The start of the excerpt around an occurrence.
+/// The start time of the excerpt around the focused event.
 fn excerpt_start(focus: Focus, length: Span) -> Instant {
     Instant(focus.at.0.saturating_sub(length.0 / 3))
 }
 
-fn linear(from: Instant, length: Span) -> Axis {
+fn linear_axis(from: Instant, length: Span) -> Axis {
     Axis::new(vec![from, from + length], (0.0, 0.0))
 }
 
@@ -334,25 +351,25 @@ impl Source for Replicas {
                 ..self.whole.clone()
             };
         };
-        let page = Instant(moment.example_time().0.saturating_sub(1) / length.0 * length.0);
+        let page_start = Instant(moment.example_time().0.saturating_sub(1) / length.0 * length.0);
         let from = moment
             .focus
-            .map_or(page, |focus| excerpt_start(focus, length));
-        let mut drawing = self.between(moment.plan, moment.recording, from, from + length);
-        linear(from, length).place(moment, &mut drawing);
+            .map_or(page_start, |focus| excerpt_start(focus, length));
+        let mut drawing = self.draw_range(moment.plan, moment.recording, from, from + length);
+        linear_axis(from, length).place(moment, &mut drawing);
         drawing
     }
 
     fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         if let Some(length) = self.excerpt {
-            return linear(excerpt_start(focus, length), length).episode(focus);
+            return linear_axis(excerpt_start(focus, length), length).episode(focus);
         }
-        let ended = focus
+        let completed_at = focus
             .request
             .map(|request| recording.operations[request as usize].completed);
         Some(Episode::at(
             focus,
-            ended.unwrap_or(focus.at).min(recording.end),
+            completed_at.unwrap_or(focus.at).min(recording.end),
         ))
     }
 }

@@ -1,4 +1,4 @@
-//! The attempts of the requests that are retrying when retries peak.
+//! Draws the attempts of the requests that are being retried when the retry rate peaks.
 
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -7,7 +7,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
 
-use super::{BINS, MAX_LANES, count, peak};
+use super::{HISTOGRAM_BINS, MAX_LANES, count, peak};
 use crate::figures::axis::{Axis, ticks};
 use crate::figures::consensus::fraction;
 use crate::figures::cursor::{Cursor, Focus};
@@ -17,7 +17,7 @@ use crate::figures::queue::attempts::{Attempt, Attempts};
 use crate::figures::{Body, Source};
 
 /// The part of the time axis that the attempts fill. The rest leaves room for the last label.
-const EXTENT: f64 = 0.92;
+const AXIS_FILL_FRACTION: f64 = 0.92;
 
 #[derive(Debug, Default)]
 pub(super) struct Retries {
@@ -33,15 +33,15 @@ impl Retries {
         route_attempts.retain(|attempt| {
             !attempt.is_handshake() && (attempt.request as usize) < recording.operations.len()
         });
-        let mut repeats = vec![0; plan.shape.routes.len()];
+        let mut retries_per_route = vec![0; plan.shape.routes.len()];
         for attempt in &route_attempts {
-            repeats[usize::from(attempt.route)] += u32::from(attempt.number > 1);
+            retries_per_route[usize::from(attempt.route)] += u32::from(attempt.number > 1);
         }
-        let route = (0..repeats.len())
-            .max_by_key(|route| repeats[*route])
+        let route = (0..retries_per_route.len())
+            .max_by_key(|route| retries_per_route[*route])
             .unwrap_or(0);
         route_attempts.retain(|attempt| usize::from(attempt.route) == route);
-        let (requests, range) = busiest(recording, &route_attempts);
+        let (requests, range) = peak_requests(recording, &route_attempts);
         let mut figure = Self {
             range,
             ..Self::default()
@@ -51,8 +51,8 @@ impl Retries {
             figure.drawing.lanes = idle_lanes(plan);
             return figure;
         }
-        let x = |at| 0.01 + EXTENT * fraction(range.0, range.1, at);
-        let mut retries = vec![(0, 0); BINS];
+        let x = |at| 0.01 + AXIS_FILL_FRACTION * fraction(range.0, range.1, at);
+        let mut retries = vec![(0, 0); HISTOGRAM_BINS];
         figure.drawing.histogram.clone_from(&retries);
         route_attempts.retain(|attempt| (range.0..=range.1).contains(&attempt.sent));
         for attempt in &route_attempts {
@@ -71,8 +71,8 @@ impl Retries {
             "Request"
         };
 
-        let shown = sample(recording, &requests, &route_attempts);
-        for (request, rank) in shown.iter().zip(0..) {
+        let shown_requests = sample(recording, &requests, &route_attempts);
+        for (request, rank) in shown_requests.iter().zip(0..) {
             let mut lane = Lane::new(&caller.name, &format!("{noun} {}", rank + 1));
             // Interleave the ranks, so that a figure with room for few lanes still covers the whole range.
             lane.rank = rank % 2 * 6 + rank / 2;
@@ -80,10 +80,10 @@ impl Retries {
                 .iter()
                 .filter(|attempt| attempt.request == *request)
                 .collect();
-            fill(&mut lane, &attempts, &x, recording);
+            fill_lane(&mut lane, &attempts, &x, recording);
             figure.drawing.lanes.push(lane);
         }
-        let length = (range.1 - range.0).as_secs() / EXTENT;
+        let length = (range.1 - range.0).as_secs() / AXIS_FILL_FRACTION;
         figure.drawing.ticks = ticks(range.0.as_secs() - 0.01 * length, length, false);
         figure.drawing.histogram_labels = [
             "Attempts".to_owned(),
@@ -99,7 +99,10 @@ impl Retries {
     }
 
     fn axis(&self) -> Axis {
-        Axis::new(vec![self.range.0, self.range.1], (0.01, 0.99 - EXTENT))
+        Axis::new(
+            vec![self.range.0, self.range.1],
+            (0.01, 0.99 - AXIS_FILL_FRACTION),
+        )
     }
 
     fn attempts_of(&self, request: u32) -> Option<Vec<&Attempt>> {
@@ -125,7 +128,7 @@ fn has_succeeded(attempt: &Attempt) -> bool {
 }
 
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
-fn busiest(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
+fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
     let course = Course::of(recording);
     let counts = course.count(
         attempts
@@ -136,7 +139,7 @@ fn busiest(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, 
     let bin = (0..counts.len())
         .max_by_key(|bin| (counts[*bin], !*bin))
         .unwrap_or(0);
-    // By request: its first attempt and its last retry.
+    // For each request, the send times of its first attempt and its last retry.
     let mut spans = vec![(Instant::NEVER, None); recording.operations.len()];
     for attempt in attempts {
         let span = &mut spans[attempt.request as usize];
@@ -157,22 +160,23 @@ fn busiest(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, 
     (requests, range)
 }
 
-/// Evenly spaced requests. If any retried request fails, so does the third, which a small figure keeps.
+/// An evenly spaced sample of the requests. If the sample would show no failure, a failed request is inserted in third place, which even a small
+/// figure shows.
 fn sample(recording: &Recording, requests: &[u32], attempts: &[Attempt]) -> Vec<u32> {
     let mut sample: Vec<_> = requests
         .iter()
         .copied()
         .step_by(requests.len().div_ceil(MAX_LANES))
         .collect();
-    let retried = attempts
+    let retried_requests = attempts
         .iter()
         .filter(|attempt| attempt.number > 1)
         .map(|attempt| &attempt.request);
-    let failed = requests
+    let failed_request = requests
         .iter()
-        .chain(retried)
+        .chain(retried_requests)
         .find(|request| has_failed(recording, **request));
-    if let Some(&failed) = failed.filter(|_| {
+    if let Some(&failed) = failed_request.filter(|_| {
         !sample
             .iter()
             .skip(1)
@@ -190,7 +194,12 @@ fn has_failed(recording: &Recording, request: u32) -> bool {
     request.outcome.is_some() && !request.is_success()
 }
 
-fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, recording: &Recording) {
+fn fill_lane(
+    lane: &mut Lane,
+    attempts: &[&Attempt],
+    x: &dyn Fn(Instant) -> f64,
+    recording: &Recording,
+) {
     let last = attempts[attempts.len() - 1];
     let pauses = attempts
         .windows(2)
@@ -212,14 +221,14 @@ fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, reco
         }
         let is_final = attempt.number == last.number
             && recording.operations[attempt.request as usize].completed <= attempt.ended;
-        let is_named = attempt.number + 1 == last.number && x(last.ended) - ended > 0.1;
+        let shows_outcome = attempt.number + 1 == last.number && x(last.ended) - ended > 0.1;
         let label = match attempt.succeeded {
             _ if has_succeeded(attempt) => {
                 Style::Good.says(if lane.rank < 2 { "done" } else { "" })
             }
             None if attempt.ended == Instant::NEVER => Style::Active.says(""),
             _ if is_final && has_failed(recording, attempt.request) => Style::Bad.says("gives up"),
-            _ if !is_named => Style::Bad.says(""),
+            _ if !shows_outcome => Style::Bad.says(""),
             _ if attempt.ended >= attempt.expires => Style::Bad.says(Outcome::Timeout.word()),
             _ => Style::Bad.says(attempt.failure(recording).map_or("failed", Outcome::word)),
         };
@@ -229,13 +238,16 @@ fn fill(lane: &mut Lane, attempts: &[&Attempt], x: &dyn Fn(Instant) -> f64, reco
 
 /// True if most retries fall into bins that stand out from their neighbours.
 fn has_waves(bins: &[(u32, u32)]) -> bool {
-    let mut in_waves = 0;
+    let mut retries_in_waves = 0;
     for (index, (count, _)) in bins.iter().enumerate() {
-        let near = &bins[index.saturating_sub(3)..bins.len().min(index + 4)];
-        let lulls = near.iter().filter(|other| other.0 * 5 <= *count).count();
-        in_waves += count * u32::from(*count >= 5 && lulls >= 3);
+        let nearby_bins = &bins[index.saturating_sub(3)..bins.len().min(index + 4)];
+        let quiet_bins = nearby_bins
+            .iter()
+            .filter(|other| other.0 * 5 <= *count)
+            .count();
+        retries_in_waves += count * u32::from(*count >= 5 && quiet_bins >= 3);
     }
-    2 * in_waves > bins.iter().map(|bin| bin.0).sum()
+    2 * retries_in_waves > bins.iter().map(|bin| bin.0).sum()
 }
 
 impl Source for Retries {
@@ -243,7 +255,7 @@ impl Source for Retries {
         (Body::Timeline, String::new())
     }
 
-    /// Draws the lanes, with the focused request in the first.
+    /// Draws the lanes, with the focused request in the first lane.
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let mut drawing = self.drawing.clone();
         if self.attempts.is_empty() {
@@ -256,7 +268,7 @@ impl Source for Retries {
             .and_then(|request| self.attempts_of(request))
         {
             drawing.lanes[0].bars.clear();
-            fill(
+            fill_lane(
                 &mut drawing.lanes[0],
                 &attempts,
                 &|at| axis.x(at.min(self.range.1)),

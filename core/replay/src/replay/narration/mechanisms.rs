@@ -1,4 +1,4 @@
-//! Narrates the turning points of mechanisms, such as elections, circuit breakers and rollouts, in the words of the log.
+//! Narrates the key events of mechanisms such as elections, circuit breakers and rollouts, reusing the text of the event log.
 
 use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::Observation;
@@ -10,17 +10,17 @@ use super::{Event, NO_CUE, is_sampled};
 use netsplit_scenario::evaluation;
 
 /// The number of topics.
-const TOPICS: usize = 8;
+const TOPIC_COUNT: usize = 8;
 
-/// Only this many events of a topic, the earliest, can become timeline cues.
+/// The maximum number of timeline cues per topic. The earliest events are chosen.
 const CUES_PER_TOPIC: usize = 4;
 
 /// An election that takes more than this fraction of the run needs no slow motion.
-const MAX_ELECTION: f64 = 0.1;
+const MAX_ELECTION_FRACTION: f64 = 0.1;
 
-/// The topic of a notable observation. Topics are sampled apart, so that a frequent one does not hide a rare one.
-fn topic(what: &Observed) -> Option<usize> {
-    Some(match what {
+/// The topic index of a notable observation. Each topic is sampled separately, so that a frequent topic does not hide a rare one.
+fn topic(observed: &Observed) -> Option<usize> {
+    Some(match observed {
         Observed::Became {
             role: ReplicaRole::Leader | ReplicaRole::Candidate,
             ..
@@ -55,10 +55,10 @@ fn topic(what: &Observed) -> Option<usize> {
 }
 
 pub(super) fn add(events: &mut Vec<Event>, facts: &Facts<'_>) {
-    let mut topics = [const { Vec::new() }; TOPICS];
-    for seen in &facts.recording.observations {
-        if let Some(topic) = topic(&seen.what).filter(|_| seen.at.0 > 0) {
-            topics[topic].push(seen);
+    let mut topics = [const { Vec::new() }; TOPIC_COUNT];
+    for observation in &facts.recording.observations {
+        if let Some(topic) = topic(&observation.what).filter(|_| observation.at.0 > 0) {
+            topics[topic].push(observation);
         }
     }
     for observations in &topics {
@@ -68,41 +68,45 @@ pub(super) fn add(events: &mut Vec<Event>, facts: &Facts<'_>) {
 
 fn add_topic(events: &mut Vec<Event>, facts: &Facts<'_>, observations: &[&Observation]) {
     let duration = facts.plan.duration.as_secs();
-    let times: Vec<_> = observations.iter().map(|seen| seen.at.as_secs()).collect();
+    let times: Vec<_> = observations
+        .iter()
+        .map(|observation| observation.at.as_secs())
+        .collect();
     let mut ranks = 0..CUES_PER_TOPIC;
-    let mut covered = facts.window().0.as_secs();
+    let mut covered_until = facts.window().0.as_secs();
     for index in (0..observations.len()).filter(|index| is_sampled(&times, *index, duration)) {
         let Some(text) = sentence(facts, observations[index]) else {
             continue;
         };
         let mut event = Event::new(times[index], NO_CUE, text);
-        if event.at > covered {
+        if event.at > covered_until {
             let end = election_end(facts, &observations[index..]);
-            let end = end.filter(|end| end - event.at < MAX_ELECTION * duration);
+            let end = end.filter(|end| end - event.at < MAX_ELECTION_FRACTION * duration);
             event.until = end.unwrap_or(event.at);
             event.rank = ranks.next().unwrap_or(NO_CUE);
-            covered = event.until + super::MIN_CUE_DISTANCE * duration;
+            covered_until = event.until + super::MIN_CUE_DISTANCE * duration;
         }
         events.push(event);
     }
 }
 
-/// The time at which the store of the first observation next gets a leader.
-fn election_end(facts: &Facts<'_>, from: &[&Observation]) -> Option<f64> {
-    let node = |seen: &Observation| facts.plan.shape.processes[seen.process as usize].node;
-    let elected = from.iter().find(|seen| {
-        matches!(seen.what, Observed::Became { role, .. } if role == ReplicaRole::Leader)
-            && node(seen) == node(from[0])
+/// The time at which a leader is next elected in the store that `observations[0]` belongs to.
+fn election_end(facts: &Facts<'_>, observations: &[&Observation]) -> Option<f64> {
+    let node =
+        |observation: &Observation| facts.plan.shape.processes[observation.process as usize].node;
+    let election = observations.iter().find(|observation| {
+        matches!(observation.what, Observed::Became { role, .. } if role == ReplicaRole::Leader)
+            && node(observation) == node(observations[0])
     });
-    elected.map(|seen| seen.at.as_secs())
+    election.map(|observation| observation.at.as_secs())
 }
 
-fn sentence(facts: &Facts<'_>, seen: &Observation) -> Option<String> {
-    let mut tells = evaluation::all().flat_map(|observer| observer.tells);
-    let (text, _) = tells.find_map(|tell| tell(facts, seen))?;
+fn sentence(facts: &Facts<'_>, observation: &Observation) -> Option<String> {
+    let mut formatters = evaluation::all().flat_map(|observer| observer.tells);
+    let (text, _) = formatters.find_map(|formatter| formatter(facts, observation))?;
     let topology = &facts.plan.shape.topology;
-    let process = &topology.processes[seen.process as usize];
-    Some(match seen.what {
+    let process = &topology.processes[observation.process as usize];
+    Some(match observation.what {
         Observed::Deployment(_) => {
             format!("{}: {text}", topology.nodes[process.node as usize].label)
         }

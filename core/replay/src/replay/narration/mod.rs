@@ -1,6 +1,6 @@
-//! The narration of a run: its notable events as sentences, and the few of them that are cues on the timeline.
+//! The narration of a run: a sentence for each notable event. A few events also become cues, which are markers on the playback timeline.
 //!
-//! It is derived from the recording, so it is true for any scenario, seed and setting.
+//! The narration is derived from the recording, so it is accurate for any scenario, seed and setting.
 
 mod mechanisms;
 mod outages;
@@ -28,15 +28,15 @@ const MAX_REPEATS: usize = 100;
 /// The rank of an event that is never a cue.
 const NO_CUE: usize = usize::MAX;
 
-/// Longer evidence does not fit into the narration line of a phone.
-const MAX_EVIDENCE: usize = 100;
+/// The maximum length of a check's name plus its evidence, in bytes. Longer text does not fit the narration line on a phone.
+const MAX_EVIDENCE_LENGTH: usize = 100;
 
 struct Event {
     at: f64,
     /// The end of an event that plays in slow motion; otherwise equal to `at`.
     until: f64,
     text: String,
-    /// The events with the lowest ranks become cues. Each repetition of a kind of event ranks higher.
+    /// The events with the lowest ranks become cues. Each repetition of the same kind of event gets a larger rank.
     rank: usize,
 }
 
@@ -63,14 +63,14 @@ impl Event {
 /// Adds the narration (generated descriptions of notable events) to a run's summary. Read it with [`events`] and [`cues`].
 pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
     let facts = Facts::new(plan, recording);
-    // Of the events at one instant, the first in this order is narrated.
+    // The order matters: if several events share an instant, only the one added first is narrated.
     let mut candidates = outages::events(&facts, summary);
     candidates.extend(violations(summary));
     mechanisms::add(&mut candidates, &facts);
     trends::add(&mut candidates, summary);
     candidates.retain(|event| event.at < recording.end.as_secs());
-    // The bits of a non-negative float are ordered as the float is.
-    let mut events = ordered(candidates.iter().collect(), |event| event.at.to_bits());
+    // Non-negative floats sort in the same order as their bit patterns.
+    let mut events = sorted_by(candidates.iter().collect(), |event| event.at.to_bits());
     events.dedup_by(|later, first| later.at == first.at);
     let cues = choose_cues(events.clone(), summary.duration);
     let row = |label: &str, events: Vec<&Event>| StateTimelineRow {
@@ -104,14 +104,14 @@ fn row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
     row.map_or(&[], |row| &row.spans)
 }
 
-fn ordered(mut events: Vec<&Event>, key: fn(&Event) -> u64) -> Vec<&Event> {
+fn sorted_by(mut events: Vec<&Event>, key: fn(&Event) -> u64) -> Vec<&Event> {
     sort::by_key(&mut events, |event| key(event));
     events
 }
 
 fn choose_cues(events: Vec<&Event>, duration: f64) -> Vec<&Event> {
     let mut cues: Vec<&Event> = Vec::new();
-    for event in ordered(events, |event| event.rank as u64) {
+    for event in sorted_by(events, |event| event.rank as u64) {
         // An election keeps its slow motion although it closely follows the crash that caused it.
         let is_crowded = cues.iter().any(|cue| {
             (cue.at - event.at).abs() < MIN_CUE_DISTANCE * duration
@@ -121,17 +121,17 @@ fn choose_cues(events: Vec<&Event>, duration: f64) -> Vec<&Event> {
             cues.push(event);
         }
     }
-    ordered(cues, |event| event.at.to_bits())
+    sorted_by(cues, |event| event.at.to_bits())
 }
 
 fn violations(summary: &Summary) -> impl Iterator<Item = Event> {
-    let failed = summary
+    let failed_checks = summary
         .verdicts
         .iter()
         .filter(|verdict| verdict.holds == Holds::No);
-    failed.filter_map(|verdict| {
+    failed_checks.filter_map(|verdict| {
         let (name, evidence) = (&verdict.name, verdict.evidence.as_ref()?);
-        let text = if name.len() + evidence.says.len() <= MAX_EVIDENCE {
+        let text = if name.len() + evidence.says.len() <= MAX_EVIDENCE_LENGTH {
             format!("{name}: failed. {}", evidence.says.trim_end_matches('.'))
         } else {
             format!("The check \u{201c}{name}\u{201d} fails here")
@@ -140,7 +140,8 @@ fn violations(summary: &Summary) -> impl Iterator<Item = Event> {
     })
 }
 
-/// True if the event at `index` of these times is narrated. Of many, only the first and the last of each time slice are.
+/// True if the event at `times[index]` is narrated. With more than `MAX_REPEATS` events, only the very first event and the last event of each time
+/// slice are narrated.
 fn is_sampled(times: &[f64], index: usize, duration: f64) -> bool {
     let slice = |at: &f64| (at / duration * MAX_REPEATS as f64) as u32;
     times.len() <= MAX_REPEATS

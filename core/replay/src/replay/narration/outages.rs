@@ -1,4 +1,4 @@
-//! Narrates faults, processes that stop or return, and the requests that fail meanwhile.
+//! Narrates faults, processes that stop or restart, and the requests that fail in the meantime.
 
 use netsplit_base::params::{capital, counted};
 use netsplit_base::summary::{FaultSpan, Summary};
@@ -16,12 +16,12 @@ use crate::replay::retries::{self, Repeat, repeated_route};
 const SLICES: usize = 25;
 
 /// The number of faults whose effect on requests is looked up.
-const EXAMINED_FAULTS: usize = 8;
+const MAX_EXAMINED_FAULTS: usize = 8;
 
-/// Up to this many status changes are all narrated.
-const MAX_STATUSES: usize = 1000;
+/// The maximum number of status changes to narrate in full. A larger number is sampled.
+const MAX_STATUS_CHANGES: usize = 1000;
 
-/// A time range from one failed request to another, by their completion.
+/// A burst of failures, from the completion of its first failed request to the completion of its last.
 #[derive(Clone, Copy)]
 struct Episode {
     from: Instant,
@@ -32,19 +32,19 @@ struct Episode {
 
 pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
     let episodes = episodes(facts);
-    let mut is_told = vec![false; episodes.len()];
+    let mut is_narrated = vec![false; episodes.len()];
     let faults = summary.faults.iter().zip(&facts.plan.faults);
     let faults = faults.filter(|(span, _)| span.is_ever_active()).enumerate();
     let mut events = Vec::new();
     for (rank, (fault, planned)) in faults.clone() {
-        let soon = fault.from..fault.from + MIN_CUE_DISTANCE * summary.duration;
-        let follows = |episode: &Episode| soon.contains(&episode.from.as_secs());
-        let effect = match episodes.iter().position(follows) {
+        let effect_window = fault.from..fault.from + MIN_CUE_DISTANCE * summary.duration;
+        let follows_fault = |episode: &Episode| effect_window.contains(&episode.from.as_secs());
+        let effect = match episodes.iter().position(follows_fault) {
             Some(index) => {
-                is_told[index] = true;
+                is_narrated[index] = true;
                 format!(". {}", episodes[index].sentence(facts))
             }
-            None if rank < EXAMINED_FAULTS => tolerated_fault_note(facts, fault).to_owned(),
+            None if rank < MAX_EXAMINED_FAULTS => tolerated_fault_note(facts, fault).to_owned(),
             None => String::new(),
         };
         let text = format!("{}{effect}", sentence_start(&fault.label, planned, summary));
@@ -59,11 +59,12 @@ pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
     let last_success = requests.rev().find(|request| request.is_success());
     for (rank, episode) in episodes.iter().enumerate() {
         let (from, to) = (episode.from.as_secs(), episode.to.as_secs());
-        if !is_told[rank] {
+        if !is_narrated[rank] {
             events.push(Event::new(from, rank + 1, episode.sentence(facts)));
         }
-        let calm = to + summary.duration / SLICES as f64;
-        let recovers = last_success.is_some_and(|request| request.completed.as_secs() > calm);
+        let quiet_until = to + summary.duration / SLICES as f64;
+        let recovers =
+            last_success.is_some_and(|request| request.completed.as_secs() > quiet_until);
         if recovers && to - from > MIN_CUE_DISTANCE * summary.duration {
             events.push(Event::new(to, rank + 2, "Requests stop failing".to_owned()));
         }
@@ -75,7 +76,7 @@ pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<Event> {
 fn sentence_start(label: &str, fault: &PlannedFault, summary: &Summary) -> String {
     let mut nodes = summary.topology.nodes.iter();
     if fault.effect.is_none() && !label.contains(' ') {
-        // The label of a `set` is only its name.
+        // The label of a `set` fault is just a name, so wrap it in a sentence.
         format!("A setting changes ({label})")
     } else if nodes.any(|node| label.starts_with(&node.label)) || label.contains('.') {
         label.to_owned()
@@ -112,7 +113,7 @@ fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
         let (from, to) = ranges[slice(at)].get_or_insert((at, at));
         (*from, *to) = (at.min(*from), at.max(*to));
     }
-    let adjacent = ranges.split(Option::is_none).filter_map(|ranges| {
+    let merged_ranges = ranges.split(Option::is_none).filter_map(|ranges| {
         Some(Episode {
             from: (*ranges.first()?)?.0,
             to: (*ranges.last()?)?.1,
@@ -120,7 +121,7 @@ fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
             completed: 0,
         })
     });
-    let mut episodes: Vec<_> = adjacent.collect();
+    let mut episodes: Vec<_> = merged_ranges.collect();
     for request in completed {
         let mut candidates = episodes.iter_mut();
         if let Some(episode) =
@@ -133,17 +134,24 @@ fn episodes(facts: &Facts<'_>) -> Vec<Episode> {
     episodes
 }
 
-/// A second sentence for a fault during which there are requests, and all of them succeed.
+/// A sentence to append to a fault's narration if requests ran during the fault and all succeeded; otherwise empty.
 fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
     let [from, to] = [fault.from, fault.to].map(Instant::from_secs);
     let (recording, measured_until) = (facts.recording, facts.window().1);
-    let is_exposed = |request: &&ClientRequest| {
+    let overlaps_fault = |request: &&ClientRequest| {
         let is_cut_off = request.outcome.is_none() && request.arrived >= measured_until;
         request.arrived < to && request.completed >= from && !is_cut_off
     };
-    let mut exposed = recording.operations.iter().filter(is_exposed).peekable();
-    let is_known = recording.sampled == 0 && recording.truncated.is_none();
-    if !is_known || exposed.peek().is_none() || !exposed.all(ClientRequest::is_success) {
+    let mut exposed_requests = recording
+        .operations
+        .iter()
+        .filter(overlaps_fault)
+        .peekable();
+    let is_complete_trace = recording.sampled == 0 && recording.truncated.is_none();
+    if !is_complete_trace
+        || exposed_requests.peek().is_none()
+        || !exposed_requests.all(ClientRequest::is_success)
+    {
         return "";
     }
     let entries = retries::entries(recording, from, to).iter();
@@ -155,7 +163,7 @@ fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
     }
 }
 
-/// Adds the processes that go down or return. Those that do so at one instant share an event.
+/// Adds events for processes that go down, restart or resume. Identical changes at the same instant share one event.
 fn add_statuses(events: &mut Vec<Event>, facts: &Facts<'_>) {
     let (mut times, mut changes) = (Vec::new(), Vec::<(u32, &str, u32)>::new());
     let mut statuses = vec![Status::Up; facts.plan.shape.processes.len()];
@@ -163,8 +171,8 @@ fn add_statuses(events: &mut Vec<Event>, facts: &Facts<'_>) {
         let What::Status { process, status } = entry.what else {
             continue;
         };
-        let before = std::mem::replace(&mut statuses[process as usize], status);
-        let verb = match (before, status) {
+        let previous_status = std::mem::replace(&mut statuses[process as usize], status);
+        let verb = match (previous_status, status) {
             (Status::Paused, Status::Up) => "resumes",
             (Status::Crashed | Status::HostDown, Status::Up | Status::Starting) => "restarts",
             (Status::Up, Status::Crashed | Status::HostDown) => "goes down",
@@ -179,12 +187,17 @@ fn add_statuses(events: &mut Vec<Event>, facts: &Facts<'_>) {
             }
         }
     }
-    for (index, (process, verb, others)) in changes.into_iter().enumerate() {
-        if times.len() <= MAX_STATUSES || is_sampled(&times, index, facts.plan.duration.as_secs()) {
+    for (index, (process, verb, other_count)) in changes.into_iter().enumerate() {
+        if times.len() <= MAX_STATUS_CHANGES
+            || is_sampled(&times, index, facts.plan.duration.as_secs())
+        {
             let name = facts.plan.process_label(process);
-            let text = match others {
+            let text = match other_count {
                 0 => format!("{name} {verb}"),
-                _ => format!("{name} {verb}, with {}", counted(others, "other process")),
+                _ => format!(
+                    "{name} {verb}, with {}",
+                    counted(other_count, "other process")
+                ),
             };
             events.push(Event::new(times[index], index + 1, text));
         }

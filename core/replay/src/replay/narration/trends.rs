@@ -46,17 +46,26 @@ pub(super) fn add(events: &mut Vec<Event>, summary: &Summary) {
 }
 
 fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
-    let lasting = (line.values.len() as f64 * MIN_CHANGE_DURATION) as usize + 1;
-    // The first values cover less than a whole window.
-    let first = chart.place(chart.window).unwrap_or(0);
+    let min_bins = (line.values.len() as f64 * MIN_CHANGE_DURATION) as usize + 1;
+    // Skip the initial values, which cover less than a whole window.
+    let first_full_bin = chart.place(chart.window).unwrap_or(0);
     let (mut events, mut level) = (Vec::new(), None);
-    for (index, ahead) in line.values.windows(lasting).enumerate().skip(first) {
-        if ahead.iter().any(|value| value.is_nan()) {
+    for (index, upcoming_values) in line
+        .values
+        .windows(min_bins)
+        .enumerate()
+        .skip(first_full_bin)
+    {
+        if upcoming_values.iter().any(|value| value.is_nan()) {
             continue;
         }
-        let mean = (ahead.iter().sum::<f64>() / lasting as f64).max(trend.floor);
-        let before = *level.get_or_insert(mean);
-        let ratios = || ahead.iter().map(|value| value.max(trend.floor) / before);
+        let mean = (upcoming_values.iter().sum::<f64>() / min_bins as f64).max(trend.floor);
+        let previous_level = *level.get_or_insert(mean);
+        let ratios = || {
+            upcoming_values
+                .iter()
+                .map(|value| value.max(trend.floor) / previous_level)
+        };
         let verb = if ratios().all(|ratio| ratio >= trend.factor) {
             "risen"
         } else if ratios().all(|ratio| ratio * trend.factor <= 1.0) {
@@ -65,7 +74,7 @@ fn changes(chart: &Chart, line: &Line, trend: &Trend) -> Vec<Event> {
             continue;
         };
         level = Some(mean);
-        let value = chart.unit.print(ahead[0]);
+        let value = chart.unit.print(upcoming_values[0]);
         let text = format!("{} has {verb} to {value}", trend.subject);
         let rank = 2 * events.len() + 2;
         events.push(Event::new(index as f64 * chart.bin, rank, text));
