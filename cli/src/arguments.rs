@@ -45,7 +45,7 @@ pub(crate) use seeds::{Compare, Output, Sweep};
 ///
 /// Runs are deterministic: the same scenario and seed give the same results on every machine, in the browser and in the terminal.
 #[derive(Parser)]
-#[command(name = "netsplit", version, arg_required_else_help = true, after_help = EXAMPLES)]
+#[command(name = "netsplit", version, arg_required_else_help = true, after_help = EXAMPLES_HELP)]
 pub(crate) struct Arguments {
     /// The command.
     #[command(subcommand)]
@@ -58,9 +58,9 @@ impl Arguments {
     /// # Errors
     /// If the command line is invalid, or requests help or the version.
     pub(crate) fn read(
-        words: impl Iterator<Item = impl Into<OsString> + Clone>,
+        command_line: impl Iterator<Item = impl Into<OsString> + Clone>,
     ) -> Result<Self, clap::Error> {
-        let matches = Self::program().try_get_matches_from(words)?;
+        let matches = Self::program().try_get_matches_from(command_line)?;
         limits::remember(&matches);
         Self::from_arg_matches(&matches)
     }
@@ -129,7 +129,7 @@ pub(crate) enum Command {
     Completions(Completions),
 }
 
-const EXAMPLES: &str = "\
+const EXAMPLES_HELP: &str = "\
 Getting started:
   netsplit labs --verbose                        list the labs and their controls
   netsplit run start                             run a lab
@@ -410,7 +410,7 @@ impl Selection {
     }
 }
 
-/// Fills in the time and figure from the link's walkthrough step, unless the link sets them. The page does the same.
+/// Takes the time and figure from the link's walkthrough step, as the web page does, unless the link sets them itself.
 fn apply_step_view(link: &mut Link) {
     if let Some((_, step)) = netsplit_core::internal::linked_step(link) {
         link.at = link.at.or(step.at.map(Span::as_secs));
@@ -467,7 +467,7 @@ fn base(text: &str) -> Result<String, String> {
 /// Handles a clap error: prints the requested help, or a one-sentence usage error.
 pub(crate) fn handle_parse_error(error: &clap::Error) -> ExitCode {
     if !error.use_stderr() || error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
-        // Standard output may be closed; the error is ignored.
+        // Ignore write errors, because standard output may be closed.
         let _ = error.print();
         return ExitCode::from(if error.use_stderr() { EXIT_INVALID } else { 0 });
     }
@@ -477,11 +477,11 @@ pub(crate) fn handle_parse_error(error: &clap::Error) -> ExitCode {
 
 /// Converts a clap error to an issue.
 pub(crate) fn usage_error(error: &clap::Error) -> Issues {
-    Issue::whole(sentence(&error.to_string())).into()
+    Issue::whole(to_one_sentence(&error.to_string())).into()
 }
 
 /// Reduces a clap error message to one sentence, without the usage text.
-fn sentence(text: &str) -> String {
+fn to_one_sentence(text: &str) -> String {
     let lines = text
         .lines()
         .map(str::trim)
@@ -505,9 +505,9 @@ mod tests {
     #[test]
     fn usage_errors_are_one_sentence() {
         let error = Arguments::try_parse_from(["netsplit", "run", "start", "--seed", "-1"]);
-        let said = sentence(&error.err().unwrap().to_string());
+        let message = to_one_sentence(&error.err().unwrap().to_string());
         assert_eq!(
-            said,
+            message,
             "invalid value '-1' for '--seed <N>': expected a whole number from 0 to 4294967295"
         );
     }

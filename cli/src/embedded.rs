@@ -1,4 +1,4 @@
-//! Runs a command inside another program, with its input and output in memory. The Python package is built on this.
+//! Runs a command inside another program, with its input and output in memory. The Python package uses this module.
 //!
 //! The state of an invocation belongs to the calling thread, so several threads can run commands at once. A command must
 //! therefore read its input, print and create progress bars on that thread only.
@@ -15,7 +15,7 @@ use crate::arguments::{self, Arguments};
 use crate::{commands, output, source};
 
 thread_local! {
-    static CURRENT: RefCell<Option<Streams>> = const { RefCell::new(None) };
+    static CURRENT_STREAMS: RefCell<Option<Streams>> = const { RefCell::new(None) };
 }
 
 /// The replacement for the standard streams and for Ctrl-C.
@@ -38,7 +38,7 @@ pub struct Captured {
     pub notes: Vec<String>,
     /// The scenario with `--set` and `--seed` applied, if the command takes these flags.
     pub selected: Option<Link>,
-    /// The JSON of each scenario file that was read. Printing a parsed scenario may change the last digit of a number.
+    /// The original JSON of each scenario file that was read. It is kept because reprinting a parsed scenario may change the last digit of a number.
     pub files: Vec<String>,
 }
 
@@ -60,7 +60,7 @@ impl Interrupt {
     }
 }
 
-/// Runs the command that `words` give, without the program name. `inputs` has the contents of each `-` argument.
+/// Runs the command line `words`, which excludes the program name. `inputs` holds the contents of each `-` argument.
 ///
 /// # Errors
 /// The lines that the CLI prints for invalid input.
@@ -70,24 +70,24 @@ pub fn invoke(
     interrupt: Interrupt,
 ) -> Result<Captured, String> {
     let words = std::iter::once("netsplit").chain(words.iter().map(String::as_str));
-    let parsed = Arguments::read(words)
+    let parsed_args = Arguments::read(words)
         .map_err(|error| output::format_issues(&arguments::usage_error(&error)))?;
-    CURRENT.set(Some(Streams {
+    CURRENT_STREAMS.set(Some(Streams {
         inputs: inputs.into(),
         captured: Captured::default(),
         interrupt,
     }));
-    let result = commands::execute(&parsed.command);
-    let captured = CURRENT.take().map(|streams| streams.captured);
-    let holds = result.map_err(|issues| output::format_issues(&source::positioned(issues)))?;
+    let result = commands::execute(&parsed_args.command);
+    let captured = CURRENT_STREAMS.take().map(|streams| streams.captured);
+    let outcome = result.map_err(|issues| output::format_issues(&source::positioned(issues)))?;
     Ok(Captured {
-        code: crate::exit_code(holds),
+        code: crate::exit_code(outcome),
         files: source::take_files(),
         ..captured.unwrap_or_default()
     })
 }
 
-/// Applies a function to the streams of this thread's invocation. Returns `None` in a terminal.
+/// Applies a function to the in-memory streams of this thread's command. Returns `None` if the command is not embedded.
 pub(crate) fn with<T>(access: impl FnOnce(&mut Streams) -> T) -> Option<T> {
-    CURRENT.with_borrow_mut(|streams| streams.as_mut().map(access))
+    CURRENT_STREAMS.with_borrow_mut(|streams| streams.as_mut().map(access))
 }

@@ -1,4 +1,4 @@
-//! Output files. They never replace the input, and are written atomically wherever a file can be replaced.
+//! Writes output files, atomically where possible, and never over the input.
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, ErrorKind, Write};
@@ -10,43 +10,43 @@ use same_file::Handle;
 use crate::{embedded, output, source};
 
 /// The longest chain of symbolic links that is followed, as in Linux.
-const MAX_LINKS: usize = 40;
+const MAX_SYMLINKS: usize = 40;
 
 /// Checks the output files of a command, each given with its flag, before the command starts its work.
 ///
 /// # Errors
 /// If an output is the scenario file, or two outputs are the same file.
 pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result<(), Issues> {
-    let input = match scenario {
+    let input_id = match scenario {
         "-" if embedded::with(|_| ()).is_none() => Handle::stdin().ok(),
         _ if source::is_file(scenario) => identity(Path::new(scenario)),
         _ => None,
     };
-    let mut earlier = Vec::new();
+    let mut seen_outputs = Vec::new();
     for (flag, file) in outputs
         .iter()
         .filter_map(|(flag, file)| Some((flag, (*file)?)))
     {
-        let refuse = |conflict: &str| {
+        let conflict_error = |conflict: &str| {
             Err(issue(
                 file,
                 format!("{flag} would overwrite {conflict}; choose another file"),
             ))
         };
         let file_id = identity(file);
-        if file_id.is_some() && file_id == input {
-            return refuse("the input scenario");
+        if file_id.is_some() && file_id == input_id {
+            return conflict_error("the input scenario");
         }
         let Ok(Destination::File(path)) = destination(file) else {
             continue;
         };
-        let same = earlier
+        let duplicate = seen_outputs
             .iter()
             .find(|(_, other, handle)| *other == path || file_id.is_some() && file_id == *handle);
-        if let Some((other, ..)) = same {
-            return refuse(&format!("the output of {other}"));
+        if let Some((other_flag, ..)) = duplicate {
+            return conflict_error(&format!("the output of {other_flag}"));
         }
-        earlier.push((flag, path, file_id));
+        seen_outputs.push((flag, path, file_id));
     }
     Ok(())
 }
@@ -56,7 +56,7 @@ pub(crate) fn check(scenario: &str, outputs: &[(&str, Option<&Path>)]) -> Result
 /// # Errors
 /// If the output cannot be written.
 pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
-    let written = destination(file).and_then(|destination| match destination {
+    let result = destination(file).and_then(|destination| match destination {
         Destination::Standard(stream) => stream.as_file().write_all(text.as_bytes()),
         Destination::Stream => File::options()
             .append(true)
@@ -64,7 +64,7 @@ pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
             .write_all(text.as_bytes()),
         Destination::File(path) => replace(&path, text),
     });
-    written.map_err(|cause| issue(file, format!("cannot write this file: {cause}")))
+    result.map_err(|cause| issue(file, format!("cannot write this file: {cause}")))
 }
 
 enum Destination {
@@ -81,13 +81,13 @@ fn destination(file: &Path) -> io::Result<Destination> {
         return Ok(Destination::Stream);
     }
     let file_id = identity(file);
-    let mut standard = [Handle::stdout(), Handle::stderr()].into_iter().flatten();
-    if let Some(stream) = standard.find(|stream| Some(stream) == file_id.as_ref()) {
+    let mut std_streams = [Handle::stdout(), Handle::stderr()].into_iter().flatten();
+    if let Some(stream) = std_streams.find(|stream| Some(stream) == file_id.as_ref()) {
         return Ok(Destination::Standard(stream));
     }
     // `canonicalize` alone fails on a link whose target does not exist yet.
     let mut path = std::path::absolute(file)?;
-    for _ in 0..MAX_LINKS {
+    for _ in 0..MAX_SYMLINKS {
         let (folder, name) = path
             .parent()
             .zip(path.file_name())
@@ -107,21 +107,22 @@ fn destination(file: &Path) -> io::Result<Destination> {
     Err(io::Error::other("too many levels of symbolic links"))
 }
 
-/// Identifies a regular file under any of its names. Opening a named pipe would block.
+/// Returns a handle that identifies a regular file regardless of its path. Returns `None` for other file types, because opening a named pipe would
+/// block.
 fn identity(file: &Path) -> Option<Handle> {
     file.is_file().then(|| Handle::from_path(file).ok())?
 }
 
 fn replace(path: &Path, text: &str) -> io::Result<()> {
-    // Opening the file refuses a read-only one, which renaming would replace.
-    let earlier = match File::options().write(true).open(path) {
+    // Open the file for writing first, to reject a read-only file that a rename would replace.
+    let old_metadata = match File::options().write(true).open(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => None,
         opened => Some(opened?.metadata()?),
     };
-    match write_and_rename(path, text, earlier.as_ref()) {
+    match write_and_rename(path, text, old_metadata.as_ref()) {
         // A file in a read-only folder, or mounted into a container, can only be written in place.
         Err(error)
-            if earlier.is_some()
+            if old_metadata.is_some()
                 && matches!(
                     error.kind(),
                     ErrorKind::PermissionDenied
@@ -140,22 +141,22 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
     }
 }
 
-fn write_and_rename(path: &Path, text: &str, earlier: Option<&Metadata>) -> io::Result<()> {
+fn write_and_rename(path: &Path, text: &str, old_metadata: Option<&Metadata>) -> io::Result<()> {
     let folder = path.parent().ok_or(ErrorKind::NotFound)?;
-    // Unlike the library's default, `create_new` gives the usual permissions of a new file.
+    // `create_new` gives the usual permissions of a new file, whereas `tempfile` restricts them by default.
     let temporary = tempfile::Builder::new()
         .prefix(".netsplit-")
         .make_in(folder, |path| File::create_new(path))?;
     let mut file = temporary.as_file();
-    if let Some(earlier) = earlier {
+    if let Some(metadata) = old_metadata {
         #[cfg(unix)]
         {
             use std::os::unix::fs::{MetadataExt, fchown};
-            // Only root may change the owner, and only a group's member may assign that group.
-            let _ = fchown(file, None, Some(earlier.gid()));
-            let _ = fchown(file, Some(earlier.uid()), None);
+            // Ignore failures: only root may change the owner, and only a group's member may assign that group.
+            let _ = fchown(file, None, Some(metadata.gid()));
+            let _ = fchown(file, Some(metadata.uid()), None);
         }
-        file.set_permissions(earlier.permissions())?;
+        file.set_permissions(metadata.permissions())?;
     }
     file.write_all(text.as_bytes())?;
     file.sync_all()?;

@@ -1,4 +1,4 @@
-//! Netsplit in a terminal: runs scenarios, tests the claims of labs, and turns links into files and back.
+//! The Netsplit CLI. It runs scenarios, tests the claims of labs, and converts between links and files.
 //!
 //! Exit codes: 0 if all checks pass, 1 if one fails, 2 for invalid input, 3 if a check is inconclusive.
 //!
@@ -43,8 +43,8 @@ pub fn main() -> ExitCode {
     }
 }
 
-fn exit_code(holds: Holds) -> u8 {
-    match holds {
+fn exit_code(outcome: Holds) -> u8 {
+    match outcome {
         Holds::Yes => 0,
         Holds::No => 1,
         Holds::Undecided => EXIT_INCONCLUSIVE,

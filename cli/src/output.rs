@@ -36,13 +36,13 @@ pub(crate) fn print_json(value: &impl Serialize) -> Result<bool, Issues> {
     print(&(escape_json(&text) + "\n"))
 }
 
-/// Prints an edited scenario with the comments and the format of its `original` text, or else as JSON in standard terms.
+/// Prints an edited scenario, preserving the comments and format of `original`. Without `original`, prints JSON with the standard key names.
 ///
 /// # Errors
 /// If the output cannot be written.
 pub(crate) fn print_edited(original: Option<&str>, edited: &Document) -> Result<bool, Issues> {
     match original.map(|text| update_source(text, edited)) {
-        // An escape would change an unquoted YAML string.
+        // Print YAML unescaped, because an escape sequence would change the value of an unquoted string.
         Some(Ok(text)) if is_yaml(&text) && !io::stdout().is_terminal() => print(&text),
         Some(Ok(text)) => print(&escape_json(&text)),
         Some(Err(_)) => {
@@ -65,8 +65,8 @@ pub(crate) fn escape_json(json: &str) -> String {
     json.chars().map(escape).collect()
 }
 
-fn write_error(why: &str) -> Issues {
-    Issue::whole(format!("cannot write the output: {why}")).into()
+fn write_error(reason: &str) -> Issues {
+    Issue::whole(format!("cannot write the output: {reason}")).into()
 }
 
 /// Prints issues on standard error, one per line.
@@ -124,9 +124,9 @@ mod tests {
     #[test]
     fn terminal_control_characters_are_replaced() {
         let title = "a\u{1b}[2J\nb\u{202e}c\u{2066}\u{200f}\u{2028}\u{85}\u{7f}";
-        let shown = format!("a{0}[2J\nb{0}c{0}{0}{0}{0}{0}", '\u{fffd}');
-        assert_eq!(sanitize(title), shown);
-        assert_eq!(one_line(title), shown.replace('\n', "\u{fffd}"));
+        let expected = format!("a{0}[2J\nb{0}c{0}{0}{0}{0}{0}", '\u{fffd}');
+        assert_eq!(sanitize(title), expected);
+        assert_eq!(one_line(title), expected.replace('\n', "\u{fffd}"));
         assert_eq!(
             one_line("caf\u{e9} \u{5e9}\u{5dc}"),
             "caf\u{e9} \u{5e9}\u{5dc}"
@@ -138,7 +138,7 @@ mod tests {
         let value = serde_json::json!({ "title": "a\u{202e}b\u{9b}\n" });
         let text = escape_json(&value.to_string());
         assert_eq!(text, "{\"title\":\"a\\u202eb\\u009b\\n\"}");
-        let read: serde_json::Value = serde_json::from_str(&text).unwrap();
-        assert_eq!(read, value);
+        let parsed_value: serde_json::Value = serde_json::from_str(&text).unwrap();
+        assert_eq!(parsed_value, value);
     }
 }

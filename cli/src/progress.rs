@@ -1,5 +1,5 @@
-//! Progress bars on standard error, drawn only if it is a terminal. An embedded command draws none, and can be
-//! interrupted wherever it reports progress.
+//! Progress bars on standard error, drawn only if it is a terminal. An embedded command draws no bars, but checks for an interrupt whenever it reports
+//! progress.
 
 use std::io::{self, IsTerminal, Read};
 use std::time::Duration;
@@ -10,14 +10,14 @@ use crate::embedded::{self, Interrupt};
 use crate::output::one_line;
 
 /// Interval between redraws while no step completes.
-const TICK: Duration = Duration::from_millis(100);
+const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Length of a bar that shows a percentage.
-const PERCENT: u64 = 100;
+const PERCENT_BAR_LENGTH: u64 = 100;
 
-const SPINNER: &str = "{spinner} {elapsed} {wide_msg}";
+const SPINNER_TEMPLATE: &str = "{spinner} {elapsed} {wide_msg}";
 
-/// A progress bar or spinner. Dropping it erases it, which must happen before results are printed.
+/// A progress bar or spinner that is erased when dropped. Drop it before printing results.
 pub(crate) struct Progress(ProgressBar, Interrupt);
 
 impl Progress {
@@ -27,10 +27,10 @@ impl Progress {
         Self::start(message, Some(steps as u64), &template)
     }
 
-    /// A bar that [`Self::set_fraction`] moves.
+    /// A percentage bar, updated with [`Self::set_fraction`].
     pub(crate) fn percent(message: &str) -> Self {
         let template = "{msg} [{wide_bar}] {percent}%, {eta} left";
-        Self::start(message, Some(PERCENT), template)
+        Self::start(message, Some(PERCENT_BAR_LENGTH), template)
     }
 
     /// A spinner that counts steps whose total is unknown.
@@ -41,7 +41,7 @@ impl Progress {
 
     /// A spinner for work without steps.
     pub(crate) fn spinner(message: &str) -> Self {
-        Self::start(message, None, SPINNER)
+        Self::start(message, None, SPINNER_TEMPLATE)
     }
 
     /// A spinner that counts the bytes of [`Self::read`].
@@ -61,7 +61,7 @@ impl Progress {
         let bar = steps.map_or_else(ProgressBar::no_length, ProgressBar::new);
         let progress = Self(bar.with_style(style(template)), Interrupt::default());
         progress.set_message(message);
-        progress.0.enable_steady_tick(TICK);
+        progress.0.enable_steady_tick(REDRAW_INTERVAL);
         progress
     }
 
@@ -83,12 +83,12 @@ impl Progress {
 
     /// Sets the completed fraction of a [`Self::percent`] bar, from 0 to 1.
     pub(crate) fn set_fraction(&self, fraction: f64) {
-        self.set_position((fraction * PERCENT as f64) as usize);
+        self.set_position((fraction * PERCENT_BAR_LENGTH as f64) as usize);
     }
 
     /// Turns a bar into a spinner, for a phase of unknown length.
     pub(crate) fn spin(&self, message: &str) {
-        self.0.set_style(style(SPINNER));
+        self.0.set_style(style(SPINNER_TEMPLATE));
         self.set_message(message);
     }
 
@@ -122,7 +122,7 @@ impl Progress {
         self.0.println(crate::output::one_line(line));
     }
 
-    /// Prints a line on standard error in place of the bar, if the bar is not drawn. An embedded command prints none.
+    /// Prints a line on standard error if the bar is hidden. Does nothing in an embedded command.
     pub(crate) fn log(&self, line: &str) {
         if self.0.is_hidden() && embedded::with(|_| ()).is_none() {
             crate::output::note(line);

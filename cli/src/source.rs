@@ -1,4 +1,4 @@
-//! Sources: a scenario is a lab, a file, a link, or standard input; a history is a file or standard input.
+//! Reads input. A scenario comes from a lab, a file, a link or standard input; a history from a file or standard input.
 
 use std::cell::RefCell;
 use std::fs::File;
@@ -13,24 +13,24 @@ use netsplit_core::{experiment, history};
 
 use crate::{embedded, output};
 
-/// Maximum number of bytes that are read, so that a wrong file is refused before it fills the memory.
+/// The input size limit, which rejects a huge file given by mistake before it exhausts memory.
 const MAX_BYTES: usize = 2_000_000;
 
 /// The byte order mark.
 pub(crate) const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 thread_local! {
-    /// The JSON of each scenario file that was read, for [`positioned`]. Standard input cannot be read twice.
+    /// The JSON of each scenario file that was read. It is kept for [`positioned`], because standard input cannot be read twice.
     static SCENARIO_FILES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Reads the scenario that a text names, and prints the notices of a link on standard error. Every command loads its
-/// scenarios through this function.
+/// Loads the scenario that a command-line argument names, and prints any link notices on standard error. Every command loads its scenarios through
+/// this function.
 ///
 /// # Errors
 /// If the scenario does not exist or cannot be read.
-pub(crate) fn open(text: &str) -> Result<Link, Issues> {
-    open_with_text(text).map(|(link, _)| link)
+pub(crate) fn open(source: &str) -> Result<Link, Issues> {
+    open_with_text(source).map(|(link, _)| link)
 }
 
 /// Like [`open`], but also returns the contents of a file or of standard input.
@@ -58,21 +58,21 @@ pub(crate) fn is_file(source: &str) -> bool {
     source != "-" && presets::find(source).is_none() && !Link::is_meant(source)
 }
 
-/// Reads the scenario that a text names, or every lab, each with its name.
+/// Loads the given scenario, or every lab if none is given. Returns each scenario with its name.
 ///
 /// # Errors
 /// If the scenario cannot be read.
 pub(crate) fn open_or_all(text: Option<&str>) -> Result<Vec<(String, Link)>, Issues> {
-    let named = |text: &str| {
+    let open_named = |text: &str| {
         let link = open(text)?;
         let name = link.lab.clone().unwrap_or_else(|| text.to_owned());
         Ok((name, link))
     };
     match text {
-        Some(text) => Ok(vec![named(text)?]),
+        Some(text) => Ok(vec![open_named(text)?]),
         None => presets::all()
             .iter()
-            .map(|preset| named(preset.id))
+            .map(|preset| open_named(preset.id))
             .collect(),
     }
 }
@@ -93,16 +93,16 @@ pub(crate) fn stream(source: &str) -> Result<Box<dyn Read>, Issues> {
 ///
 /// # Errors
 /// If the source cannot be read, or is too large.
-pub(crate) fn history(text: &str) -> Result<Vec<u8>, Issues> {
-    let bytes = if text == "-" {
+pub(crate) fn history(source: &str) -> Result<Vec<u8>, Issues> {
+    let bytes = if source == "-" {
         read_bytes(standard_input(), history::LARGEST)
     } else {
-        open_file(text).and_then(|file| read_bytes(file, history::LARGEST))
+        open_file(source).and_then(|file| read_bytes(file, history::LARGEST))
     };
-    bytes.map_err(|problem| issue(name(text), &file_error(problem)))
+    bytes.map_err(|problem| issue(name(source), &file_error(problem)))
 }
 
-/// Reads a text from a file or standard input.
+/// Reads text from a file or standard input.
 ///
 /// # Errors
 /// If the source cannot be read.
@@ -110,7 +110,7 @@ pub(crate) fn text(source: &str) -> Result<String, Issues> {
     contents(source).map(|contents| contents.text)
 }
 
-/// Reads a text that can only be a file.
+/// Reads text from a file. Here `-` does not mean standard input.
 ///
 /// # Errors
 /// If the source cannot be read.
@@ -124,10 +124,10 @@ pub(crate) fn file_text(path: &str) -> Result<String, Issues> {
 /// Decoded text, with the details needed to restore its original form.
 #[derive(Debug)]
 struct Contents {
-    /// With LF line breaks, and without a byte order mark.
+    /// The text, with LF line breaks and without a byte order mark.
     text: String,
     has_crlf: bool,
-    /// True if it started with the byte order mark of UTF-8.
+    /// True if the input started with a UTF-8 byte order mark.
     has_mark: bool,
 }
 
@@ -140,12 +140,12 @@ impl Contents {
 }
 
 fn contents(source: &str) -> Result<Contents, Issues> {
-    let read = if source == "-" {
+    let result = if source == "-" {
         read(standard_input())
     } else {
         read_file(source)
     };
-    read.map_err(|problem| issue(name(source), &problem))
+    result.map_err(|problem| issue(name(source), &problem))
 }
 
 /// Standard input, or the next input of an embedded command.
@@ -157,10 +157,10 @@ fn standard_input() -> Box<dyn Read> {
 }
 
 /// Name of a source, for messages.
-pub(crate) fn name(text: &str) -> &str {
-    match text {
+pub(crate) fn name(source: &str) -> &str {
+    match source {
         "-" => embedded::with(|_| "input").unwrap_or("standard input"),
-        _ => text,
+        _ => source,
     }
 }
 
@@ -178,11 +178,13 @@ fn document(name: &str, text: &str) -> Result<Link, Issues> {
     ))
 }
 
-/// Adds the line and column to each issue that a scenario file has by itself. An issue caused by `--set` gets none.
+/// Adds the line and column to each issue that originates in a scenario file. Issues caused by `--set` get no position.
 pub(crate) fn positioned(mut issues: Issues) -> Issues {
     for text in take_files() {
-        let planned = Document::parse(&text).and_then(|document| experiment::plan(&document));
-        let Err(file_issues) = planned else { continue };
+        let plan_result = Document::parse(&text).and_then(|document| experiment::plan(&document));
+        let Err(file_issues) = plan_result else {
+            continue;
+        };
         let with_positions = located(&text, file_issues.clone());
         for issue in &mut issues.0 {
             if let Some(index) = file_issues.0.iter().position(|other| other == issue) {
@@ -237,23 +239,24 @@ fn open_file(name: &str) -> Result<File, ReadError> {
 /// The error message for an unreadable scenario.
 fn scenario_error(problem: ReadError) -> String {
     let labs: Vec<_> = presets::all().iter().map(|preset| preset.id).collect();
-    let missing = format!(
+    let not_found_message = format!(
         "no lab or file with this name exists; give a lab, a file, a link, or - for standard input. The labs are {}",
         labs.join(", ")
     );
-    error_message(problem, missing)
+    error_message(problem, not_found_message)
 }
 
 /// The error message for an unreadable file that is not a scenario.
 fn file_error(problem: ReadError) -> String {
-    let missing = "file not found; give the path of an existing file, or - for standard input";
-    error_message(problem, missing.to_owned())
+    let not_found_message =
+        "file not found; give the path of an existing file, or - for standard input";
+    error_message(problem, not_found_message.to_owned())
 }
 
-fn error_message(problem: ReadError, missing: String) -> String {
+fn error_message(problem: ReadError, not_found_message: String) -> String {
     match problem {
         ReadError::InvalidContents(problem) => problem,
-        ReadError::Io(error) if error.kind() == ErrorKind::NotFound => missing,
+        ReadError::Io(error) if error.kind() == ErrorKind::NotFound => not_found_message,
         ReadError::Io(error) => format!("cannot read this file: {error}"),
     }
 }
@@ -293,7 +296,7 @@ mod tests {
 
     #[test]
     fn reading_ends_at_the_limit() {
-        let refusal = read(io::repeat(b' ')).unwrap_err();
-        assert!(refusal.contains("at most 2000000 bytes"), "{refusal}");
+        let error = read(io::repeat(b' ')).unwrap_err();
+        assert!(error.contains("at most 2000000 bytes"), "{error}");
     }
 }

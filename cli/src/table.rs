@@ -50,14 +50,14 @@ impl Table {
 
     fn line(&self, row: &[String], widths: &[usize]) -> String {
         let cells = row.iter().zip(widths).enumerate();
-        let padded = cells.map(|(column, (cell, width))| {
+        let padded_cells = cells.map(|(column, (cell, width))| {
             if self.numbers.contains(&column) {
                 format!("{GAP}{cell:>width$}")
             } else {
                 format!("{GAP}{cell:<width$}")
             }
         });
-        padded.collect::<String>().trim_end().to_owned()
+        padded_cells.collect::<String>().trim_end().to_owned()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Parallel runs: the trials that an experiment requests as it proceeds, and batches that are known in advance.
+//! Runs simulations in parallel, either as an experiment requests them or as a batch known in advance.
 
 use std::num::NonZeroUsize;
 use std::panic::{self, AssertUnwindSafe};
@@ -15,30 +15,30 @@ pub(crate) fn run_experiment<E: Experiment + Send>(
     jobs: Option<usize>,
     on_progress: impl Fn(&E) + Sync,
 ) -> E {
-    let cores = || thread::available_parallelism().map_or(1, NonZeroUsize::get);
-    let shared = (Mutex::new(experiment), Condvar::new());
-    let stopped = AtomicBool::new(false);
+    let core_count = || thread::available_parallelism().map_or(1, NonZeroUsize::get);
+    let shared_state = (Mutex::new(experiment), Condvar::new());
+    let has_panicked = AtomicBool::new(false);
     let worker = || {
-        if let Err(cause) =
-            panic::catch_unwind(AssertUnwindSafe(|| work(&shared, &stopped, &on_progress)))
-        {
-            // The other workers may be waiting for this worker's run.
-            stopped.store(true, Ordering::Relaxed);
-            drop(lock(&shared.0));
-            shared.1.notify_all();
+        if let Err(cause) = panic::catch_unwind(AssertUnwindSafe(|| {
+            work(&shared_state, &has_panicked, &on_progress)
+        })) {
+            // Wake the other workers, which may be waiting for this worker's result.
+            has_panicked.store(true, Ordering::Relaxed);
+            drop(lock(&shared_state.0));
+            shared_state.1.notify_all();
             panic::resume_unwind(cause);
         }
     };
     thread::scope(|scope| {
         let spawn = |_| scope.spawn(worker);
-        let workers: Vec<_> = (0..jobs.unwrap_or_else(cores)).map(spawn).collect();
+        let workers: Vec<_> = (0..jobs.unwrap_or_else(core_count)).map(spawn).collect();
         for worker in workers {
             worker
                 .join()
                 .unwrap_or_else(|cause| panic::resume_unwind(cause));
         }
     });
-    shared
+    shared_state
         .0
         .into_inner()
         .unwrap_or_else(PoisonError::into_inner)
@@ -57,11 +57,11 @@ pub(crate) fn with_threads<T: Send>(jobs: Option<usize>, work: impl FnOnce() -> 
 /// Evaluates trials until the experiment is over or another worker has panicked.
 fn work<E: Experiment + Send>(
     (shared, trial_finished): &(Mutex<E>, Condvar),
-    stopped: &AtomicBool,
+    has_panicked: &AtomicBool,
     on_progress: &impl Fn(&E),
 ) {
     let mut experiment = lock(shared);
-    while !experiment.is_over() && !stopped.load(Ordering::Relaxed) {
+    while !experiment.is_over() && !has_panicked.load(Ordering::Relaxed) {
         let Some((number, trial)) = experiment.next_trial() else {
             experiment = trial_finished
                 .wait(experiment)
@@ -69,14 +69,14 @@ fn work<E: Experiment + Send>(
             continue;
         };
         drop(experiment);
-        let answer = trial.evaluate();
+        let result = trial.evaluate();
         experiment = lock(shared);
-        experiment.record(number, answer);
+        experiment.record(number, result);
         on_progress(&experiment);
         trial_finished.notify_all();
     }
 }
 
-fn lock<E>(shared: &Mutex<E>) -> MutexGuard<'_, E> {
-    shared.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock<E>(mutex: &Mutex<E>) -> MutexGuard<'_, E> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

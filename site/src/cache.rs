@@ -1,4 +1,5 @@
-//! Keeps the simulated labs in a file beside the generator. The labs and the engine are compiled in, so it is valid until a rebuild.
+//! Caches the labs' simulation results in a file next to the site generator. The labs and the engine are compiled into the generator, so the cache is
+//! valid until it is rebuilt.
 
 use std::path::Path;
 use std::{env, fs};
@@ -7,27 +8,31 @@ use netsplit_core::presets::{self, Preset};
 
 use crate::lab::{Lab, Snapshot};
 
-/// Every lab, then every challenge, simulated only if this build has not done so before.
+/// Returns every lab, then every challenge. Simulates them only if this build has no cached results.
 pub(crate) fn labs() -> Result<Vec<Lab>, String> {
     let program = env::current_exe().map_err(|cause| cause.to_string())?;
-    let built = fs::metadata(&program).and_then(|file| file.modified());
-    let build = format!("{:?}", built.map_err(|cause| cause.to_string())?);
+    let build_time = fs::metadata(&program).and_then(|file| file.modified());
+    let build_id = format!("{:?}", build_time.map_err(|cause| cause.to_string())?);
     let scenarios = &[presets::all(), presets::challenges()].concat();
-    let snapshots = cached(&program.with_extension("labs"), &build, scenarios)?;
+    let snapshots = load_or_simulate(&program.with_extension("labs"), &build_id, scenarios)?;
     let labs = scenarios.iter().zip(snapshots);
     labs.map(|(preset, snapshot)| Lab::new(preset, snapshot))
         .collect()
 }
 
-fn cached(file: &Path, build: &str, presets: &[Preset]) -> Result<Vec<Snapshot>, String> {
+fn load_or_simulate(
+    file: &Path,
+    build_id: &str,
+    presets: &[Preset],
+) -> Result<Vec<Snapshot>, String> {
     let bytes = fs::read(file).unwrap_or_default();
-    if let Some(rest) = bytes.strip_prefix(build.as_bytes())
+    if let Some(rest) = bytes.strip_prefix(build_id.as_bytes())
         && let Ok(snapshots) = postcard::from_bytes(rest)
     {
         return Ok(snapshots);
     }
     let snapshots: Vec<_> = presets.iter().map(Snapshot::of).collect::<Result<_, _>>()?;
-    let bytes = postcard::to_extend(&snapshots, build.as_bytes().to_vec());
+    let bytes = postcard::to_extend(&snapshots, build_id.as_bytes().to_vec());
     crate::save(file, bytes.map_err(|cause| cause.to_string())?)?;
     Ok(snapshots)
 }
@@ -42,14 +47,14 @@ mod tests {
         let file = env::temp_dir().join(format!("netsplit-{}.labs", std::process::id()));
         let lab = presets::first();
         let pictures = |build, presets: &[Preset]| -> Vec<String> {
-            let snapshots = cached(&file, build, presets).unwrap().into_iter();
+            let snapshots = load_or_simulate(&file, build, presets).unwrap().into_iter();
             snapshots
                 .map(|snapshot| Lab::new(&lab, snapshot).unwrap().picture(WIDE))
                 .collect()
         };
-        let simulated = pictures("one", &[lab]);
-        assert_eq!(simulated.len(), 1);
-        assert_eq!(pictures("one", &[]), simulated);
+        let fresh_pictures = pictures("one", &[lab]);
+        assert_eq!(fresh_pictures.len(), 1);
+        assert_eq!(pictures("one", &[]), fresh_pictures);
         assert!(pictures("two", &[]).is_empty());
         fs::remove_file(file).unwrap();
     }

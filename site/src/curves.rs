@@ -1,4 +1,4 @@
-//! The curves that each lab opens with.
+//! Precomputes the curves that each lab shows when it opens.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -8,11 +8,11 @@ use netsplit_core::internal::{DefaultCurves, HOME_CURVES};
 use netsplit_core::params::Issues;
 use netsplit_core::presets::{self, Preset};
 
-/// Writes `ID.curves.json` for each lab and the home page. They take 5,000 runs, so other builds than the release skip all labs
-/// but the first.
+/// Writes `ID.curves.json` for each lab and the home page. This takes 5,000 runs, so non-release builds write empty curves for every lab but the
+/// first.
 pub(crate) fn write(folder: &Path) -> Result<(), String> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
-    let write_one = |index: usize, lab: &Preset| {
+    let write_lab = |index: usize, lab: &Preset| {
         let curves = if is_release || index == 0 {
             DefaultCurves::of(&lab.document())
         } else {
@@ -20,14 +20,14 @@ pub(crate) fn write(folder: &Path) -> Result<(), String> {
         };
         save(folder, lab.id, curves)
     };
-    let home = DefaultCurves::of_home(&presets::first().document());
-    save(folder, HOME_CURVES, home)?;
-    let (labs, next) = (presets::all(), AtomicUsize::new(0));
+    let home_curves = DefaultCurves::of_home(&presets::first().document());
+    save(folder, HOME_CURVES, home_curves)?;
+    let (labs, next_index) = (presets::all(), AtomicUsize::new(0));
     let work = || {
-        let indices = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
+        let indices = std::iter::repeat_with(|| next_index.fetch_add(1, Ordering::Relaxed));
         indices
             .map_while(|index| Some((index, labs.get(index)?)))
-            .try_for_each(|(index, lab)| write_one(index, lab))
+            .try_for_each(|(index, lab)| write_lab(index, lab))
     };
     thread::scope(|scope| {
         let threads: Vec<_> = (0..thread::available_parallelism().map_or(1, usize::from))

@@ -1,4 +1,4 @@
-//! The gallery as a static page: a few moving pictures, the learning paths, then a card for every lab.
+//! The static gallery page: a few animated posters, the learning paths, then a card for every lab.
 
 use netsplit_core::presets::{LEARNING_PATHS, LearningPath, family_title};
 
@@ -12,7 +12,7 @@ const PAGE_INFO: PageInfo<'_> = PageInfo {
     says: "Each lab simulates one distributed system in your browser. Break it, drag a slider, and see why it fails.",
 };
 
-/// The labs whose pictures open the gallery. Each has another family of figure.
+/// The labs shown at the top of the gallery. Each uses a different type of figure.
 pub(crate) const FEATURED: [&str; 4] = [
     "metastable-retry",
     "raft-election",
@@ -27,15 +27,15 @@ pub(crate) fn page(labs: &[Lab]) -> String {
         .map(|learning_path| path(learning_path, labs))
         .collect();
     let families = labs.chunk_by(|lab, next| lab.listed.family == next.listed.family);
-    let sections: String = families.map(section).collect();
-    let search = search::form("../", PAGE_INFO.folder, "Search the labs", "cards");
-    let featured = FEATURED.iter();
-    let featured = featured.filter_map(|id| labs.iter().find(|lab| lab.listed.id == *id));
-    let featured: String = featured.map(feature).collect();
+    let sections: String = families.map(family_section).collect();
+    let search_form = search::form("../", PAGE_INFO.folder, "Search the labs", "cards");
+    let featured_ids = FEATURED.iter();
+    let featured_labs = featured_ids.filter_map(|id| labs.iter().find(|lab| lab.listed.id == *id));
+    let featured_html: String = featured_labs.map(featured_item).collect();
     let body = format!(
-        r#"{search}    <div id="content">
+        r#"{search_form}    <div id="content">
     <ul class="featured">
-{featured}    </ul>
+{featured_html}    </ul>
     <h2>Learning paths</h2>
     <div class="paths">
 {paths}    </div>
@@ -62,8 +62,8 @@ pub(crate) fn index(labs: &[Lab]) -> Vec<Entry> {
     labs.iter().map(entry).collect()
 }
 
-/// A lab's poster below its question. `static/posters.js` plays it.
-fn feature(lab: &Lab) -> String {
+/// Renders a featured lab as its question above its poster. `static/posters.js` animates the poster.
+fn featured_item(lab: &Lab) -> String {
     let (id, question) = (&lab.listed.id, escaped(&lab.question));
     format!(
         "      <li><a href=\"{id}/\">{question}<netsplit-poster><img src=\"../posters/{id}.svg#still\" alt=\"\"></netsplit-poster></a></li>\n"
@@ -71,26 +71,31 @@ fn feature(lab: &Lab) -> String {
 }
 
 fn path(path: &LearningPath, labs: &[Lab]) -> String {
-    let find = |id: &&str| labs.iter().find(|lab| lab.listed.id == *id);
-    let step = |lab: &Lab| {
+    let find_lab = |id: &&str| labs.iter().find(|lab| lab.listed.id == *id);
+    let lab_item = |lab: &Lab| {
         let (id, title) = (&lab.listed.id, escaped(&lab.listed.title));
         format!("<li><a href=\"{id}/\">{title}</a></li>")
     };
-    let steps: String = path.labs.iter().filter_map(find).map(step).collect();
+    let steps: String = path
+        .labs
+        .iter()
+        .filter_map(find_lab)
+        .map(lab_item)
+        .collect();
     let title = escaped(path.title);
-    let challenge = |(id, title): &(&str, &str)| {
+    let challenge_item = |(id, title): &(&str, &str)| {
         format!(
             "<li><a href=\"{id}/\">Challenge: {}</a></li>",
             escaped(title)
         )
     };
-    let challenges: String = path.challenges.iter().map(challenge).collect();
+    let challenges: String = path.challenges.iter().map(challenge_item).collect();
     format!(
         "      <section><h3>{title}</h3><p class=\"progress\"></p><ol>{steps}{challenges}</ol></section>\n"
     )
 }
 
-fn section(labs: &[Lab]) -> String {
+fn family_section(labs: &[Lab]) -> String {
     let name = escaped(&family_title(&labs[0].listed.family));
     let cards: String = labs.iter().map(card).collect();
     format!("    <h2>{name}</h2>\n    <ul class=\"cards labs\">\n{cards}    </ul>\n")

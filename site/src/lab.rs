@@ -35,13 +35,13 @@ pub(crate) struct Lab {
     topology: Topology,
     positions: Vec<(String, [f64; 2])>,
     frame: Frame,
-    /// The figure that its story opens on, unless that is the architecture diagram.
+    /// The first figure of the lab's story; `None` if that is the architecture diagram.
     figure: Option<Figure>,
-    /// The text and the figure of the first page of its introduction.
+    /// The text and figure on the first page of the lab's introduction.
     introduction: Option<(String, Figure)>,
 }
 
-/// The parts of a [`Lab`] that take a simulation.
+/// The parts of a [`Lab`] that require running a simulation.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Snapshot(
     Listed,
@@ -66,27 +66,27 @@ impl Snapshot {
             .clip;
         let at = Instant::from_secs(clip.still);
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
-        let wanted = opening_figure(&document);
-        let replay = (wanted != DIAGRAM)
+        let figure_id = opening_figure(&document);
+        let replay = (figure_id != DIAGRAM)
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
             .inspect(|replay| netsplit_core::internal::measure_causes(replay, &run));
-        let still = |clip: &Clip| {
+        let still_figure = |clip: &Clip| {
             replay.as_ref()?.figure(
-                &clip.query(wanted, clip.still, true),
+                &clip.query(figure_id, clip.still, true),
                 Instant::from_secs(clip.still),
             )
         };
-        let figure = still(&clip);
+        let figure = still_figure(&clip);
         let introduction = Clip::introduction(&document)
             .first()
-            .and_then(|(text, clip)| Some((text.clone(), still(clip)?)));
-        if figure.is_none() && wanted != DIAGRAM {
+            .and_then(|(text, clip)| Some((text.clone(), still_figure(clip)?)));
+        if figure.is_none() && figure_id != DIAGRAM {
             eprintln!(
-                "warning: lab {} has no figure \"{wanted}\"; using its architecture diagram",
+                "warning: lab {} has no figure \"{figure_id}\"; using its architecture diagram",
                 preset.id
             );
         }
-        let measured = run
+        let measured_metrics = run
             .summary
             .metrics
             .iter()
@@ -100,7 +100,7 @@ impl Snapshot {
                 .into_iter()
                 .map(|control| control.label)
                 .collect(),
-            metrics: measured.map(|metric| metric.name.clone()).collect(),
+            metrics: measured_metrics.map(|metric| metric.name.clone()).collect(),
         };
         Ok(Self(
             listed,
@@ -141,13 +141,13 @@ impl Lab {
         diagram::draw(&self.topology, &layout, &self.frame, &Marks::default())
     }
 
-    /// Its figure laid out for a size, if it has one.
+    /// The lab's figure laid out for the given size, if the lab has a figure.
     pub(crate) fn figure(&self, (width, height): (f64, f64)) -> Option<Scene> {
-        let shown = self.figure.as_ref()?;
-        Some(figure::draw(shown, width, height))
+        let figure_data = self.figure.as_ref()?;
+        Some(figure::draw(figure_data, width, height))
     }
 
-    /// The figure that its page opens with, laid out for a size.
+    /// The first figure on the lab's page, laid out for the given size.
     pub(crate) fn first_figure(&self, size: (f64, f64)) -> Option<Scene> {
         match &self.introduction {
             Some((_, shown)) => Some(figure::draw(shown, size.0, size.1)),
@@ -155,27 +155,27 @@ impl Lab {
         }
     }
 
-    /// The text that its page opens with: the introduction, or else the question.
+    /// The first text on the lab's page: its introduction, or else its question.
     pub(crate) fn first_text(&self) -> &str {
         self.introduction
             .as_ref()
             .map_or(&self.question, |(text, _)| text)
     }
 
-    /// Its figure or diagram as an SVG file for both themes.
+    /// The lab's figure or diagram as an SVG file that supports the light and dark themes.
     pub(crate) fn picture(&self, size: (f64, f64)) -> String {
         with_fragments(&self.fitted(size, svg::in_both_themes))
     }
 
     /// An SVG of exactly this size: the figure, or the diagram centred.
-    pub(crate) fn fitted(&self, size: (f64, f64), write: impl Fn(&Scene) -> String) -> String {
+    pub(crate) fn fitted(&self, size: (f64, f64), to_svg: impl Fn(&Scene) -> String) -> String {
         if let Some(scene) = self.figure(size) {
-            return write(&scene);
+            return to_svg(&scene);
         }
         let (width, height) = size;
-        let fitted = FittedDiagram::new(&self.topology, &self.positions, size);
-        let (scene, _) = fitted.draw(&self.topology, &self.frame, &Marks::default());
-        let scale = fitted.scale;
+        let fitted_diagram = FittedDiagram::new(&self.topology, &self.positions, size);
+        let (scene, _) = fitted_diagram.draw(&self.topology, &self.frame, &Marks::default());
+        let scale = fitted_diagram.scale;
         let (x, y) = (
             (width - scene.width * scale) / 2.0,
             (height - scene.height * scale) / 2.0,
@@ -184,7 +184,7 @@ impl Lab {
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
              <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\
              <g transform=\"translate({x:.1} {y:.1}) scale({scale:.3})\">{}</g></svg>\n",
-            write(&scene)
+            to_svg(&scene)
         )
     }
 }
@@ -222,16 +222,17 @@ mod tests {
 
     #[test]
     fn no_diagram_of_a_lab_has_to_shrink() {
-        let mut shrunk = Vec::new();
+        let mut too_wide = Vec::new();
         for preset in netsplit_core::presets::all() {
             let plan = experiment::plan(&preset.document()).unwrap();
-            for (direction, card) in CARD_WIDTHS {
-                let Layout { width, .. } = Layout::within(&plan.shape.topology, direction, card);
-                if width > card + 1.0 {
-                    shrunk.push(format!("{}: {width:.0} in {card}", preset.id));
+            for (direction, card_width) in CARD_WIDTHS {
+                let Layout { width, .. } =
+                    Layout::within(&plan.shape.topology, direction, card_width);
+                if width > card_width + 1.0 {
+                    too_wide.push(format!("{}: {width:.0} in {card_width}", preset.id));
                 }
             }
         }
-        assert!(shrunk.is_empty(), "{shrunk:#?}");
+        assert!(too_wide.is_empty(), "{too_wide:#?}");
     }
 }

@@ -100,7 +100,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     let template = page::mark_without_poster(&read(template)?, challenges);
     save(&index, page::first(&template, &labs[0], site)?)?;
     posters::write(&folder.join("posters"), labs)?;
-    let bundle = folder.join("labs.json");
+    let bundle_path = folder.join("labs.json");
     let folder = folder.join("labs");
     let entry = |lab: &Lab| {
         let mut entry = serde_json::json!(lab.listed);
@@ -110,8 +110,8 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         }
         entry
     };
-    let listed: Vec<_> = labs.iter().map(entry).collect();
-    save(&folder.join("index.json"), json(&listed)?)?;
+    let entries: Vec<_> = labs.iter().map(entry).collect();
+    save(&folder.join("index.json"), json(&entries)?)?;
     save(&folder.join("index.html"), gallery::page(labs))?;
     save(&folder.join("search.json"), json(&gallery::index(labs))?)?;
     #[cfg(feature = "preview-images")]
@@ -133,7 +133,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     }
     let texts: Vec<_> = labs.iter().map(|lab| (&lab.listed.id, lab.text)).collect();
     let catalog = serde_json::json!({ "labs": texts, "revisions": revisions });
-    save(&bundle, catalog.to_string())
+    save(&bundle_path, catalog.to_string())
 }
 
 fn json(value: &impl serde::Serialize) -> Result<String, String> {

@@ -2,7 +2,7 @@
 
 /// The location and metadata of a static page.
 pub(crate) struct PageInfo<'a> {
-    /// Its folder, relative to the site root, with a trailing slash.
+    /// The page's folder, relative to the site root, with a trailing slash.
     pub(crate) folder: &'a str,
     pub(crate) title: &'a str,
     /// The page's description, in a sentence or two.
@@ -10,7 +10,7 @@ pub(crate) struct PageInfo<'a> {
 }
 
 /// The links of the navigation bar, relative to the site root.
-const SECTIONS: [(&str, &str); 5] = [
+const NAV_LINKS: [(&str, &str); 5] = [
     ("labs/", "Labs"),
     ("?lab=own-architecture", "New design"),
     ("check/", "Check a history"),
@@ -26,13 +26,13 @@ fn root(folder: &str) -> String {
 /// The navigation bar of the page in `folder`.
 pub(crate) fn navigation(folder: &str) -> String {
     let root = root(folder);
-    let links = SECTIONS.map(|(path, name)| {
-        let current = if folder.starts_with(path) {
+    let links = NAV_LINKS.map(|(path, name)| {
+        let aria_current = if folder.starts_with(path) {
             " aria-current=\"true\""
         } else {
             ""
         };
-        format!("<a href=\"{root}{path}\"{current}>{name}</a>")
+        format!("<a href=\"{root}{path}\"{aria_current}>{name}</a>")
     });
     format!(
         "<header class=\"site\"><a class=\"logo\" href=\"{root}\"><img src=\"{root}icon.svg\" alt=\"\" width=\"22\" height=\"22\">Netsplit</a>\
@@ -42,18 +42,18 @@ pub(crate) fn navigation(folder: &str) -> String {
 }
 
 /// A static page that opens with its title and summary.
-pub(crate) fn plain(about: &PageInfo<'_>, body: &str) -> String {
-    let (title, says) = (escaped(about.title), escaped(about.says));
+pub(crate) fn plain(page_info: &PageInfo<'_>, body: &str) -> String {
+    let (title, description) = (escaped(page_info.title), escaped(page_info.says));
     let main = format!(
-        "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{says}</p>\n{body}  </main>\n"
+        "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{description}</p>\n{body}  </main>\n"
     );
-    document(about, &main)
+    document(page_info, &main)
 }
 
 /// A static page: metadata, the navigation bar, then `body`.
-pub(crate) fn document(about: &PageInfo<'_>, body: &str) -> String {
-    let (title, says) = (escaped(about.title), escaped(about.says));
-    let (root, navigation) = (root(about.folder), navigation(about.folder));
+pub(crate) fn document(page_info: &PageInfo<'_>, body: &str) -> String {
+    let (title, description) = (escaped(page_info.title), escaped(page_info.says));
+    let (root, navigation) = (root(page_info.folder), navigation(page_info.folder));
     format!(
         r#"<!doctype html>
 <html lang="en">
@@ -62,10 +62,10 @@ pub(crate) fn document(about: &PageInfo<'_>, body: &str) -> String {
   <meta name="viewport" content="width=device-width, initial-scale=1">
   <meta http-equiv="Content-Security-Policy" content="default-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'">
   <title>{title} - Netsplit</title>
-  <meta name="description" content="{says}">
+  <meta name="description" content="{description}">
   <meta name="color-scheme" content="light dark">
   <meta property="og:title" content="{title} - Netsplit">
-  <meta property="og:description" content="{says}">
+  <meta property="og:description" content="{description}">
   <meta property="og:type" content="website">
   <link rel="icon" href="{root}icon.svg" type="image/svg+xml">
   <link rel="stylesheet" href="{root}plain.css">
@@ -80,10 +80,10 @@ pub(crate) fn document(about: &PageInfo<'_>, body: &str) -> String {
 
 /// The first sentence of a text.
 pub(crate) fn first_sentence(text: &str) -> &str {
-    let ends = [". ", "? ", "! "]
+    let sentence_ends = [". ", "? ", "! "]
         .into_iter()
         .filter_map(|end| text.find(end));
-    ends.min().map_or(text, |end| &text[..=end])
+    sentence_ends.min().map_or(text, |end| &text[..=end])
 }
 
 /// Escapes text for HTML content and attribute values.

@@ -1,6 +1,6 @@
-//! Pre-rendered lab pages, shown until the WebAssembly loads or if it cannot.
+//! Pre-rendered lab pages, which are shown while the WebAssembly loads, or if it fails to load.
 //!
-//! Each is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
+//! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
@@ -22,7 +22,7 @@ pub(crate) fn first(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String,
     fill_template(template, lab, None, &site.tags(lab))
 }
 
-/// The page of a lab, two folders below that of the site.
+/// Renders a lab's page, which is served two folders below the site root.
 ///
 /// # Errors
 /// If the template lacks a placeholder.
@@ -30,14 +30,14 @@ pub(crate) fn of(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, St
     fill_template(template, lab, Some(head(lab)), &site.tags(lab))
 }
 
-/// A hand-written page in `folder`, with the navigation bar. It keeps the placeholder, so that it can be filled again.
+/// Adds the navigation bar to a hand-written page in `folder`. Keeps the placeholder comments, so that a later build can fill them again.
 pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String> {
     let bar = format!("<!-- lab:navigation -->{}<!-- /lab -->", navigation(folder));
     replace_placeholder(page, "navigation", Some(&bar))
         .map_err(|problem| format!("{folder}{problem}"))
 }
 
-/// Lists the labs that have no poster on the root element, so that `boot.js` requests none for them.
+/// Adds an attribute to the root element that lists the labs without a poster, so that `boot.js` does not request their posters.
 pub(crate) fn mark_without_poster(template: &str, labs: &[Lab]) -> String {
     let ids: Vec<_> = labs.iter().map(|lab| lab.listed.id.as_str()).collect();
     let attributes = format!(
@@ -51,17 +51,17 @@ fn fill_template(
     template: &str,
     lab: &Lab,
     head: Option<String>,
-    preview: &str,
+    preview_tags: &str,
 ) -> Result<String, String> {
-    let named = format!("data-state=\"loading\" data-lab=\"{}\"", lab.listed.id);
-    let mut page = template.replacen("data-state=\"loading\"", &named, 1);
-    // Crawlers read only the start of a page, and the tags stay when the head is replaced.
+    let attributes = format!("data-state=\"loading\" data-lab=\"{}\"", lab.listed.id);
+    let mut page = template.replacen("data-state=\"loading\"", &attributes, 1);
+    // Put the preview tags before the head placeholder, so that replacing it keeps them. Crawlers read only the start of a page.
     page = page.replacen(
         "<!-- lab:head -->",
-        &format!("{}\n  <!-- lab:head -->", preview.trim_start()),
+        &format!("{}\n  <!-- lab:head -->", preview_tags.trim_start()),
         1,
     );
-    // The base stays at the root of the site while the address bar moves between lab pages.
+    // The base URL stays at the site root, even when the address bar changes to another lab's page.
     let root = if head.is_some() { "../../" } else { "./" };
     let base = Some(format!("<base href=\"{root}\">"));
     let parts = [
@@ -102,7 +102,7 @@ fn head(lab: &Lab) -> String {
     )
 }
 
-/// The title and the question, as the simple view has them.
+/// Renders the title and the opening text as they appear in the app's simple view.
 fn intro(lab: &Lab, is_home: bool) -> String {
     let (title, text) = match lab.first_text() {
         "" => (
@@ -114,18 +114,18 @@ fn intro(lab: &Lab, is_home: bool) -> String {
             question,
         ),
     };
-    let (shown, rest) = if is_home {
+    let (heading, hidden_suffix) = if is_home {
         (WELCOME, "")
     } else {
         lab.listed.title.split_at(title.len())
     };
-    let [shown, rest, text] = [shown, rest, text].map(escaped);
+    let [heading, hidden_suffix, text] = [heading, hidden_suffix, text].map(escaped);
     format!(
-        "<div class=\"step-title\"><h1>{shown}<span class=\"unseen\">{rest}</span></h1></div><p class=\"step-text\">{text}</p>"
+        "<div class=\"step-title\"><h1>{heading}<span class=\"unseen\">{hidden_suffix}</span></h1></div><p class=\"step-text\">{text}</p>"
     )
 }
 
-/// The rest of the story, collapsed as on the page.
+/// Renders the rest of the story in collapsed sections, as the app does.
 fn notes(story: &Story) -> String {
     let cues = story.cues.iter();
     let cues: Vec<String> = cues.map(|cue| format!("{} {}", cue.at, cue.says)).collect();
@@ -170,8 +170,8 @@ fn notes(story: &Story) -> String {
 /// The table that compares published claims with simulated values.
 fn comparison_table(table: &SourceTable) -> String {
     let title = |column: &SourceColumn| format!("<th scope=\"col\">{}</th>", escaped(&column.name));
-    let cell = |(says, measured): (&String, &String)| {
-        format!("<td>{}<b>{}</b></td>", escaped(says), escaped(measured))
+    let cell = |(claim, result): (&String, &String)| {
+        format!("<td>{}<b>{}</b></td>", escaped(claim), escaped(result))
     };
     let row = |row: &SourceRow| {
         let cells: String = row.says.iter().zip(&row.measured).map(cell).collect();
@@ -194,7 +194,7 @@ fn wrap_unless_empty(before: &str, text: &str, after: &str) -> String {
 
 /// The figure or diagram in a wide and a narrow layout. The style sheet shows the layout that fits.
 fn diagram(lab: &Lab) -> String {
-    let drawn = |direction: Direction, size, class: &str| {
+    let render = |direction: Direction, size, class: &str| {
         let scene = lab
             .first_figure(size)
             .unwrap_or_else(|| lab.scene(direction));
@@ -204,8 +204,8 @@ fn diagram(lab: &Lab) -> String {
             svg::to_text(&scene)
         )
     };
-    drawn(Direction::Across, WIDE_FIGURE_SIZE, "at-wide")
-        + &drawn(Direction::Down, NARROW, "at-narrow")
+    render(Direction::Across, WIDE_FIGURE_SIZE, "at-wide")
+        + &render(Direction::Down, NARROW, "at-narrow")
 }
 
 #[cfg(test)]
@@ -256,9 +256,9 @@ mod tests {
     #[test]
     fn a_missing_placeholder_is_an_error() {
         let lab = Lab::of(&presets::first()).unwrap();
-        let without = TEMPLATE.replace("lab:notes", "lab:other");
+        let broken_template = TEMPLATE.replace("lab:notes", "lab:other");
         assert!(
-            first(&without, &lab, &SiteUrl::default())
+            first(&broken_template, &lab, &SiteUrl::default())
                 .unwrap_err()
                 .contains("<!-- lab:notes -->")
         );

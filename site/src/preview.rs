@@ -7,7 +7,7 @@ use crate::markup::escaped;
 
 pub(crate) const WIDTH: u32 = 1200;
 pub(crate) const HEIGHT: u32 = 630;
-const VARIABLE: &str = "NETSPLIT_SITE_URL";
+const SITE_URL_VAR: &str = "NETSPLIT_SITE_URL";
 
 /// The public address of the site, with a trailing slash, if it is known.
 #[derive(Debug, Default)]
@@ -16,7 +16,7 @@ pub(crate) struct SiteUrl(Option<String>);
 impl SiteUrl {
     /// Reads `NETSPLIT_SITE_URL`. An empty value counts as unset, because CI passes undefined variables that way.
     pub(crate) fn from_environment() -> Result<Self, String> {
-        match env::var(VARIABLE) {
+        match env::var(SITE_URL_VAR) {
             Err(VarError::NotPresent) => Ok(Self(None)),
             Err(VarError::NotUnicode(text)) => Self::parse(&text.to_string_lossy()),
             Ok(text) if text.is_empty() => Ok(Self(None)),
@@ -25,12 +25,12 @@ impl SiteUrl {
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let rest = text
+        let after_scheme = text
             .strip_prefix("https://")
             .or_else(|| text.strip_prefix("http://"));
         let is_allowed =
             |letter: char| letter.is_ascii_alphanumeric() || "-._~:/%[]+".contains(letter);
-        let is_valid = rest.is_some_and(|rest| {
+        let is_valid = after_scheme.is_some_and(|rest| {
             rest.starts_with(|first: char| first.is_ascii_alphanumeric() || first == '[')
                 && rest.chars().all(is_allowed)
         });
@@ -38,7 +38,7 @@ impl SiteUrl {
             Ok(Self(Some(format!("{}/", text.trim_end_matches('/')))))
         } else {
             Err(format!(
-                "{VARIABLE}: expected an http or https URL without a query or fragment, found {text:?}; \
+                "{SITE_URL_VAR}: expected an http or https URL without a query or fragment, found {text:?}; \
                  use a value such as https://example.org/netsplit/"
             ))
         }
@@ -73,8 +73,11 @@ mod tests {
         let tags = site.tags(&lab);
         assert!(!tags.contains("og:url"));
         assert!(tags.contains("content=\"https://example.org/netsplit/labs/start.png\""));
-        let relative = SiteUrl::default().tags(&lab);
-        assert!(relative.contains("content=\"labs/start.png\"") && !relative.contains("og:url"));
+        let relative_tags = SiteUrl::default().tags(&lab);
+        assert!(
+            relative_tags.contains("content=\"labs/start.png\"")
+                && !relative_tags.contains("og:url")
+        );
     }
 
     #[test]

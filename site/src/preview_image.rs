@@ -56,8 +56,8 @@ impl Renderer {
 
     /// A lab's title and figure as a PNG.
     fn png(&self, lab: &Lab) -> Result<Vec<u8>, String> {
-        let encoded = self.render(lab)?.encode_png();
-        encoded.map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))
+        let png_bytes = self.render(lab)?.encode_png();
+        png_bytes.map_err(|cause| format!("preview of {}: {cause}", lab.listed.id))
     }
 
     fn render(&self, lab: &Lab) -> Result<Pixmap, String> {
@@ -76,13 +76,13 @@ impl Renderer {
 /// The preview as SVG. The figure's style sheet also colours the background.
 fn card(lab: &Lab) -> String {
     let title = &lab.listed.title;
-    let size = (1900 / title.chars().count().max(1)).min(42);
+    let font_size = (1900 / title.chars().count().max(1)).min(42);
     let figure = lab.fitted(WIDE, |scene| svg::standalone(scene, Theme::Light));
     format!(
         r##"<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{HEIGHT}">
 <rect class="p-ground" width="{WIDTH}" height="{HEIGHT}"/><rect width="{WIDTH}" height="8" fill="#1f5fbf"/>
 <text x="56" y="54" font-size="22" font-weight="700" fill="#1f5fbf">Netsplit</text>
-<text x="56" y="102" font-size="{size}" font-weight="700" fill="#1b1f26">{}</text>
+<text x="56" y="102" font-size="{font_size}" font-weight="700" fill="#1b1f26">{}</text>
 <g transform="translate(56 130) scale(1.6)">{figure}</g></svg>"##,
         escaped(title)
     )
@@ -97,12 +97,12 @@ mod tests {
     fn the_title_and_the_figure_are_rendered() {
         let lab = Lab::of(&presets::first()).unwrap();
         let image = Renderer::new().render(&lab).unwrap();
-        let dark = |top: usize, bottom: usize| {
+        let dark_pixels = |top: usize, bottom: usize| {
             let rows = &image.pixels()[top * 1200..bottom * 1200];
             rows.iter().filter(|pixel| pixel.blue() < 100).count()
         };
-        assert!(dark(65, 115) > 1000, "the title is missing");
-        assert!(dark(130, 630) > 200, "the figure is missing");
+        assert!(dark_pixels(65, 115) > 1000, "the title is missing");
+        assert!(dark_pixels(130, 630) > 200, "the figure is missing");
         assert!(image.pixels().iter().all(|pixel| pixel.alpha() == u8::MAX));
     }
 }

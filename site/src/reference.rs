@@ -28,20 +28,24 @@ pub(crate) fn page() -> String {
     plain(&PAGE_INFO, &body)
 }
 
-/// Several forms of a step share a key, such as `call`. The first keeps the anchor.
+/// Removes duplicate `id` attributes, keeping the first of each. Duplicates arise because several step variants share a key, such as `call`.
 fn with_unique_anchors(html: &str) -> String {
-    let (mut seen, mut pieces) = (BTreeSet::new(), html.split(" id=\""));
-    let first = pieces.next().unwrap_or_default().to_owned();
-    pieces.fold(first, |html, piece| match piece.split_once('"') {
-        Some((id, rest)) if !seen.insert(id) => html + rest,
+    let (mut seen_ids, mut pieces) = (BTreeSet::new(), html.split(" id=\""));
+    let prefix = pieces.next().unwrap_or_default().to_owned();
+    pieces.fold(prefix, |html, piece| match piece.split_once('"') {
+        Some((id, rest)) if !seen_ids.insert(id) => html + rest,
         _ => html + " id=\"" + piece,
     })
 }
 
-fn section(name: &str, part: &Value) -> String {
-    let body = format!("<p>{}</p>{}", help_html(part), nested_entries(part, name));
-    let (title, others) = spellings(name, part);
-    format!("    <h2 id=\"{name}\">{title}{others}</h2>\n    {body}\n")
+fn section(name: &str, schema: &Value) -> String {
+    let body = format!(
+        "<p>{}</p>{}",
+        help_html(schema),
+        nested_entries(schema, name)
+    );
+    let (title, aliases) = spellings(name, schema);
+    format!("    <h2 id=\"{name}\">{title}{aliases}</h2>\n    {body}\n")
 }
 
 fn properties(schema: &Value) -> impl Iterator<Item = (&String, &Value)> {
@@ -49,57 +53,60 @@ fn properties(schema: &Value) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 /// A schema's description and allowed values.
-fn help_html(part: &Value) -> String {
-    let says = description(part);
-    let default = match &part["default"] {
+fn help_html(schema: &Value) -> String {
+    let summary = description(schema);
+    let default = match &schema["default"] {
         Value::Null | Value::Array(_) | Value::Object(_) => String::new(),
         Value::String(text) if text.is_empty() => String::new(),
         Value::String(text) => format!(", default <code>{}</code>", escaped(text)),
         value => format!(", default <code>{value}</code>"),
     };
-    format!("{says} <small>{}{default}</small>", form(part))
+    format!("{summary} <small>{}{default}</small>", type_text(schema))
 }
 
 /// A schema's description as HTML, with code spans marked up.
-fn description(part: &Value) -> String {
-    let says = escaped(part["description"].as_str().unwrap_or_default());
-    let pieces = says.split('`').enumerate();
-    let marked = |(index, piece): (usize, &str)| match index % 2 {
+fn description(schema: &Value) -> String {
+    let text = escaped(schema["description"].as_str().unwrap_or_default());
+    let pieces = text.split('`').enumerate();
+    let mark_up = |(index, piece): (usize, &str)| match index % 2 {
         0 => piece.to_owned(),
         _ => format!("<code>{piece}</code>"),
     };
-    pieces.map(marked).collect()
+    pieces.map(mark_up).collect()
 }
 
 /// A schema's type, in words.
-fn form(part: &Value) -> String {
-    if let Some(other) = optional(part) {
-        return format!("{} (optional)", form(other));
+fn type_text(schema: &Value) -> String {
+    if let Some(inner) = optional(schema) {
+        return format!("{} (optional)", type_text(inner));
     }
-    if let Some(example) = part["examples"][0].as_str() {
+    if let Some(example) = schema["examples"][0].as_str() {
         return format!("for example <code>{}</code>", escaped(example));
     }
-    let word = match part["type"].as_str() {
-        Some("array") => return format!("list: {}", form(&part["items"])),
-        Some("object") if part["additionalProperties"].is_object() => {
-            return format!("map from name to {}", form(&part["additionalProperties"]));
+    let type_name = match schema["type"].as_str() {
+        Some("array") => return format!("list: {}", type_text(&schema["items"])),
+        Some("object") if schema["additionalProperties"].is_object() => {
+            return format!(
+                "map from name to {}",
+                type_text(&schema["additionalProperties"])
+            );
         }
         Some("integer") => "integer",
         Some("boolean") => "<code>true</code> or <code>false</code>",
         Some("string") => "string",
         Some("object") => "object",
         Some(other) => other,
-        None if part["$ref"].is_string() => "<a href=\"#step\">step</a>",
-        None if part["oneOf"][0]["const"].is_string() => "one of the listed values",
-        None if part["oneOf"].is_array() => "one of the listed objects",
+        None if schema["$ref"].is_string() => "<a href=\"#step\">step</a>",
+        None if schema["oneOf"][0]["const"].is_string() => "one of the listed values",
+        None if schema["oneOf"].is_array() => "one of the listed objects",
         None => "any value",
     };
-    word.to_owned()
+    type_name.to_owned()
 }
 
 /// The inner schema of an optional value.
-fn optional(part: &Value) -> Option<&Value> {
-    let alternatives = part["anyOf"].as_array()?;
+fn optional(schema: &Value) -> Option<&Value> {
+    let alternatives = schema["anyOf"].as_array()?;
     let is_optional = alternatives
         .iter()
         .any(|alternative| alternative["type"] == "null");
@@ -107,21 +114,21 @@ fn optional(part: &Value) -> Option<&Value> {
 }
 
 /// The fields and variants of a schema, looking through lists, maps and optional values.
-fn nested_entries(part: &Value, path: &str) -> String {
-    if let Some(alternatives) = part["anyOf"].as_array() {
+fn nested_entries(schema: &Value, path: &str) -> String {
+    if let Some(alternatives) = schema["anyOf"].as_array() {
         return alternatives
             .iter()
             .map(|alternative| nested_entries(alternative, path))
             .collect();
     }
-    let around = [&part["items"], &part["additionalProperties"]];
-    if let Some(held) = around.into_iter().find(|held| held.is_object()) {
-        return nested_entries(held, path);
+    let element_schemas = [&schema["items"], &schema["additionalProperties"]];
+    if let Some(element) = element_schemas.into_iter().find(|held| held.is_object()) {
+        return nested_entries(element, path);
     }
-    if let Some(choices) = part["oneOf"].as_array() {
+    if let Some(choices) = schema["oneOf"].as_array() {
         return choices.iter().map(|choice| one_of(choice, path)).collect();
     }
-    let fields: String = properties(part)
+    let fields: String = properties(schema)
         .filter(|(_, field)| field["const"].is_null())
         .map(|(name, field)| entry(name, field, &format!("{path}.{name}")))
         .collect();
@@ -134,21 +141,21 @@ fn nested_entries(part: &Value, path: &str) -> String {
 
 fn entry(name: &str, field: &Value, path: &str) -> String {
     let nested_entries = nested_entries(field, path);
-    let more = if nested_entries.is_empty() {
+    let details = if nested_entries.is_empty() {
         nested_entries
     } else {
         format!("<details><summary>Details</summary>{nested_entries}</details>")
     };
-    let (name, others) = spellings(name, field);
+    let (name, aliases) = spellings(name, field);
     format!(
-        "<dt id=\"{path}\"><code>{name}</code>{others}</dt><dd>{}{more}</dd>",
+        "<dt id=\"{path}\"><code>{name}</code>{aliases}</dt><dd>{}{details}</dd>",
         help_html(field)
     )
 }
 
-/// The preferred spelling of a key or option, and the others as markup.
-fn spellings<'a>(canonical: &'a str, part: &'a Value) -> (&'a str, String) {
-    let mut aliases = part["spellings"]
+/// Returns the preferred spelling of a key or option, and HTML that lists its aliases.
+fn spellings<'a>(canonical: &'a str, schema: &'a Value) -> (&'a str, String) {
+    let mut aliases = schema["spellings"]
         .as_array()
         .into_iter()
         .flatten()
@@ -156,48 +163,50 @@ fn spellings<'a>(canonical: &'a str, part: &'a Value) -> (&'a str, String) {
     let Some(preferred) = aliases.next() else {
         return (canonical, String::new());
     };
-    let others = aliases.collect::<Vec<_>>().join("</code>, <code>");
+    let alias_list = aliases.collect::<Vec<_>>().join("</code>, <code>");
     (
         preferred,
-        format!(" <small>(or <code>{others}</code>)</small>"),
+        format!(" <small>(or <code>{alias_list}</code>)</small>"),
     )
 }
 
 /// One variant of a `oneOf`: a keyword or a tagged object.
 fn one_of(choice: &Value, path: &str) -> String {
-    let says = description(choice);
+    let summary = description(choice);
     if let Some(word) = choice["const"].as_str() {
-        let (word, others) = spellings(word, choice);
-        return format!("<p class=\"choice\"><code>{word}</code>{others} {says}</p>");
+        let (word, aliases) = spellings(word, choice);
+        return format!("<p class=\"choice\"><code>{word}</code>{aliases} {summary}</p>");
     }
     let tag = properties(choice).find_map(|(name, field)| {
         let word = field["const"].as_str()?;
-        let (preferred, others) = spellings(word, field);
-        Some((format!("\"{name}\": \"{preferred}\""), word, others))
+        let (preferred, aliases) = spellings(word, field);
+        Some((format!("\"{name}\": \"{preferred}\""), word, aliases))
     });
-    let Some((title, word, others)) = tag else {
-        return untagged_variant_entry(choice, path, &says);
+    let Some((title, word, aliases)) = tag else {
+        return untagged_variant_entry(choice, path, &summary);
     };
     let path = format!("{path}.{word}");
     let (title, nested_entries) = (escaped(&title), nested_entries(choice, &path));
     format!(
-        "<details id=\"{path}\"><summary><code>{title}</code>{others} {says}</summary>{nested_entries}</details>"
+        "<details id=\"{path}\"><summary><code>{title}</code>{aliases} {summary}</summary>{nested_entries}</details>"
     )
 }
 
 /// A variant that is identified by its only required field.
-fn untagged_variant_entry(choice: &Value, path: &str, says: &str) -> String {
+fn untagged_variant_entry(choice: &Value, path: &str, summary: &str) -> String {
     let name = choice["required"][0].as_str().unwrap_or_default();
     let path = format!("{path}.{name}");
-    let held = &choice["properties"][name];
-    let is_all = properties(choice).count() == 1 && !says.is_empty();
-    let says = if is_all {
-        format!("{says} {}", description(held))
+    let field = &choice["properties"][name];
+    let is_only_field = properties(choice).count() == 1 && !summary.is_empty();
+    let summary = if is_only_field {
+        format!("{summary} {}", description(field))
     } else {
-        says.to_owned()
+        summary.to_owned()
     };
-    let nested_entries = nested_entries(if is_all { held } else { choice }, &path);
-    format!("<div class=\"choice\" id=\"{path}\"><code>{name}</code> {says}{nested_entries}</div>")
+    let nested_entries = nested_entries(if is_only_field { field } else { choice }, &path);
+    format!(
+        "<div class=\"choice\" id=\"{path}\"><code>{name}</code> {summary}{nested_entries}</div>"
+    )
 }
 
 #[cfg(test)]

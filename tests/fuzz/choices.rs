@@ -24,10 +24,10 @@ impl<'a> Choices<'a> {
         }
     }
 
-    /// A number below `count`, which is not 0.
+    /// Returns a number in `0..count`. `count` must not be 0.
     pub(crate) fn below(&mut self, count: usize) -> usize {
-        let wide = if count > 256 { self.byte() << 8 } else { 0 };
-        (wide | self.byte()) % count
+        let high_bits = if count > 256 { self.byte() << 8 } else { 0 };
+        (high_bits | self.byte()) % count
     }
 
     /// Picks an element of `options`.

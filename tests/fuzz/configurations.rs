@@ -1,4 +1,4 @@
-//! Configuration of every product: read as valid call policies, or refused with a reason.
+//! Fuzzes product configurations: each is imported as valid call policies, or rejected with a reason.
 
 use std::sync::LazyLock;
 
@@ -17,8 +17,8 @@ fn generate(choices: &mut Choices<'_>) -> String {
     text_mutation::edited(seed, choices)
 }
 
-/// Imports a text, and takes the first value of each choice that it is offered.
-fn import_choosing(text: &str, format: Option<ImportFormat>) -> Result<Import, Refusal> {
+/// Imports a text. Whenever the importer asks for an option, retries with the first value offered.
+fn import_with_first_options(text: &str, format: Option<ImportFormat>) -> Result<Import, Refusal> {
     let mut options = ImportOptions::default();
     options.format = format;
     loop {
@@ -33,7 +33,7 @@ fn import_choosing(text: &str, format: Option<ImportFormat>) -> Result<Import, R
             "route" => &mut options.route,
             "method" => &mut options.method,
             "profile" => &mut options.profile,
-            // `check_input` tries every format.
+            // No need to choose a format here, because `check_input` tries them all.
             "as" => return Err(refusal),
             other => panic!("`netsplit import` has no option {other}"),
         };
@@ -49,7 +49,7 @@ fn check_input(text: &str) {
         .into_iter()
         .map(|(_, format)| Some(format));
     for format in formats.chain([None]) {
-        match import_choosing(text, format) {
+        match import_with_first_options(text, format) {
             Ok(import) => check(&import),
             Err(refusal) => check_refusal(&refusal),
         }
@@ -75,7 +75,7 @@ fn configurations_are_refused_or_read() {
 #[test]
 fn every_seed_is_detected_and_read() {
     for seed in SEEDS.iter() {
-        assert_eq!(import_choosing(seed, None).err(), None, "{seed}");
+        assert_eq!(import_with_first_options(seed, None).err(), None, "{seed}");
     }
 }
 

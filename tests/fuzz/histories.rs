@@ -8,10 +8,10 @@ use netsplit_tests::sentence;
 use crate::choices::Choices;
 use crate::{fuzz, mutation, replay_regressions};
 
-/// Limit of steps: enough for small histories, and quick.
-const STEPS: u64 = 20_000;
+/// The checker's step limit: enough for small histories, yet fast.
+const MAX_STEPS: u64 = 20_000;
 
-const KINDS: [&str; 6] = ["invoke", "ok", "invoke", "fail", "info", "ok"];
+const EVENT_TYPES: [&str; 6] = ["invoke", "ok", "invoke", "fail", "info", "ok"];
 const FUNCTIONS: [&str; 6] = ["read", "write", "cas", "append", "put", "get"];
 
 /// The file format of a history.
@@ -25,8 +25,8 @@ enum Format {
 
 const FORMATS: [Format; 4] = [Format::Json, Format::Edn, Format::Log, Format::Record];
 
-/// Values that only EDN has, some of them broken.
-const FORMS: [&str; 14] = [
+/// EDN-specific values, some of them malformed.
+const EDN_VALUES: [&str; 14] = [
     "#{1 2}",
     "{:b 1 :a #{[2] 1}}",
     "##Inf",
@@ -43,7 +43,7 @@ const FORMS: [&str; 14] = [
     "\"\\ud83d\\ude00\"",
 ];
 
-/// A history in one of the formats, most of it sound.
+/// Generates a mostly well-formed history in a random format.
 fn generate(choices: &mut Choices<'_>) -> String {
     let format = *choices.pick(&FORMATS);
     let is_array = choices.once_in(4);
@@ -62,7 +62,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
 }
 
 fn line(format: Format, choices: &mut Choices<'_>) -> String {
-    let (process, kind) = (choices.below(4), choices.pick(&KINDS));
+    let (process, kind) = (choices.below(4), choices.pick(&EVENT_TYPES));
     let function = choices.pick(&FUNCTIONS);
     let value = value(format, function, choices);
     let (key, time) = (choices.below(2), choices.below(30));
@@ -87,7 +87,7 @@ fn value(format: Format, function: &str, choices: &mut Choices<'_>) -> String {
     let is_json = matches!(format, Format::Json | Format::Record);
     match (function, choices.once_in(30)) {
         (_, true) if is_json => mutation::value(choices).to_string(),
-        (_, true) => (*choices.pick(&FORMS)).to_owned(),
+        (_, true) => (*choices.pick(&EDN_VALUES)).to_owned(),
         ("cas", _) if is_json => format!("[{},{}]", choices.below(3), choices.below(3)),
         ("cas", _) => format!("[{} {}]", choices.below(3), choices.below(3)),
         ("append", _) => format!("\"{}\"", choices.below(3)),
@@ -116,7 +116,7 @@ fn check(history: &History) {
     ] {
         let options = Options {
             model: Model::of(history),
-            steps: STEPS,
+            steps: MAX_STEPS,
             nil,
             failed_cas,
             ..Options::default()
@@ -124,9 +124,11 @@ fn check(history: &History) {
         match checker::check(history, &options) {
             Err(issue) => sentence::check(&issue),
             Ok(finding) => {
-                let shown = finding.violation.as_ref();
-                assert_eq!(finding.holds == Holds::No, shown.is_some());
-                assert!(shown.is_none_or(|shown| shown.operations.contains(&shown.last)));
+                let violation = finding.violation.as_ref();
+                assert_eq!(finding.holds == Holds::No, violation.is_some());
+                assert!(
+                    violation.is_none_or(|evidence| evidence.operations.contains(&evidence.last))
+                );
                 checker::verdict(history, &finding);
             }
         }
@@ -134,7 +136,7 @@ fn check(history: &History) {
 }
 
 #[test]
-fn histories_are_refused_or_judged() {
+fn histories_are_refused_or_checked() {
     fuzz(generate, check_input);
 }
 

@@ -1,4 +1,4 @@
-//! Measured latencies in every format: read as a valid distribution, or refused with a reason.
+//! Fuzzes latency files: each is read as a valid distribution, or rejected with a reason.
 
 use std::sync::LazyLock;
 
@@ -16,8 +16,8 @@ fn generate(choices: &mut Choices<'_>) -> String {
     text_mutation::edited(seed, choices)
 }
 
-/// Reads a text, and takes the first value of each choice that it is offered.
-fn read_choosing(text: &str) -> Result<Reading, Refusal> {
+/// Reads a text. Whenever the reader asks for an option, retries with the first value offered, or with 1 ms as the unit.
+fn read_with_first_options(text: &str) -> Result<Reading, Refusal> {
     let mut options = LatencyOptions::default();
     loop {
         let refusal = match read(text.as_bytes(), &options) {
@@ -28,7 +28,7 @@ fn read_choosing(text: &str) -> Result<Reading, Refusal> {
             return Err(refusal);
         };
         let value = choice.values.first().cloned();
-        let is_new = match (choice.option, value) {
+        let is_newly_set = match (choice.option, value) {
             (_, None) => false,
             ("column", Some(value)) => options.column.replace(value).is_none(),
             ("series", Some(value)) => options.series.replace(value).is_none(),
@@ -38,14 +38,14 @@ fn read_choosing(text: &str) -> Result<Reading, Refusal> {
                 .is_none(),
             (other, _) => panic!("`netsplit latency` has no option {other}"),
         };
-        if !is_new {
+        if !is_newly_set {
             return Err(refusal);
         }
     }
 }
 
 fn check_input(text: &str) {
-    let reading = match read_choosing(text) {
+    let reading = match read_with_first_options(text) {
         Ok(reading) => reading,
         Err(refusal) => return check_refusal(&refusal),
     };
@@ -55,13 +55,13 @@ fn check_input(text: &str) {
         points.iter().all(|point| (0.0..=1.0).contains(&point.0)),
         "{points:?}"
     );
-    let is_rising = points
+    let is_monotonic = points
         .windows(2)
         .all(|pair| pair[0].0 <= pair[1].0 && pair[0].1 <= pair[1].1);
-    assert!(is_rising, "{points:?}");
-    let printed = reading.measured.distribution().to_string();
-    if let Err(problem) = printed.parse::<Distribution>() {
-        panic!("a scenario refuses {printed}: {problem}");
+    assert!(is_monotonic, "{points:?}");
+    let distribution_text = reading.measured.distribution().to_string();
+    if let Err(problem) = distribution_text.parse::<Distribution>() {
+        panic!("a scenario refuses {distribution_text}: {problem}");
     }
 }
 
@@ -73,7 +73,7 @@ fn latencies_are_refused_or_read() {
 #[test]
 fn every_seed_is_read() {
     for seed in SEEDS.iter() {
-        assert_eq!(read_choosing(seed).err(), None, "{seed}");
+        assert_eq!(read_with_first_options(seed).err(), None, "{seed}");
     }
 }
 

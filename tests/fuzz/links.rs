@@ -12,9 +12,12 @@ fn generate(choices: &mut Choices<'_>) -> String {
     let preset = choices.pick(presets::all());
     let mut query = vec![format!("lab={}", preset.id)];
     let document = preset.document();
-    let known = controls(&document, &document);
+    let lab_controls = controls(&document, &document);
     while choices.has_bytes() && !choices.once_in(4) {
-        let control_names: Vec<_> = known.iter().map(|control| control.name.as_str()).collect();
+        let control_names: Vec<_> = lab_controls
+            .iter()
+            .map(|control| control.name.as_str())
+            .collect();
         let name = match choices.below(3) {
             0 => (*choices.pick(&["seed", "t", "e", "x", "view", "embed", "lab"])).to_owned(),
             1 if !control_names.is_empty() => (*choices.pick(&control_names)).to_owned(),
@@ -47,10 +50,14 @@ fn check_input(address: &str) {
     link.problems.iter().for_each(sentence::check);
     let scenario = link.document.scenario();
     assert!(scenario.is_ok(), "what is loaded is no scenario");
-    let reopened = open(&link.address());
-    assert_eq!(reopened.document.scenario(), scenario, "the way back");
-    assert_eq!(reopened.seed, link.seed);
-    assert!(reopened.problems.is_empty(), "{:?}", reopened.problems);
+    let reopened_link = open(&link.address());
+    assert_eq!(reopened_link.document.scenario(), scenario, "the way back");
+    assert_eq!(reopened_link.seed, link.seed);
+    assert!(
+        reopened_link.problems.is_empty(),
+        "{:?}",
+        reopened_link.problems
+    );
 }
 
 #[test]

@@ -1,8 +1,8 @@
-//! Fuzz targets: whatever the contents of a link, scenario, history, latency file, trace file or configuration,
-//! it is refused in sentences or run to its end.
+//! Fuzz targets. Any link, scenario, history, latency file, trace file or configuration must either be processed to completion or be rejected with a
+//! readable error.
 //!
-//! `cargo xtask test` fuzzes each for a second, `cargo xtask fuzz [target] --seconds N` for as long as wanted. Input that
-//! once broke something is kept in `found/` as text, and is tried each time. `seeds/` has a valid file of each imported format.
+//! `cargo xtask test` fuzzes each target for one second, and `cargo xtask fuzz [target] --seconds N` for N seconds. Inputs that once caused a failure
+//! are kept in `found/` as text, and replayed on every run. `seeds/` has a valid file in each import format.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod choices;
@@ -23,10 +23,10 @@ use std::time::Duration;
 use choices::Choices;
 use netsplit_core::input::Refusal;
 
-/// Duration of a target in the test command. `cargo xtask fuzz` sets another one by bolero's own variable.
+/// How long `cargo xtask test` fuzzes each target. `cargo xtask fuzz` overrides it through bolero's environment variable.
 const DEFAULT_DURATION: Duration = Duration::from_secs(1);
 
-/// The maximum input length in bytes. Generators use no more.
+/// The maximum number of fuzzer bytes that a generator receives.
 const MAX_INPUT_BYTES: usize = 512;
 
 /// Generates inputs with `generate` and passes each to `check_input`, under a watchdog.
@@ -45,7 +45,7 @@ fn replay_regressions(target: &str, check_input: fn(&str)) {
     }
 }
 
-/// The texts of the files in a folder below `fuzz/`, in the order of their names.
+/// Reads the files in a subfolder of `fuzz/`, sorted by name.
 fn files(folder: &str) -> Vec<String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("fuzz")

@@ -14,18 +14,18 @@ struct Vocabulary {
 }
 
 static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| {
-    let mut known = Vocabulary {
+    let mut vocabulary = Vocabulary {
         names: ["", "app", "x", "<b>", "a/b~c", "\u{7}", "..", "nodes.app"]
             .map(str::to_owned)
             .to_vec(),
         values: boundary_values(),
     };
     for preset in presets::all() {
-        known.learn(preset.document().value());
+        vocabulary.learn(preset.document().value());
     }
-    known.names.sort();
-    known.names.dedup();
-    known
+    vocabulary.names.sort();
+    vocabulary.names.dedup();
+    vocabulary
 });
 
 /// Boundary values, both valid and invalid.
@@ -112,17 +112,17 @@ impl Vocabulary {
     }
 }
 
-/// A name from some lab.
+/// Picks a key name from the vocabulary.
 pub(crate) fn name(choices: &mut Choices<'_>) -> String {
     choices.pick(&VOCABULARY.names).clone()
 }
 
-/// A value from some lab, or at a limit.
+/// Picks a value that a lab uses, or a boundary value.
 pub(crate) fn value(choices: &mut Choices<'_>) -> Value {
     choices.pick(&VOCABULARY.values).clone()
 }
 
-/// A document of a lab, changed in some places.
+/// Picks a lab's scenario and applies a few random mutations.
 pub(crate) fn document(choices: &mut Choices<'_>) -> Value {
     let mut value = choices.pick(presets::all()).document().value().clone();
     while choices.has_bytes() && !choices.once_in(5) {
@@ -132,20 +132,20 @@ pub(crate) fn document(choices: &mut Choices<'_>) -> Value {
 }
 
 /// Mutates one random location in a JSON value.
-fn mutate(whole: &mut Value, choices: &mut Choices<'_>) {
-    let mut places = Vec::new();
-    collect_pointers("", whole, &mut places);
-    let other = whole
-        .pointer(choices.pick::<String>(&places))
+fn mutate(root: &mut Value, choices: &mut Choices<'_>) {
+    let mut pointers = Vec::new();
+    collect_pointers("", root, &mut pointers);
+    let donor = root
+        .pointer(choices.pick::<String>(&pointers))
         .cloned()
         .unwrap_or_default();
-    let Some(place) = whole.pointer_mut(choices.pick::<String>(&places)) else {
+    let Some(target) = root.pointer_mut(choices.pick::<String>(&pointers)) else {
         return;
     };
-    match (choices.below(7), place) {
-        (2, place) => *place = other,
-        (3, Value::Object(map)) => drop(map.insert(name(choices), other)),
-        (3, Value::Array(items)) => items.push(other),
+    match (choices.below(7), target) {
+        (2, place) => *place = donor,
+        (3, Value::Object(map)) => drop(map.insert(name(choices), donor)),
+        (3, Value::Array(items)) => items.push(donor),
         (4, Value::Object(map)) => remove(map, choices),
         (5, Value::Object(map)) => drop(map.insert(name(choices), value(choices))),
         (_, place) => *place = value(choices),
@@ -160,38 +160,38 @@ fn remove(map: &mut Map<String, Value>, choices: &mut Choices<'_>) {
 }
 
 /// Collects the JSON pointer of every location in a value.
-fn collect_pointers(here: &str, value: &Value, places: &mut Vec<String>) {
-    places.push(here.to_owned());
+fn collect_pointers(pointer: &str, value: &Value, pointers: &mut Vec<String>) {
+    pointers.push(pointer.to_owned());
     match value {
         Value::Object(map) => {
             for (name, inner) in map {
                 let name = name.replace('~', "~0").replace('/', "~1");
-                collect_pointers(&format!("{here}/{name}"), inner, places);
+                collect_pointers(&format!("{pointer}/{name}"), inner, pointers);
             }
         }
         Value::Array(items) => {
             for (index, item) in items.iter().enumerate() {
-                collect_pointers(&format!("{here}/{index}"), item, places);
+                collect_pointers(&format!("{pointer}/{index}"), item, pointers);
             }
         }
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
     }
 }
 
-/// A text with letters lost, changed or added, in a few places.
+/// Deletes, replaces or inserts a few random characters, or truncates the text.
 pub(crate) fn garbled(text: &str, choices: &mut Choices<'_>) -> String {
-    let letters = [
+    let characters = [
         '"', '{', '}', '[', ']', '(', ')', ':', ',', '#', '\\', '%', '&', '=', '-', '9', '.', 'e',
         '\n', '\0', '\u{feff}', 'é',
     ];
     let mut text: Vec<char> = text.chars().collect();
     while choices.has_bytes() && choices.once_in(2) && !text.is_empty() {
-        let place = choices.below(text.len());
+        let index = choices.below(text.len());
         match choices.below(4) {
-            0 => drop(text.remove(place)),
-            1 => text[place] = *choices.pick(&letters),
-            2 => text.insert(place, *choices.pick(&letters)),
-            _ => text.truncate(place),
+            0 => drop(text.remove(index)),
+            1 => text[index] = *choices.pick(&characters),
+            2 => text.insert(index, *choices.pick(&characters)),
+            _ => text.truncate(index),
         }
     }
     text.into_iter().collect()

@@ -18,11 +18,11 @@ use serde_json::Value;
 use crate::choices::Choices;
 use crate::{fuzz, mutation, replay_regressions, text_mutation};
 
-/// Maximum number of events: most failures happen early.
-const EVENTS: u64 = 5000;
+/// The event limit per run. It can be low, because most failures happen early.
+const MAX_EVENTS: u64 = 5000;
 
 fn generate(choices: &mut Choices<'_>) -> String {
-    let (garble, is_yaml) = (choices.once_in(8), choices.once_in(3));
+    let (is_garbled, is_yaml) = (choices.once_in(8), choices.once_in(3));
     let document = mutation::document(choices);
     if is_yaml {
         let text = yaml(&document, 0);
@@ -33,7 +33,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
         };
     }
     let text = document.to_string();
-    match (garble, choices.once_in(8)) {
+    match (is_garbled, choices.once_in(8)) {
         (true, _) => mutation::garbled(&text, choices),
         (false, true) => text_mutation::edited(
             &format!("// JSONC\n{document:#}").replace("\n}", ",\n}"),
@@ -65,23 +65,27 @@ fn yaml(value: &Value, depth: usize) -> String {
     }
 }
 
-/// UTF-16 decodes as UTF-8 does, and the same text as arbitrary bytes is decoded or refused.
+/// Checks that UTF-16 and UTF-8 decode to the same text, and that corrupted encodings either decode or give an error with a position.
 fn check_decoding(text: &str) {
-    let marked = format!("\u{feff}{text}");
-    let units = || marked.encode_utf16();
-    let little: Vec<u8> = units().flat_map(u16::to_le_bytes).collect();
-    let big: Vec<u8> = units().flat_map(u16::to_be_bytes).collect();
+    let with_bom = format!("\u{feff}{text}");
+    let units = || with_bom.encode_utf16();
+    let little_endian: Vec<u8> = units().flat_map(u16::to_le_bytes).collect();
+    let big_endian: Vec<u8> = units().flat_map(u16::to_be_bytes).collect();
     if !text.contains('\0') {
-        let expected = decode(marked.as_bytes()).expect("it is UTF-8");
+        let expected = decode(with_bom.as_bytes()).expect("it is UTF-8");
         assert!(!expected.contains('\r'));
-        assert_eq!(decode(&little).as_ref(), Ok(&expected));
-        assert_eq!(decode(&big).as_ref(), Ok(&expected));
+        assert_eq!(decode(&little_endian).as_ref(), Ok(&expected));
+        assert_eq!(decode(&big_endian).as_ref(), Ok(&expected));
     }
-    let narrow: Vec<u8> = text
+    let low_bytes: Vec<u8> = text
         .encode_utf16()
         .map(|unit| unit.to_le_bytes()[0])
         .collect();
-    for bytes in [&narrow[..], &little[1..], &big[..big.len() - 1]] {
+    for bytes in [
+        &low_bytes[..],
+        &little_endian[1..],
+        &big_endian[..big_endian.len() - 1],
+    ] {
         if let Err(refusal) = decode(bytes) {
             assert!(refusal.problem.contains(" at line "), "{refusal}");
         }
@@ -111,19 +115,23 @@ pub(crate) fn check_input(text: &str) {
 fn run(scenario: &Scenario, plan: Plan) {
     let plan = Arc::new(plan);
     let simulation = Simulation::new(Arc::clone(&plan), Seed(1));
-    let recording = Arc::new(simulation.with_budget(EVENTS).run());
+    let recording = Arc::new(simulation.with_budget(MAX_EVENTS).run());
     let summary = experiment::judge(&plan, &recording);
     for verdict in &summary.verdicts {
-        let always = ["conservation", "littles-law"].contains(&verdict.id.as_str());
+        let is_invariant = ["conservation", "littles-law"].contains(&verdict.id.as_str());
         // These verdicts are inconclusive only in a run that is truncated or has no requests.
-        let is_excused =
+        let is_uncheckable =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-        let expected = if is_excused {
+        let expected = if is_uncheckable {
             Holds::Undecided
         } else {
             Holds::Yes
         };
-        assert!(!always || verdict.holds == expected, "{}", verdict.says);
+        assert!(
+            !is_invariant || verdict.holds == expected,
+            "{}",
+            verdict.says
+        );
     }
     for metric in &summary.metrics {
         assert!(metric.value.is_none_or(f64::is_finite), "{metric:?}");
@@ -133,8 +141,8 @@ fn run(scenario: &Scenario, plan: Plan) {
 
 /// Builds every view that the page requests of a run.
 fn build_views(replay: &Replay, duration: f64) {
-    for share in [0.0, 0.3, 1.0, 2.0] {
-        let at = Instant::from_secs(duration * share);
+    for fraction in [0.0, 0.3, 1.0, 2.0] {
+        let at = Instant::from_secs(duration * fraction);
         let frame = replay.frame(at);
         assert!(frame.at.is_finite(), "{}", frame.at);
         replay.log(at, 20);

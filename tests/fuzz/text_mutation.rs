@@ -1,10 +1,10 @@
-//! Changes of text files by line and by word, which keep most of their structure.
+//! Line and word mutations that preserve most of a text file's structure.
 
 use crate::choices::Choices;
 use crate::mutation;
 
-/// Words with a meaning in some format, and numbers at the limits.
-const WORDS: [&str; 36] = [
+/// Tokens that are special in at least one format, and boundary numbers.
+const SPECIAL_TOKENS: [&str; 36] = [
     "",
     "0",
     "1",
@@ -73,13 +73,13 @@ fn with_word_replaced(line: &str, choices: &mut Choices<'_>) -> String {
         .split_inclusive(is_separator)
         .map(str::to_owned)
         .collect();
-    let words: Vec<usize> = (0..parts.len())
+    let word_indices: Vec<usize> = (0..parts.len())
         .filter(|index| !parts[*index].starts_with(is_separator))
         .collect();
-    if !words.is_empty() {
-        let part = &mut parts[*choices.pick(&words)];
+    if !word_indices.is_empty() {
+        let part = &mut parts[*choices.pick(&word_indices)];
         let end = part.trim_end_matches(is_separator).len();
-        let word: &str = choices.pick::<&str>(&WORDS);
+        let word: &str = choices.pick::<&str>(&SPECIAL_TOKENS);
         part.replace_range(..end, word);
     }
     parts.concat()

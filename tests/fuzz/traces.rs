@@ -1,4 +1,4 @@
-//! Traces in every format: fitted as a scenario that runs, or refused with a reason.
+//! Fuzzes trace files: each is imported as a valid scenario, or rejected with a reason.
 
 use std::sync::LazyLock;
 
@@ -25,7 +25,7 @@ fn check_input(text: &str) {
     match import(text) {
         Ok(model) => assert!(model.document.scenario().is_ok()),
         Err(issues) => {
-            // An issue with another path is about the scenario that the importer wrote.
+            // An issue at any other path would mean that the importer generated an invalid scenario.
             for issue in &issues.0 {
                 assert!(["", "file"].contains(&issue.path.as_str()), "{issue:?}");
                 assert!((1..1000).contains(&issue.problem.len()), "{issue:?}");

@@ -9,12 +9,12 @@ use std::time::Duration;
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The channel to the watchdog thread: `Some(input)` when a check starts, `None` when it ends.
-type Watch = Mutex<mpsc::Sender<Option<String>>>;
+type WatchdogSender = Mutex<mpsc::Sender<Option<String>>>;
 
 /// Runs `work` on an input. On a timeout, prints the input and exits the process, because a hung thread cannot be killed.
 pub(crate) fn watch(text: &str, work: impl FnOnce()) {
     thread_local! {
-        static WATCH: LazyLock<Watch> = LazyLock::new(spawn_watchdog);
+        static WATCH: LazyLock<WatchdogSender> = LazyLock::new(spawn_watchdog);
     }
     let notify = |message| {
         WATCH.with(|watch| {
@@ -27,12 +27,12 @@ pub(crate) fn watch(text: &str, work: impl FnOnce()) {
     notify(None);
 }
 
-fn spawn_watchdog() -> Watch {
-    let (notify, receiver) = mpsc::channel::<Option<String>>();
+fn spawn_watchdog() -> WatchdogSender {
+    let (sender, receiver) = mpsc::channel::<Option<String>>();
     thread::spawn(move || {
-        let mut begun = receiver.recv();
-        while let Ok(work) = begun {
-            begun = match (&work, receiver.recv_timeout(TIMEOUT)) {
+        let mut message = receiver.recv();
+        while let Ok(current_input) = message {
+            message = match (&current_input, receiver.recv_timeout(TIMEOUT)) {
                 (_, Ok(next)) => Ok(next),
                 (None, Err(RecvTimeoutError::Timeout)) => Ok(None),
                 (Some(text), Err(RecvTimeoutError::Timeout)) => {
@@ -43,5 +43,5 @@ fn spawn_watchdog() -> Watch {
             };
         }
     });
-    Mutex::new(notify)
+    Mutex::new(sender)
 }

@@ -8,7 +8,7 @@
 //!                                                             -> an event store <- a projection
 //! ```
 //!
-//! Calls lead only from lower to higher numbers, so there are no cycles.
+//! A service calls only services with a higher index, so there are no cycles.
 
 mod connections;
 mod events;
@@ -66,17 +66,17 @@ pub fn architecture(seed: u64) -> Document {
         links: Map::new(),
         workload: Map::new(),
     };
-    let mut served = builder.stores();
-    served.extend(builder.caches());
-    served.extend(builder.sagas());
+    let mut backends = builder.stores();
+    backends.extend(builder.caches());
+    backends.extend(builder.sagas());
     builder.limiter();
     builder.ledger();
-    let servers = builder.services(&served);
-    let entries = builder.balancers(&servers);
-    builder.clients(&entries);
+    let servers = builder.services(&backends);
+    let entry_points = builder.balancers(&servers);
+    builder.clients(&entry_points);
     let network = builder.network();
     let mut faults = builder.faults();
-    // Drawn last, so that earlier random draws and their frozen digests are unaffected.
+    // Generate these features last, so that earlier random draws and their frozen digests are unaffected.
     faults.extend(builder.partitions());
     builder.protocols();
     faults.extend(builder.events());
@@ -119,7 +119,7 @@ impl Architecture {
         }
     }
 
-    /// Up to two orchestrators, whose sagas share participants. Returns the orchestrators.
+    /// Adds up to two orchestrators, whose sagas share participants. Returns the orchestrators' names.
     fn sagas(&mut self) -> Vec<String> {
         let names: Vec<_> = (0..self.dice.between(0, 2))
             .map(|index| format!("saga-{index}"))
@@ -147,7 +147,7 @@ impl Architecture {
         let nodes = self.nodes.iter_mut();
         for (_, node) in nodes.filter(|(name, _)| name.starts_with("saga")) {
             node["protocol"] = json!(protocol);
-            // Derived without a random draw, so that later draws are unaffected.
+            // Derive these settings without a random draw, so that later draws are unaffected.
             let concurrency = node["concurrency"].as_u64().unwrap_or_default();
             if protocol == "saga" {
                 node["at_once"] = json!(concurrency % 2 == 0);
@@ -199,7 +199,7 @@ impl Architecture {
         })
     }
 
-    /// Services, the last one first, so that each knows its possible callees. Returns all nodes that serve.
+    /// Adds services in reverse order, so that each one's callees already exist. Returns the names of `stores` and of the new services.
     fn services(&mut self, stores: &[String]) -> Vec<String> {
         let mut callees = stores.to_vec();
         for index in (0..self.dice.between(0, 4)).rev() {
@@ -286,21 +286,21 @@ impl Architecture {
             }
             _ => {
                 let count = self.dice.between(1, 3);
-                let some: Vec<_> = (0..count).map(|_| self.dice.pick(callees)).collect();
-                for callee in &some {
+                let targets: Vec<_> = (0..count).map(|_| self.dice.pick(callees)).collect();
+                for callee in &targets {
                     self.call(name, callee);
                 }
-                json!({ "parallel": some })
+                json!({ "parallel": targets })
             }
         }
     }
 
-    /// A read of a store, work, and a compare-and-set on the value read; only a read where that is not possible.
+    /// Returns the steps of a read-modify-write on a store, or only the read if the store does not support compare-and-set.
     fn update(&mut self, name: &str) -> Vec<Value> {
         let store = self.store();
         self.call(name, &store);
         let mode = self.nodes[&store]["replication"]["mode"].as_str();
-        let compares = !matches!(mode, Some("quorum" | "multi-leader"));
+        let supports_cas = !matches!(mode, Some("quorum" | "multi-leader"));
         let steps = [
             json!({ "read": store }),
             json!({ "work": self.time() }),
@@ -308,11 +308,11 @@ impl Architecture {
         ];
         steps
             .into_iter()
-            .take(if compares { 3 } else { 1 })
+            .take(if supports_cas { 3 } else { 1 })
             .collect()
     }
 
-    /// May give a call policies and a link of its own.
+    /// Randomly adds policies and a custom network link to a call.
     fn call(&mut self, caller: &str, callee: &str) {
         let key = format!("{caller}->{callee}");
         if self.dice.chance(0.8) {
@@ -332,32 +332,32 @@ impl Architecture {
 
     /// Adds load balancers in front of some servers. Returns the entry points for clients.
     fn balancers(&mut self, servers: &[String]) -> Vec<String> {
-        let mut entries = servers.to_vec();
+        let mut entry_points = servers.to_vec();
         for index in 0..self.dice.between(0, 2) {
             let name = format!("lb-{index}");
-            let behind = self.dice.pick(servers);
+            let backend = self.dice.pick(servers);
             let replicas = self.dice.between(1, 3);
             let zones = self.zones();
             self.nodes.insert(
                 name.clone(),
                 json!({ "kind": "balancer", "replicas": replicas, "zones": zones }),
             );
-            self.call(&name, &behind);
-            // The backends of a balancer are known from its calls, so it needs an entry.
+            self.call(&name, &backend);
+            // A balancer's backends are inferred from `calls`, so make sure that the entry exists.
             self.calls
-                .entry(format!("{name}->{behind}"))
+                .entry(format!("{name}->{backend}"))
                 .or_insert_with(|| json!({}));
-            entries.push(name);
+            entry_points.push(name);
         }
-        entries
+        entry_points
     }
 
-    fn clients(&mut self, entries: &[String]) {
+    fn clients(&mut self, entry_points: &[String]) {
         for index in 0..self.dice.between(1, 3) {
             let name = format!("client-{index}");
             // Prefer the last entry points: balancers and services with calls exercise more of the system.
-            let near = &entries[entries.len().saturating_sub(3)..];
-            let to = self.dice.pick(near);
+            let candidates = &entry_points[entry_points.len().saturating_sub(3)..];
+            let to = self.dice.pick(candidates);
             let zone = self.dice.pick(&ZONES);
             self.nodes
                 .insert(name.clone(), json!({ "kind": "client", "zone": zone }));
@@ -410,7 +410,7 @@ impl Architecture {
         })
     }
 
-    /// Faults of all kinds, which overlap each other and the ends of the run.
+    /// Generates faults of any type, which may overlap each other and the start or end of the run.
     fn faults(&mut self) -> Vec<Value> {
         let count = self.dice.between(0, 8);
         (0..count).map(|_| self.fault()).collect()
@@ -468,7 +468,7 @@ impl Architecture {
 
     fn set(&mut self) -> Value {
         let key = format!("nodes.{}.concurrency", self.store());
-        let sets = [
+        let settings = [
             (key, json!(self.dice.between(1, 9))),
             ("network.latency".to_owned(), json!(self.time())),
             ("network.loss".to_owned(), json!("10%")),
@@ -476,7 +476,7 @@ impl Architecture {
             ("network.bandwidth".to_owned(), json!("300KB")),
             ("workload.client-0.mix.reads".to_owned(), json!("30%")),
         ];
-        let (path, value) = self.dice.pick(&sets);
+        let (path, value) = self.dice.pick(&settings);
         json!({ "path": path, "value": value })
     }
 
@@ -490,7 +490,7 @@ impl Architecture {
         self.dice.pick(&stores)
     }
 
-    /// A node that is not a client, one of its processes, or the leader of a store.
+    /// Picks a fault target: a non-client node, one of its processes, or the leader of a store.
     fn target(&mut self) -> String {
         if self.dice.chance(0.2) {
             return self.leader();
@@ -511,8 +511,8 @@ impl Architecture {
 
     /// The leader of a store, alone or with another replica.
     fn leader(&mut self) -> String {
-        let beside = self.dice.pick(&["", "+1"]);
-        format!("leader:{}{beside}", self.store())
+        let suffix = self.dice.pick(&["", "+1"]);
+        format!("leader:{}{suffix}", self.store())
     }
 
     fn anywhere(&mut self) -> String {

@@ -1,36 +1,35 @@
 //! Counts the steps of a program, as a deterministic measure of its cost.
 //!
-//! A program that is compiled with `-C instrument-coverage` counts how often each of its branches is entered, and at its
-//! end writes the counters to the file that `LLVM_PROFILE_FILE` names. Their sum is the number of steps: the same at
-//! every run and on every machine, however fast and busy it is. The standard library is compiled before and not counted,
-//! except for what is generic; so comparing and iterating are counted, and copying a block of memory is not.
+//! A program compiled with `-C instrument-coverage` counts how often each branch is taken, and writes the counters to `LLVM_PROFILE_FILE` on exit.
+//! Their sum is the step count, which is the same in every run and on every machine. The standard library is precompiled, so only its generic code is
+//! counted: comparisons and iteration count, but copying a block of memory does not.
 //!
-//! Only the sum is wanted, so the file is read here: a tool that maps the counters to lines would have to be of the same
-//! version as the compiler, and installed.
+//! This module parses the profile itself, because it needs only the sum. An external coverage tool would have to be installed and match the compiler's
+//! version.
 
 use std::env;
 use std::fs;
 use std::process::{self, Command};
 use std::thread;
 
-/// First number of the file: `\xfflprofr\x81`, of a 64-bit program.
+/// The magic number that starts a 64-bit raw profile: `\xfflprofr\x81`.
 const MAGIC: u64 = 0xff6c_7072_6f66_7281;
 
-/// Version of the format that is read here: the compiler's, since LLVM 19.
+/// The supported raw profile version, which the compiler has written since LLVM 19.
 const VERSION: u64 = 10;
 
-/// Numbers in the header, of 64 bits each.
-const HEADER: usize = 16;
+/// The number of 64-bit fields in the header.
+const HEADER_FIELDS: usize = 16;
 
-/// Bytes of the description of one function.
-const FUNCTION: u64 = 64;
+/// The size of one function record, in bytes.
+const FUNCTION_RECORD_BYTES: u64 = 64;
 
-/// Runs one test of this binary in a process of its own, with a variable of the environment set. Returns its steps.
+/// Runs one of this binary's tests in a separate process, with an environment variable set. Returns its step count.
 ///
 /// # Panics
 /// If the test fails, or this binary was compiled without counters.
 pub fn steps_of(test: &str, variable: &str, value: &str) -> u64 {
-    // Tests run on several threads of one process.
+    // Include the thread id in the file name, because tests run on several threads of one process.
     let (process, thread) = (process::id(), thread::current().id());
     let file = env::temp_dir().join(format!("netsplit-{process}-{thread:?}.profraw"));
     let executable = env::current_exe().expect("a test has a binary");
@@ -41,20 +40,22 @@ pub fn steps_of(test: &str, variable: &str, value: &str) -> u64 {
         .output()
         .expect("a binary that runs can be run again");
     let counters = fs::read(&file);
-    // Removed also after a failure: a later run of the same name would add to the file.
+    // Remove the file even after a failure, or a later run with the same file name would add to it.
     let _ = fs::remove_file(&file);
     let stderr = String::from_utf8_lossy(&run.stderr);
     assert!(run.status.success(), "{test} fails: {stderr}");
-    sum_of(&counters.expect("nothing was counted: run `cargo xtask test growth`"))
+    sum_counters(&counters.expect("nothing was counted: run `cargo xtask test growth`"))
 }
 
 /// The sum of the counters in a file.
-fn sum_of(bytes: &[u8]) -> u64 {
-    let number = |place: usize| {
-        let bytes = bytes[place..place + 8].try_into();
+fn sum_counters(bytes: &[u8]) -> u64 {
+    let read_u64 = |offset: usize| {
+        let bytes = bytes[offset..offset + 8].try_into();
         u64::from_le_bytes(bytes.expect("eight bytes"))
     };
-    let header: Vec<_> = (0..HEADER).map(|place| number(place * 8)).collect();
+    let header: Vec<_> = (0..HEADER_FIELDS)
+        .map(|index| read_u64(index * 8))
+        .collect();
     assert_eq!(header[0], MAGIC, "a file of counters");
     // The upper 32 bits of the version field are instrumentation flags.
     let version = header[1] & u64::from(u32::MAX);
@@ -62,9 +63,10 @@ fn sum_of(bytes: &[u8]) -> u64 {
         version, VERSION,
         "the compiler writes another version of the format: see InstrProfData.inc of its LLVM"
     );
-    let [ids, functions, before, counters] = [header[2], header[3], header[4], header[5]];
-    let first = HEADER as u64 * 8 + ids + functions * FUNCTION + before;
+    let [id_bytes, functions, padding, counters] = [header[2], header[3], header[4], header[5]];
+    let counters_offset =
+        HEADER_FIELDS as u64 * 8 + id_bytes + functions * FUNCTION_RECORD_BYTES + padding;
     (0..counters)
-        .map(|counter| number((first + counter * 8) as usize))
+        .map(|counter| read_u64((counters_offset + counter * 8) as usize))
         .sum()
 }

@@ -1,4 +1,4 @@
-//! A seeded random generator for tests, identical natively and in the browser.
+//! A seeded random number generator for tests, which gives the same values natively and in the browser.
 
 use netsplit_core::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 

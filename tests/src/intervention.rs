@@ -7,67 +7,67 @@ use serde_json::{Value, json};
 /// A fault or setting change injected during a run.
 #[derive(Clone, Debug)]
 pub struct Intervention {
-    /// Description, for the message of a failed test.
+    /// A description for test failure messages.
     pub name: String,
     /// Fault to add to the scenario.
     pub fault: Value,
-    /// True if it always has a visible effect on a busy node.
+    /// True if the intervention always has a visible effect on a busy node.
     pub shows: bool,
 }
 
 /// Every kind of fault that can hit a node, at `at` seconds.
 pub fn faults(node: &str, at: f64) -> Vec<Intervention> {
     let at = format!("{at}s");
-    let kind = |shows: bool, fault: Value| {
+    let case = |is_visible: bool, fault: Value| {
         let mut fault = fault;
         fault["at"] = json!(at);
         Intervention {
             name: fault.to_string(),
             fault,
-            shows,
+            shows: is_visible,
         }
     };
     vec![
-        kind(
+        case(
             true,
             json!({ "fault": "crash", "target": node, "scope": "process" }),
         ),
-        kind(
+        case(
             true,
             json!({ "fault": "crash", "target": node, "scope": "host", "lasts": "1s" }),
         ),
-        kind(true, json!({ "fault": "cut", "from": [node] })),
-        kind(
+        case(true, json!({ "fault": "cut", "from": [node] })),
+        case(
             true,
             json!({ "fault": "cut", "from": [node], "one_way": true, "lasts": "2s" }),
         ),
-        kind(
+        case(
             true,
             json!({ "fault": "pause", "target": node, "lasts": "700ms" }),
         ),
-        kind(
+        case(
             true,
             json!({ "fault": "restart", "target": node, "boot": "300ms" }),
         ),
-        kind(
+        case(
             true,
             json!({ "fault": "outages", "target": node, "mttf": "10ms", "mttr": "200ms" }),
         ),
-        kind(true, json!({ "fault": "latency", "add": "40ms" })),
-        kind(
+        case(true, json!({ "fault": "latency", "add": "40ms" })),
+        case(
             true,
             json!({ "fault": "latency", "from": [node], "add": "1ms", "lasts": "500ms" }),
         ),
-        kind(true, json!({ "fault": "loss", "share": "80%" })),
-        kind(
+        case(true, json!({ "fault": "loss", "share": "80%" })),
+        case(
             true,
             json!({ "fault": "errors", "target": node, "share": "90%" }),
         ),
-        kind(
+        case(
             false,
             json!({ "fault": "slow", "target": node, "factor": 7 }),
         ),
-        kind(
+        case(
             false,
             json!({ "fault": "clock", "target": node, "offset": "3s", "rate": 2 }),
         ),
@@ -87,7 +87,7 @@ pub fn live(document: &Document) -> Vec<ControlState> {
     states.filter(|parameter| parameter.live).collect()
 }
 
-/// Paths of the parts with parameters that may be live.
+/// The paths of the scenario sections whose parameters may change during a run.
 pub fn places(scenario: &Scenario) -> Vec<String> {
     let nodes = scenario.nodes.keys().map(|name| format!("nodes.{name}"));
     let calls = scenario.calls.keys().map(|name| format!("calls.{name}"));
@@ -102,18 +102,19 @@ pub fn places(scenario: &Scenario) -> Vec<String> {
         .collect()
 }
 
-/// Sets a parameter to a value that its editor offers, unless that contradicts other values.
+/// Creates an intervention that sets a parameter to another value offered by its editor. Returns `None` if there is no such value, or if it conflicts
+/// with other settings.
 ///
 /// # Panics
 /// If the value is refused.
 pub fn set(document: &Document, parameter: &ControlState, at: f64) -> Option<Intervention> {
     let text = another(parameter)?;
-    let mut changed = document.clone();
-    apply(&mut changed, &parameter.name, &text)
+    let mut new_document = document.clone();
+    apply(&mut new_document, &parameter.name, &text)
         .unwrap_or_else(|issue| panic!("an editor's own value is refused: {issue}"));
-    // A value that an editor offers may contradict other values, such as a spike that would fall into a ramp.
-    crate::labs::plan(&changed).ok()?;
-    let value = changed.get(&parameter.name).cloned();
+    // The value may conflict with other settings. For example, a spike may not overlap a ramp.
+    crate::labs::plan(&new_document).ok()?;
+    let value = new_document.get(&parameter.name).cloned();
     Some(Intervention {
         name: format!("set {} = {text} at {at} s", parameter.name),
         fault: json!({
@@ -126,11 +127,11 @@ pub fn set(document: &Document, parameter: &ControlState, at: f64) -> Option<Int
     })
 }
 
-/// A value that the editor of a parameter offers, other than the present one.
+/// A value that a parameter's editor offers and that differs from the current value.
 pub fn another(parameter: &ControlState) -> Option<String> {
-    let offered = match &parameter.editor {
+    let candidates = match &parameter.editor {
         Editor::Slider { kind, min, max, .. } => [0.3, 0.6]
-            .map(|place| slider(*kind, *min, *max, place))
+            .map(|position| slider(*kind, *min, *max, position))
             .to_vec(),
         Editor::Choice { options } | Editor::Several { options } => options.clone(),
         Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
@@ -138,15 +139,22 @@ pub fn another(parameter: &ControlState) -> Option<String> {
         Editor::Part if parameter.optional => vec!["none".to_owned(), "default".to_owned()],
         Editor::Part => Vec::new(),
     };
-    offered.into_iter().find(|text| *text != parameter.text)
+    candidates.into_iter().find(|text| *text != parameter.text)
 }
 
-/// Value of a slider at a position from 0 to 1. Squares approximate the ratios of a logarithmic slider: small values,
-/// which are most common, are chosen often.
-pub fn slider(kind: Kind, min: f64, max: f64, place: f64) -> String {
+/// The value of a slider at a `position` from 0 to 1. Raising the position to the fourth power approximates a logarithmic slider, which favours the
+/// more common small values.
+pub fn slider(kind: Kind, min: f64, max: f64, position: f64) -> String {
     let (min, max) = (min.max(-1e12), max.min(1e12));
-    let square = place * place;
+    let square = position * position;
     let magnitude = min + (max - min) * square * square;
-    let whole = kind == Kind::Count || kind == Kind::Bytes;
-    kind.print(if whole { magnitude.round() } else { magnitude }.clamp(min, max))
+    let is_integer = kind == Kind::Count || kind == Kind::Bytes;
+    kind.print(
+        if is_integer {
+            magnitude.round()
+        } else {
+            magnitude
+        }
+        .clamp(min, max),
+    )
 }

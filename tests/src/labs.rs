@@ -20,7 +20,7 @@ pub fn plan(document: &Document) -> Result<Arc<Plan>, Issues> {
     Ok(Arc::new(experiment::plan(document)?))
 }
 
-/// A simulation at its start.
+/// Creates a simulation that has not started yet.
 ///
 /// # Panics
 /// If the document is refused.
@@ -54,7 +54,7 @@ pub fn document(value: Value) -> Document {
     Document::from_value(value).expect("written for a test")
 }
 
-/// Every number and verdict of a run, by name.
+/// Every metric, verdict and node summary of a run, as (name, debug text).
 pub fn figures(summary: &Summary) -> Vec<(String, String)> {
     let metrics = summary
         .metrics
@@ -71,11 +71,11 @@ pub fn figures(summary: &Summary) -> Vec<(String, String)> {
     metrics.chain(verdicts).chain(nodes).collect()
 }
 
-/// The objectives that a run does not meet, each with a sentence.
+/// The SLOs that a run does not pass, each with its result message.
 pub fn broken(run: &Run) -> Vec<(String, String)> {
     let objectives = run.summary.objectives.iter();
-    let broken = objectives.filter(|objective| objective.holds != Holds::Yes);
-    broken
+    let unmet_slos = objectives.filter(|objective| objective.holds != Holds::Yes);
+    unmet_slos
         .map(|objective| (objective.want.clone(), objective.says.clone()))
         .collect()
 }

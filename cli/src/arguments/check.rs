@@ -5,7 +5,7 @@ use netsplit_core::history::{Keys, Value};
 use netsplit_core::verdicts::judge::{ConsistencyModel, Judge};
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Options};
 
-const HISTORIES: &str = "A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
+const CHECK_HELP: &str = "A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
 Each key is checked separately. An operation that ends in \"info\", or never completes, may or may not have taken effect.
 
 Formats (detected automatically; gzip files are decompressed):
@@ -79,7 +79,7 @@ reached --max-steps.";
 
 /// Judges a history.
 #[derive(Args)]
-#[command(after_help = HISTORIES)]
+#[command(after_help = CHECK_HELP)]
 pub(crate) struct Check {
     /// The history: a file, or - for standard input.
     #[arg(value_name = "HISTORY|-")]

@@ -1,4 +1,4 @@
-//! Arguments of `completions`, and the command line that its scripts describe.
+//! Arguments of `completions`, and the command definition from which its scripts are generated.
 
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Args, Command};
@@ -28,7 +28,7 @@ impl Completions {
     /// The command definition from which the completion script is generated.
     pub(crate) fn program(&self) -> Command {
         let program = Arguments::program();
-        // Only Bash falls back to file names when no listed value matches.
+        // Offer lab ids only in Bash: no other shell falls back to file names when no listed value matches.
         if self.shell == Shell::Bash {
             program.mut_subcommands(|command| command.mut_args(with_lab_ids))
         } else {
@@ -39,8 +39,8 @@ impl Completions {
 
 /// Lists the lab ids as the values of a positional argument that names a scenario.
 fn with_lab_ids(argument: Arg) -> Arg {
-    let names = argument.get_value_names().unwrap_or_default();
-    let is_scenario = names.iter().any(|name| name.starts_with("LAB"))
+    let value_names = argument.get_value_names().unwrap_or_default();
+    let is_scenario = value_names.iter().any(|name| name.starts_with("LAB"))
         || argument
             .get_help()
             .is_some_and(|help| help.to_string().ends_with(SOURCES));

@@ -1,10 +1,10 @@
-//! The command list of `netsplit --help`, grouped by task. Clap has only one heading for subcommands.
+//! Groups the commands in `netsplit --help` by task, because clap has only one heading for subcommands.
 
 use std::fmt::Write;
 
 use clap::Command;
 
-/// Each heading with its commands, in the order of the help.
+/// The help headings and their commands, in display order.
 const GROUPS: [(&str, &[&str]); 7] = [
     ("Start a design", &["labs", "new", "guide", "schema"]),
     ("Run and explain", &["run", "why", "claims", "digest"]),
@@ -25,10 +25,10 @@ const GROUPS: [(&str, &[&str]); 7] = [
 pub(super) fn declare(program: Command) -> Command {
     let styles = program.get_styles();
     let (header, literal) = (styles.get_header(), styles.get_literal());
-    let lengths = program
+    let name_lengths = program
         .get_subcommands()
         .map(|command| command.get_name().len());
-    let width = lengths.max().unwrap_or_default();
+    let width = name_lengths.max().unwrap_or_default();
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (heading, names) in GROUPS {
         let _ = writeln!(template, "\n{header}{heading}:{header:#}");
@@ -57,11 +57,11 @@ mod tests {
     #[test]
     fn every_command_is_in_exactly_one_group() {
         let program = Arguments::program();
-        let mut declared: Vec<_> = program.get_subcommands().map(Command::get_name).collect();
-        let mut grouped = GROUPS.map(|(_, names)| names).concat();
-        declared.sort_unstable();
-        grouped.sort_unstable();
-        assert_eq!(grouped, declared);
+        let mut declared_names: Vec<_> = program.get_subcommands().map(Command::get_name).collect();
+        let mut grouped_names = GROUPS.map(|(_, names)| names).concat();
+        declared_names.sort_unstable();
+        grouped_names.sort_unstable();
+        assert_eq!(grouped_names, declared_names);
     }
 
     #[test]
@@ -72,8 +72,8 @@ mod tests {
             for (heading, names) in GROUPS {
                 let (_, rest) = help.split_once(&format!("\n{heading}:\n")).expect(heading);
                 let rows = rest.lines().take_while(|row| !row.is_empty());
-                let listed = rows.filter_map(|row| Some(row.trim().split_once("  ")?.0));
-                assert_eq!(listed.collect::<Vec<_>>(), names);
+                let listed_names = rows.filter_map(|row| Some(row.trim().split_once("  ")?.0));
+                assert_eq!(listed_names.collect::<Vec<_>>(), names);
             }
             assert!(
                 !help.contains("Commands:") && help.contains("--version"),

@@ -48,7 +48,7 @@ impl Latency {
     }
 }
 
-/// Reads a time, or the bare name of a unit.
+/// Parses a duration such as `1us`, or a unit alone such as `ms`.
 fn unit(text: &str) -> Result<Span, String> {
     if text.starts_with(char::is_alphabetic)
         && let Ok(unit) = format!("1{text}").parse()

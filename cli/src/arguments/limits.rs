@@ -6,8 +6,8 @@ use clap::{ArgMatches, Args, Command, FromArgMatches};
 use netsplit_core::params::Bytes;
 use netsplit_core::scenario::RunLimits;
 
-/// The commands that simulate.
-const SIMULATING: [&str; 14] = [
+/// The commands that run a simulation.
+const SIMULATION_COMMANDS: [&str; 14] = [
     "run",
     "why",
     "record",
@@ -29,7 +29,7 @@ const DEFAULT_MAX_MEMORY: Bytes = Bytes(1_000_000_000);
 const DEFAULT_MAX_EVENTS: u64 = 100_000_000;
 
 thread_local! {
-    /// The flags of this thread's invocation.
+    /// The limit flags of the command that runs on this thread.
     static LIMIT_FLAGS: Cell<Option<Limits>> = const { Cell::new(None) };
 }
 
@@ -44,10 +44,10 @@ struct Limits {
     max_events: Option<u64>,
 }
 
-/// Adds the flags to every command that simulates.
+/// Adds the limit flags to every command that runs a simulation.
 pub(super) fn declare(program: Command) -> Command {
     program.mut_subcommands(|command| {
-        if SIMULATING.contains(&command.get_name()) {
+        if SIMULATION_COMMANDS.contains(&command.get_name()) {
             Limits::augment_args(command)
         } else {
             command
@@ -56,11 +56,11 @@ pub(super) fn declare(program: Command) -> Command {
 }
 
 /// Keeps the parsed flags for [`run_limits`].
-pub(super) fn remember(program: &ArgMatches) {
-    let simulating = program
+pub(super) fn remember(matches: &ArgMatches) {
+    let simulation_command = matches
         .subcommand()
-        .filter(|(name, _)| SIMULATING.contains(name));
-    let limits = simulating.and_then(|(_, flags)| Limits::from_arg_matches(flags).ok());
+        .filter(|(name, _)| SIMULATION_COMMANDS.contains(name));
+    let limits = simulation_command.and_then(|(_, flags)| Limits::from_arg_matches(flags).ok());
     LIMIT_FLAGS.set(Some(limits.unwrap_or_default()));
 }
 
@@ -72,10 +72,10 @@ fn limit_flags() -> Limits {
 
 /// The limits of every run of this invocation.
 pub(crate) fn run_limits() -> RunLimits {
-    let given = limit_flags();
+    let flags = limit_flags();
     let mut limits = RunLimits::default();
-    limits.memory = given.max_memory.unwrap_or(DEFAULT_MAX_MEMORY);
-    limits.events = given.max_events.unwrap_or(DEFAULT_MAX_EVENTS);
+    limits.memory = flags.max_memory.unwrap_or(DEFAULT_MAX_MEMORY);
+    limits.events = flags.max_events.unwrap_or(DEFAULT_MAX_EVENTS);
     limits
 }
 

@@ -86,7 +86,7 @@ impl Optimize {
     }
 }
 
-/// A percentage such as `90%`, or a ratio such as `0.9`.
+/// Parses a percentage such as `90%`, or a ratio such as `0.9`.
 fn percentage(text: &str) -> Result<f64, String> {
     let ratio = match text.strip_suffix('%') {
         Some(number) => number.trim().parse().map(|percent: f64| percent / 100.0),

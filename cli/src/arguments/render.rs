@@ -73,7 +73,7 @@ pub(crate) struct Render {
 }
 
 impl Render {
-    /// The first flag that was given and applies only to a single picture.
+    /// Returns the first flag in use that applies only when rendering a single picture.
     pub(crate) fn picture_flag(&self) -> Option<&'static str> {
         let flags = [
             ("--set", !self.selection.set.is_empty()),
@@ -93,13 +93,13 @@ impl Render {
     }
 }
 
-fn pixels<const MIN: u32>(text: &str) -> Result<f64, String> {
-    const MAX: u32 = 4000;
+fn pixels<const MIN_PIXELS: u32>(text: &str) -> Result<f64, String> {
+    const MAX_PIXELS: u32 = 4000;
     let number = text
         .parse::<u32>()
         .ok()
-        .filter(|size| (MIN..=MAX).contains(size));
+        .filter(|size| (MIN_PIXELS..=MAX_PIXELS).contains(size));
     number
         .map(f64::from)
-        .ok_or_else(|| format!("expected a whole number from {MIN} to {MAX}"))
+        .ok_or_else(|| format!("expected a whole number from {MIN_PIXELS} to {MAX_PIXELS}"))
 }

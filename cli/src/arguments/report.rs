@@ -46,9 +46,10 @@ fn weakness(text: &str) -> Result<Weakness, String> {
         ("bottleneck", Weakness::Bottleneck),
         ("hard-dependency", Weakness::HardDependency),
     ];
-    let entry = KINDS
+    let matching_kind = KINDS
         .iter()
         .find(|(name, _)| *name == text)
         .map(|(_, kind)| *kind);
-    entry.ok_or_else(|| format!("expected one of {}", KINDS.map(|(name, _)| name).join(", ")))
+    matching_kind
+        .ok_or_else(|| format!("expected one of {}", KINDS.map(|(name, _)| name).join(", ")))
 }

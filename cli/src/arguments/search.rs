@@ -117,10 +117,10 @@ mod tests {
     fn faults_are_a_number_or_a_range() {
         assert_eq!(faults("2"), Ok((2, 2)));
         assert_eq!(faults("0..3"), Ok((0, 3)));
-        for wrong in ["3..1", "0..21", "-1", "a..b", "..", ""] {
+        for invalid_input in ["3..1", "0..21", "-1", "a..b", "..", ""] {
             assert!(
-                faults(wrong).unwrap_err().starts_with("expected "),
-                "{wrong}"
+                faults(invalid_input).unwrap_err().starts_with("expected "),
+                "{invalid_input}"
             );
         }
     }

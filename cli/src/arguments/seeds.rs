@@ -108,8 +108,8 @@ impl Shard {
 }
 
 fn batch(text: &str) -> Result<Range<u32>, String> {
-    let ends = text.split_once("..");
-    let range = ends.and_then(|(start, end)| Some(start.parse().ok()?..end.parse().ok()?));
+    let bounds = text.split_once("..");
+    let range = bounds.and_then(|(start, end)| Some(start.parse().ok()?..end.parse().ok()?));
     range.ok_or_else(|| "expected START..END, such as 0..100".to_owned())
 }
 
@@ -127,10 +127,10 @@ mod tests {
 
     #[test]
     fn shards_partition_the_runs() {
-        let parts = ["1/3", "2/3", "3/3"].map(|text| shard(text).unwrap());
-        assert!((0..10).all(|index| parts.iter().filter(|part| part.has(index)).count() == 1));
-        for wrong in ["0/3", "4/3", "1/0", "1", "a/b", "-1/2"] {
-            assert!(shard(wrong).is_err(), "{wrong}");
+        let shards = ["1/3", "2/3", "3/3"].map(|text| shard(text).unwrap());
+        assert!((0..10).all(|index| shards.iter().filter(|part| part.has(index)).count() == 1));
+        for invalid_input in ["0/3", "4/3", "1/0", "1", "a/b", "-1/2"] {
+            assert!(shard(invalid_input).is_err(), "{invalid_input}");
         }
     }
 }

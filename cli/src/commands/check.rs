@@ -68,7 +68,7 @@ fn print_workload(judged: &JudgedWorkload, result: &Report, is_json: bool) -> Re
 
 fn check_history(check: &Check) -> Result<Report, Issues> {
     let bytes = source::history(&check.source)?;
-    let placed = |issue| with_file_name(&check.source, issue);
+    let add_file_name = |issue| with_file_name(&check.source, issue);
     let question = Question {
         judge: check.model,
         consistency: None,
@@ -85,11 +85,17 @@ fn check_history(check: &Check) -> Result<Report, Issues> {
         },
     };
     let progress = Progress::spinner("reading the history");
-    let text = decode(&decompress(&bytes).map_err(placed)?);
-    let text = text.map_err(|refusal| placed(Issue::whole(refusal.problem)))?;
-    let begins =
+    let text = decode(&decompress(&bytes).map_err(add_file_name)?);
+    let text = text.map_err(|error| add_file_name(Issue::whole(error.problem)))?;
+    let on_check_start =
         |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
-    judge::check(text.as_bytes(), &question, check.consistency, begins).map_err(placed)
+    judge::check(
+        text.as_bytes(),
+        &question,
+        check.consistency,
+        on_check_start,
+    )
+    .map_err(add_file_name)
 }
 
 /// First bytes of a file compressed by gzip.
@@ -116,9 +122,9 @@ fn decompress(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
 
 /// Prefixes the issue's position with the name of the history file.
 fn with_file_name(name: &str, issue: Issue) -> Issues {
-    let gap = if issue.path.is_empty() { "" } else { ", " };
+    let separator = if issue.path.is_empty() { "" } else { ", " };
     Issue {
-        path: format!("{}{gap}{}", source::name(name), issue.path),
+        path: format!("{}{separator}{}", source::name(name), issue.path),
         ..issue
     }
     .into()

@@ -56,17 +56,17 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
     let labs = source::open_or_all(scenario)?;
     let mut reports: Vec<ClaimReport> = Vec::new();
     for (lab, link) in labs {
-        let results = test(&lab, &link.document, claims.seeds)?;
-        let first = reports.len();
+        let results = test_claims(&lab, &link.document, claims.seeds)?;
+        let first_report_index = reports.len();
         reports.extend(
             results
                 .into_iter()
                 .map(|(result, warnings)| claim_report(&lab, result, warnings)),
         );
         if !claims.json {
-            let lines: String = reports[first..].iter().map(line).collect();
-            let said = heading(&lab, reports.len() - first) + &lines;
-            if !output::print(&output::sanitize(&said))? {
+            let lines: String = reports[first_report_index..].iter().map(line).collect();
+            let text = heading(&lab, reports.len() - first_report_index) + &lines;
+            if !output::print(&output::sanitize(&text))? {
                 break;
             }
         }
@@ -82,16 +82,16 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
     Ok(reports.iter().all(|report| report.holds))
 }
 
-fn heading(lab: &str, claims: usize) -> String {
-    match claims {
+fn heading(lab: &str, claim_count: usize) -> String {
+    match claim_count {
         0 => format!("{} has no claims\n", output::one_line(lab)),
         _ => format!("{}\n", output::one_line(lab)),
     }
 }
 
-/// Runs every group of claims on every seed in parallel, without keeping the recordings.
-/// Returns each claim's result and caveats. A notice is listed with the first claim that has it.
-fn test(
+/// Runs every group of claims on every seed in parallel, without keeping the recordings. Returns each claim's result and caveats. A notice that
+/// several claims share is listed only under the first of them.
+fn test_claims(
     lab: &str,
     document: &Document,
     seeds: Option<u32>,
@@ -102,8 +102,8 @@ fn test(
         .flat_map(|group| group.seeds().map(move |seed| (group, seed)))
         .collect();
     let progress = Progress::bar(lab, tasks.len(), "runs");
-    let run = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| run_claims(group, *seed));
-    let (runs, caveats): (Vec<_>, Vec<_>) = tasks.par_iter().map(run).unzip();
+    let run_task = |(group, seed): &(&ClaimGroup, u32)| progress.step(|| run_claims(group, *seed));
+    let (runs, caveats): (Vec<_>, Vec<_>) = tasks.par_iter().map(run_task).unzip();
     drop(progress);
     let (runs, claims) = (runs.concat(), &document.scenario()?.claims);
     let results = claim_results(claims, &runs);
@@ -120,25 +120,29 @@ fn test(
             output::note(&format!("{} On seed {}, {reason}.", result.says, run.seed));
         }
     }
-    let mut shown = Vec::new();
-    let with_warnings = |(index, result): (usize, ClaimResult)| {
+    let mut shown_notices = Vec::new();
+    let attach_caveats = |(index, result): (usize, ClaimResult)| {
         let runs = caveats.iter().flatten();
         let runs: Vec<_> = runs
             .filter_map(|(claim, run)| (*claim == index).then_some(run))
             .collect();
-        let passed = claims[index].holds.as_ref().filter(|_| result.holds);
-        let mut claim_caveats = passed
+        let passed_slo = claims[index].holds.as_ref().filter(|_| result.holds);
+        let mut claim_caveats = passed_slo
             .map(|slo| ClaimCaveats::of_pass(slo, &runs))
             .unwrap_or_default();
         for notice in runs.into_iter().flat_map(|run| &run.notices) {
-            if !shown.contains(&notice) {
-                shown.push(notice);
+            if !shown_notices.contains(&notice) {
+                shown_notices.push(notice);
                 claim_caveats.add_notice(notice.clone());
             }
         }
         (result, claim_caveats)
     };
-    Ok(results.into_iter().enumerate().map(with_warnings).collect())
+    Ok(results
+        .into_iter()
+        .enumerate()
+        .map(attach_caveats)
+        .collect())
 }
 
 fn claim_report(lab: &str, result: ClaimResult, caveats: ClaimCaveats) -> ClaimReport {
@@ -165,11 +169,11 @@ fn outcome_word(outcome: Holds) -> &'static str {
 }
 
 fn line(report: &ClaimReport) -> String {
-    let word = outcome_word(report.outcome);
-    let share = Unit::Share.print(report.share);
+    let outcome = outcome_word(report.outcome);
+    let pass_rate = Unit::Share.print(report.share);
     let seeds = crate::report::counted(report.seeds as usize, "seed");
     format!(
-        "  {word}  {share} of {seeds}{}  {}\n{}",
+        "  {outcome}  {pass_rate} of {seeds}{}  {}\n{}",
         failure_reason(report),
         output::one_line(&report.says),
         report.caveats.lines()

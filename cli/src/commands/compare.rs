@@ -1,4 +1,4 @@
-//! `compare`: two designs on the same seeds.
+//! `compare`: compares two designs on the same seeds.
 
 use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
 use netsplit_core::internal::{ChangeStudy, Scope};
@@ -52,37 +52,38 @@ impl EstimateJson {
 pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let link = compare.selection.load()?;
     note_unused_seed(link.seed, compare.seeds);
-    let mut other = match &compare.other {
+    let mut other_document = match &compare.other {
         Some(other) => source::open(other)?.document,
         None if compare.with.is_empty() => {
-            let says =
+            let message =
                 "compare needs two designs; give a second scenario, or use --with NAME=VALUE";
-            return Err(Issue::whole(says).into());
+            return Err(Issue::whole(message).into());
         }
         None => link.document.clone(),
     };
-    products::apply_settings(&mut other, &compare.with)?;
-    let designs = [Design::new(&link.document)?, Design::new(&other)?];
-    let named = || ["A", "B"].map(str::to_owned).into_iter().zip(&designs);
-    note_notices(named());
-    // A lab describes no real system, so its prices need no notice.
-    note_assumptions(named(), link.document.get("id").is_none());
+    products::apply_settings(&mut other_document, &compare.with)?;
+    let designs = [Design::new(&link.document)?, Design::new(&other_document)?];
+    let named_designs = || ["A", "B"].map(str::to_owned).into_iter().zip(&designs);
+    note_notices(named_designs());
+    // A lab does not model a real system, so omit the notice about assumed prices.
+    note_assumptions(named_designs(), link.document.get("id").is_none());
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
     let [a, b] = designs
         .each_ref()
         .map(|design| run_seeds(design, compare, &progress));
     drop(progress);
     if !a.iter().chain(&b).any(Answers::is_truncated) {
-        note_runs(named());
+        note_runs(named_designs());
     }
     let rows = seeds::compare(&a, &b);
     if compare.json {
         output::print_json(&rows.iter().map(row).collect::<Vec<_>>())?;
     } else {
-        let why = explain_difference([&link.document, &other], [a.clone(), b.clone()])?;
+        let explanation =
+            explain_difference([&link.document, &other_document], [a.clone(), b.clone()])?;
         output::print(&output::sanitize(&format!(
-            "{}\nWhy: {why}\n",
-            text(&rows, &a, &b)
+            "{}\nWhy: {explanation}\n",
+            format_comparison(&rows, &a, &b)
         )))?;
     }
     let runs = designs.iter().zip([&a, &b]);
@@ -91,14 +92,14 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     })))
 }
 
-/// Explains why the second design's means differ. The first design's key metrics weigh most.
+/// Explains why the means of design B differ from those of design A, giving the most weight to A's key metrics.
 fn explain_difference(
     documents: [&Document; 2],
     runs: [Vec<Answers>; 2],
 ) -> Result<String, Issues> {
     let tiles = &documents[0].scenario()?.story.tiles;
-    let focus = &tiles[..tiles.len().min(2)];
-    Ok(ChangeStudy::explain(documents, Scope::Means(runs), focus)?.says)
+    let key_metrics = &tiles[..tiles.len().min(2)];
+    Ok(ChangeStudy::explain(documents, Scope::Means(runs), key_metrics)?.says)
 }
 
 fn run_seeds(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Answers> {
@@ -107,17 +108,17 @@ fn run_seeds(design: &Design, compare: &Compare, progress: &Progress) -> Vec<Ans
     trials::with_threads(compare.jobs, || runs.collect())
 }
 
-fn row(compared: &Compared) -> Row<'_> {
+fn row(comparison: &Compared) -> Row<'_> {
     Row {
-        metric: &compared.id,
-        a: EstimateJson::new(compared.a, compared.domain()),
-        b: EstimateJson::new(compared.b, compared.domain()),
-        difference: EstimateJson::new(compared.difference, compared.domain().difference()),
-        differs: compared.difference.is_clear(),
+        metric: &comparison.id,
+        a: EstimateJson::new(comparison.a, comparison.domain()),
+        b: EstimateJson::new(comparison.b, comparison.domain()),
+        difference: EstimateJson::new(comparison.difference, comparison.domain().difference()),
+        differs: comparison.difference.is_clear(),
     }
 }
 
-fn text(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
+fn format_comparison(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
     let mut table = Table::new(1..4);
     table.row(&["", "A", "B", "B - A", ""]);
     for row in rows {
@@ -129,18 +130,18 @@ fn text(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
             row.word(),
         ]);
     }
-    let runs = crate::report::counted(a.len(), "seed");
+    let seed_count = crate::report::counted(a.len(), "seed");
     format!(
-        "Means over {runs}, with 95 % confidence intervals\n{}\nFailed runs, out of {runs}\n{}",
+        "Means over {seed_count}, with 95 % confidence intervals\n{}\nFailed runs, out of {seed_count}\n{}",
         table.text(),
-        violations(a, b)
+        failure_table(a, b)
     )
 }
 
 /// Counts the failed and inconclusive runs of each SLO and verdict, for both designs.
-fn violations(a: &[Answers], b: &[Answers]) -> String {
-    let violated = |answers: &[Answers], name: &str| {
-        let count = |outcome| seeds::count(answers, name, outcome);
+fn failure_table(a: &[Answers], b: &[Answers]) -> String {
+    let failure_cell = |runs: &[Answers], name: &str| {
+        let count = |outcome| seeds::count(runs, name, outcome);
         match [Holds::Yes, Holds::No, Holds::Undecided].map(count) {
             [0, 0, 0] => "not checked".to_owned(),
             [_, failed, 0] => failed.to_string(),
@@ -148,14 +149,14 @@ fn violations(a: &[Answers], b: &[Answers]) -> String {
         }
     };
     let mut names = seeds::judged(a);
-    let only_b = seeds::judged(b)
+    let names_only_in_b = seeds::judged(b)
         .into_iter()
         .filter(|name| !names.contains(name));
-    names.extend(only_b.collect::<Vec<_>>());
+    names.extend(names_only_in_b.collect::<Vec<_>>());
     let mut table = Table::new(1..3);
     table.row(&["", "A", "B"]);
     for name in names {
-        table.row(&[name, &violated(a, name), &violated(b, name)]);
+        table.row(&[name, &failure_cell(a, name), &failure_cell(b, name)]);
     }
     table.text()
 }

@@ -1,4 +1,4 @@
-//! `digest`: prints digests, which are equal for equal runs.
+//! `digest`: prints a hash of each run. Identical runs have identical digests.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::{output, source};
 
 /// The digest of one run.
 #[derive(Serialize)]
-struct Line {
+struct RunDigest {
     lab: String,
     seed: u32,
     digest: String,
@@ -46,16 +46,16 @@ pub(super) fn digest(digest: &Digest) -> Result<bool, Issues> {
     Ok(true)
 }
 
-fn line(lab: &str, plan: &Arc<Plan>, seed: u32) -> Line {
+fn line(lab: &str, plan: &Arc<Plan>, seed: u32) -> RunDigest {
     let recording = Simulation::new(Arc::clone(plan), Seed(u64::from(seed))).run();
-    Line {
+    RunDigest {
         lab: lab.to_owned(),
         seed,
         digest: recording.digest().to_string(),
     }
 }
 
-fn print(line: &Line) -> Result<bool, Issues> {
-    let Line { lab, seed, digest } = line;
+fn print(line: &RunDigest) -> Result<bool, Issues> {
+    let RunDigest { lab, seed, digest } = line;
     output::print(&output::sanitize(&format!("{lab} {seed} {digest}\n")))
 }

@@ -1,4 +1,4 @@
-//! `guide`: questions, and the decisions that their answers lead to.
+//! `guide`: recommends design decisions from the answers to a few questions.
 
 use netsplit_core::guidance::guide::{self, Answers, Decision, NEEDS, Need, Pattern, Topic};
 use netsplit_core::params::Issues;
@@ -16,13 +16,13 @@ pub(super) fn guide(args: &Guide) -> Result<bool, Issues> {
         if args.json {
             output::print_json(need)?;
         } else {
-            output::print(&patterns(need))?;
+            output::print(&format_patterns(need))?;
         }
         return Ok(true);
     }
     let guide = guide::guide();
-    let given: Answers = args.answers.iter().cloned().collect();
-    let answers = guide.complete(&given)?;
+    let given_answers: Answers = args.answers.iter().cloned().collect();
+    let answers = guide.complete(&given_answers)?;
     let decisions = guide.decide(&answers);
     if args.json {
         let decisions: Vec<_> = decisions.iter().map(decision_json).collect();
@@ -30,45 +30,46 @@ pub(super) fn guide(args: &Guide) -> Result<bool, Issues> {
         return Ok(true);
     }
     let mut text = String::new();
-    if given.is_empty() {
-        text += &needs();
-        text += &questions(&guide);
+    if given_answers.is_empty() {
+        text += &format_needs();
+        text += &format_questions(&guide);
     }
     text += "Recommendations:\n";
     text.extend(decisions.iter().map(decision_text));
-    let words: Vec<_> = given
+    let arguments: Vec<_> = given_answers
         .iter()
         .map(|(question, answer)| format!(" {question}={answer}"))
         .collect();
-    let words = if words.is_empty() {
+    let arguments = if arguments.is_empty() {
         " web-app".to_owned()
     } else {
-        words.concat()
+        arguments.concat()
     };
-    let next =
-        format!("\nTo create a scenario with these decisions: netsplit new{words} > mine.json\n");
-    output::print(&(text + &next))?;
+    let next_step = format!(
+        "\nTo create a scenario with these decisions: netsplit new{arguments} > mine.json\n"
+    );
+    output::print(&(text + &next_step))?;
     Ok(true)
 }
 
-fn needs() -> String {
-    let line = |need: &Need| format!("  --need {:<16} {}\n", need.id, need.title);
-    let lines: String = NEEDS.iter().map(line).collect();
+fn format_needs() -> String {
+    let format_need = |need: &Need| format!("  --need {:<16} {}\n", need.id, need.title);
+    let lines: String = NEEDS.iter().map(format_need).collect();
     format!("Choose a design goal with --need, or answer the questions below.\n{lines}\n")
 }
 
-fn patterns(need: &Need) -> String {
-    let entry = |pattern: &Pattern| {
+fn format_patterns(need: &Need) -> String {
+    let format_pattern = |pattern: &Pattern| {
         let Pattern {
             says, because, lab, ..
         } = pattern;
         format!("\n{says}\n  {because}\n  netsplit run {lab}\n")
     };
-    let entries: String = need.patterns.iter().map(entry).collect();
+    let entries: String = need.patterns.iter().map(format_pattern).collect();
     format!("{}:\n{entries}", need.title)
 }
 
-fn questions(guide: &guide::Guide) -> String {
+fn format_questions(guide: &guide::Guide) -> String {
     let question = |question: &guide::Question| {
         let options = question.options.iter();
         let options =

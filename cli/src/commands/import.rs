@@ -17,28 +17,28 @@ use crate::{output, source};
 /// If the configuration or the scenario is invalid.
 pub(super) fn import(import: &Import) -> Result<bool, Issues> {
     let text = source::text(&import.file)?;
-    let refuse = |refusal: Refusal| Issue {
+    let to_issue = |refusal: Refusal| Issue {
         path: source::name(&import.file).to_owned(),
         problem: refusal.to_string(),
     };
-    let format = (import.product.map_or_else(|| detect(&text), Ok)).map_err(refuse)?;
+    let format = (import.product.map_or_else(|| detect(&text), Ok)).map_err(to_issue)?;
     let mut options = ImportOptions::default();
     options.format = Some(format);
     options.route.clone_from(&import.route);
     options.method.clone_from(&import.method);
     options.profile.clone_from(&import.profile);
-    let read = import_with(&text, &options).map_err(refuse)?;
+    let imported = import_with(&text, &options).map_err(to_issue)?;
     let mut merge_notes = Vec::new();
     match import.into.as_deref().zip(import.call.as_deref()) {
-        None => output::print_json(&json!(read.policies))?,
+        None => output::print_json(&json!(imported.policies))?,
         Some((scenario, call)) => {
-            let (link, original) = source::open_with_text(scenario)?;
+            let (link, original_text) = source::open_with_text(scenario)?;
             let mut document = link.document.clone();
-            let existing = WholeCall::of(&*document.scenario()?, call);
-            let merge = merge(&read, format, call, &existing).map_err(refuse)?;
+            let existing_call = WholeCall::of(&*document.scenario()?, call);
+            let merge = merge(&imported, format, call, &existing_call).map_err(to_issue)?;
             change(&mut document, &merge.settings)?;
-            // Scripts parse the output for a plain JSON input, so that output keeps every field.
-            if original.as_ref().is_some_and(|text| {
+            // If the input is plain JSON, keep fields with default values, because scripts parse that output.
+            if original_text.as_ref().is_some_and(|text| {
                 read_json(text.trim_start_matches(source::BYTE_ORDER_MARK).as_bytes()).is_err()
             }) {
                 let paths: Vec<_> = merge
@@ -50,15 +50,15 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
             }
             merge_notes = merge.notes;
             netsplit_core::experiment::plan(&document)?;
-            output::print_edited(original.as_deref(), &document)?
+            output::print_edited(original_text.as_deref(), &document)?
         }
     };
-    let names = match listed(read.policies.keys().map(String::as_str)) {
+    let names = match listed(imported.policies.keys().map(String::as_str)) {
         names if names.is_empty() => "one policy".to_owned(),
         names => format!("policies for {names}"),
     };
     output::note(&format!("Read {} configuration: {names}.", format.name()));
-    for note in read.notes.iter().chain(&merge_notes) {
+    for note in imported.notes.iter().chain(&merge_notes) {
         output::note(note);
     }
     Ok(true)

@@ -12,7 +12,7 @@ use crate::progress::Progress;
 use crate::table::Table;
 use crate::trials::run_experiment;
 
-/// Finds when the failure became inevitable, and prints the events around that time. The result is inconclusive if any run was.
+/// Finds when the failure became inevitable, and prints the events around that time. One inconclusive run makes the result inconclusive.
 ///
 /// # Errors
 /// If the scenario is invalid, or its run does not fail.
@@ -36,7 +36,7 @@ pub(super) fn inevitable(args: &arguments::Inevitable) -> Result<Holds, Issues> 
         let title = one_line(&link.document.scenario()?.title);
         output::print(&sanitize(&format!(
             "{title}\n\n{}",
-            text(&inquest, link.seed)
+            format_report(&inquest, link.seed)
         )))?;
     }
     Ok(match inquest.inconclusive().runs {
@@ -47,22 +47,22 @@ pub(super) fn inevitable(args: &arguments::Inevitable) -> Result<Holds, Issues> 
 
 fn to_json(inquest: &Inquest) -> Value {
     let turn = |turn: &Turn| {
-        let chance = turn.chance();
-        let (from, to) = chance.interval();
+        let failure_rate = turn.chance();
+        let (lower_bound, upper_bound) = failure_rate.interval();
         json!({
             "at": turn.at.as_secs(),
-            "fails": chance.times,
-            "runs": chance.runs,
-            "from": from,
-            "to": to,
+            "fails": failure_rate.times,
+            "runs": failure_rate.runs,
+            "from": lower_bound,
+            "to": upper_bound,
             "inconclusive": turn.inconclusive(),
         })
     };
-    let turns = inquest.turns().iter().map(turn);
+    let branch_points = inquest.turns().iter().map(turn);
     let jump = inquest.jump();
     json!({
         "violated": inquest.want(),
-        "moments": turns.collect::<Vec<_>>(),
+        "moments": branch_points.collect::<Vec<_>>(),
         "jump": jump.map(|(before, after)| [before.at.as_secs(), after.at.as_secs()]),
         "says": inquest.says(),
         "events": inquest.events(),
@@ -70,7 +70,7 @@ fn to_json(inquest: &Inquest) -> Value {
     })
 }
 
-fn text(inquest: &Inquest, seed: u32) -> String {
+fn format_report(inquest: &Inquest, seed: u32) -> String {
     let mut table = Table::new(0..3);
     table.row(&[
         "branch point",
@@ -78,15 +78,15 @@ fn text(inquest: &Inquest, seed: u32) -> String {
         "95 % confidence interval",
         "",
     ]);
-    for turn in inquest.turns() {
-        let chance = turn.chance();
-        let (from, to) = chance.interval();
+    for branch_point in inquest.turns() {
+        let failure_rate = branch_point.chance();
+        let (lower, upper) = failure_rate.interval();
         table.row(&[
-            &format_time(turn.at.as_secs()),
-            &format!("{} of {}", chance.times, chance.runs),
-            &format!("{:.0} to {:.0} %", from * 100.0, to * 100.0),
-            &bar(chance.share()),
-            &match turn.inconclusive() {
+            &format_time(branch_point.at.as_secs()),
+            &format!("{} of {}", failure_rate.times, failure_rate.runs),
+            &format!("{:.0} to {:.0} %", lower * 100.0, upper * 100.0),
+            &bar(failure_rate.share()),
+            &match branch_point.inconclusive() {
                 0 => String::new(),
                 runs => format!("{runs} inconclusive"),
             },
@@ -106,21 +106,24 @@ fn text(inquest: &Inquest, seed: u32) -> String {
     )
 }
 
-/// Formats a limited number of the events during which the failure probability jumped.
+/// Formats the first events of the time range in which the failure probability jumped.
 fn events_text(events: &[LogLine]) -> String {
-    const MAX: usize = 15;
+    const MAX_EVENTS: usize = 15;
     if events.is_empty() {
         return String::new();
     }
     let mut table = Table::new(0..1);
-    for event in events.iter().take(MAX) {
+    for event in events.iter().take(MAX_EVENTS) {
         table.row(&[&format_time(event.at), &event.place, &event.says]);
     }
-    let more = match events.len().saturating_sub(MAX) {
+    let omitted_note = match events.len().saturating_sub(MAX_EVENTS) {
         0 => String::new(),
         more => format!("  and {more} more\n"),
     };
-    format!("\nEvents in that time range\n{}{more}", table.text())
+    format!(
+        "\nEvents in that time range\n{}{omitted_note}",
+        table.text()
+    )
 }
 
 /// Formats a time with millisecond precision.
@@ -129,6 +132,6 @@ fn format_time(seconds: f64) -> String {
 }
 
 /// Draws a ratio as a bar of twenty characters.
-fn bar(share: f64) -> String {
-    "#".repeat((share * 20.0).round() as usize)
+fn bar(ratio: f64) -> String {
+    "#".repeat((ratio * 20.0).round() as usize)
 }

@@ -18,7 +18,7 @@ struct Lab {
     claim: String,
     controls: Vec<ControlListing>,
     objectives: Vec<String>,
-    /// The standard sliders that no control of the lab replaces.
+    /// The standard sliders, except those that the lab overrides with its own control.
     #[serde(skip)]
     standard: Vec<ControlListing>,
     #[serde(skip)]
@@ -65,17 +65,17 @@ pub(super) fn labs(labs: &Labs) -> Result<bool, Issues> {
 fn lab(preset: &Preset) -> Result<Lab, Issues> {
     let document = preset.document();
     let scenario = document.scenario()?;
-    let states = controls(&document, &document);
-    let mut standard = standard_controls(&document, &document);
-    standard.retain(|slider| states.iter().all(|state| state.name != slider.name));
+    let lab_controls = controls(&document, &document);
+    let mut standard_sliders = standard_controls(&document, &document);
+    standard_sliders.retain(|slider| lab_controls.iter().all(|state| state.name != slider.name));
     Ok(Lab {
-        standard: standard.into_iter().map(control_listing).collect(),
+        standard: standard_sliders.into_iter().map(control_listing).collect(),
         tries: scenario.story.tries.0.clone(),
         id: preset.id,
         family: preset.family,
         title: scenario.title.clone(),
         claim: scenario.story.claim.clone(),
-        controls: states.into_iter().map(control_listing).collect(),
+        controls: lab_controls.into_iter().map(control_listing).collect(),
         objectives: scenario
             .objectives
             .iter()
@@ -91,8 +91,8 @@ fn control_listing(control: ControlState) -> ControlListing {
         .iter()
         .map(String::as_str)
         .chain(control.optional.then_some("none"));
-    let labelled = values.filter(|value| control.label_of(value) != *value);
-    let meanings = labelled
+    let labelled_values = values.filter(|value| control.label_of(value) != *value);
+    let meanings = labelled_values
         .map(|value| format!("{value}: {}", control.label_of(value)))
         .collect();
     let allowed = if options.is_empty() {
@@ -100,13 +100,13 @@ fn control_listing(control: ControlState) -> ControlListing {
     } else {
         format!("one of {}", options.join(", "))
     };
-    let or_none = if control.optional { ", or none" } else { "" };
+    let none_suffix = if control.optional { ", or none" } else { "" };
     ControlListing {
         name: control.name,
         label: control.label,
         help: control.help,
         value: control.text,
-        allowed: allowed + or_none,
+        allowed: allowed + none_suffix,
         min,
         max,
         options,
@@ -119,8 +119,9 @@ fn bounds(editor: &Editor) -> (Option<String>, Option<String>) {
     let Editor::Slider { kind, min, max, .. } = editor else {
         return (None, None);
     };
-    let end = |magnitude: f64| is_bounded(magnitude).then(|| Kind::print(*kind, magnitude));
-    (end(*min), end(*max))
+    let format_bound =
+        |magnitude: f64| is_bounded(magnitude).then(|| Kind::print(*kind, magnitude));
+    (format_bound(*min), format_bound(*max))
 }
 
 /// True if a range limit is a real bound, not a placeholder for "unbounded".
@@ -155,22 +156,22 @@ fn text(labs: &[Lab], verbose: bool) -> String {
     for (lab, line) in labs.iter().zip(table.lines()) {
         if lab.family != family {
             family = lab.family;
-            let gap = if lines.is_empty() || verbose {
+            let separator = if lines.is_empty() || verbose {
                 ""
             } else {
                 "\n"
             };
-            lines.push(format!("{gap}{family}\n"));
+            lines.push(format!("{separator}{family}\n"));
         }
         lines.push(line + "\n");
         if verbose {
-            lines.push(details(lab));
+            lines.push(format_details(lab));
         }
     }
     lines.concat()
 }
 
-fn details(lab: &Lab) -> String {
+fn format_details(lab: &Lab) -> String {
     let mut table = Table::new(0..0);
     for control in lab.controls.iter().chain(&lab.standard) {
         let setting = format!("  {}={}", control.name, control.value);
@@ -181,14 +182,14 @@ fn details(lab: &Lab) -> String {
         };
         table.row(&[setting.as_str(), &control.label, &allowed]);
     }
-    let tries: String = lab.tries.iter().map(try_text).collect();
-    format!("{}{tries}\n", table.text())
+    let experiments: String = lab.tries.iter().map(format_experiment).collect();
+    format!("{}{experiments}\n", table.text())
 }
 
-fn try_text(step: &Try) -> String {
-    match step.answer.as_str() {
-        "" => format!("    Try: {}\n", step.says),
-        answer => format!("    Try: {}\n      Answer: {answer}\n", step.says),
+fn format_experiment(experiment: &Try) -> String {
+    match experiment.answer.as_str() {
+        "" => format!("    Try: {}\n", experiment.says),
+        answer => format!("    Try: {}\n      Answer: {answer}\n", experiment.says),
     }
 }
 

@@ -24,20 +24,20 @@ pub(super) fn latency(latency: &Latency) -> Result<bool, Issues> {
         problem: refusal.to_string(),
     })?;
     progress.clear();
-    let measured = reading.measured;
-    let distribution = measured.distribution();
-    let mut said = format!("{distribution}\n");
+    let measurements = reading.measured;
+    let distribution = measurements.distribution();
+    let mut text = format!("{distribution}\n");
     if latency.verbose {
-        said += "\n percentile   measured       fitted\n";
-        for (share, span) in &measured.points {
-            let fitted = distribution.quantile(*share);
-            let (percent, span, fitted) = (share * 100.0, span.to_string(), fitted.to_string());
-            let _ = writeln!(said, "{percent:>7.3} % {span:>12} {fitted:>12}");
+        text += "\n percentile   measured       fitted\n";
+        for (quantile, span) in &measurements.points {
+            let fitted = distribution.quantile(*quantile);
+            let (percent, span, fitted) = (quantile * 100.0, span.to_string(), fitted.to_string());
+            let _ = writeln!(text, "{percent:>7.3} % {span:>12} {fitted:>12}");
         }
     }
-    output::print(&said)?;
+    output::print(&text)?;
     output::note(&reading.summary);
-    for note in &measured.notes {
+    for note in &measurements.notes {
         output::note(note);
     }
     Ok(true)

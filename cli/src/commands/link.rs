@@ -14,14 +14,14 @@ use crate::output;
 pub(super) fn link(address: &Address) -> Result<bool, Issues> {
     let link = address.selection.load()?;
     experiment::plan(&link.document)?;
-    let relative = link.address();
-    check_link_opens(&relative)?;
-    output::print(&format!("{}{relative}\n", address.base))?;
+    let relative_url = link.address();
+    check_link_opens(&relative_url)?;
+    output::print(&format!("{}{relative_url}\n", address.base))?;
     Ok(true)
 }
 
-/// Links have limits of their own, so a link is printed only if it opens.
-fn check_link_opens(relative: &str) -> Result<(), Issues> {
-    let (query, fragment) = relative.split_once('#').unwrap_or((relative, ""));
+/// Checks that the link can be opened. A valid scenario may still exceed the limits that apply to links.
+fn check_link_opens(relative_url: &str) -> Result<(), Issues> {
+    let (query, fragment) = relative_url.split_once('#').unwrap_or((relative_url, ""));
     Issues(Link::open(query, fragment).problems).or(())
 }

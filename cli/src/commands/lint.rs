@@ -20,10 +20,10 @@ use crate::{output, source};
 /// The budget of simulated events for measuring one piece of advice.
 const MEASUREMENT_EVENTS: f64 = 2e7;
 
-/// The budget of simulated events for finding the fix of one failure.
+/// The budget of simulated events for finding a fix for one failure.
 const SEARCH_EVENTS: f64 = 4e7;
 
-/// Reports on a scenario, or prints it with safe fixes. The result does not depend on what was measured.
+/// Prints a report on a scenario, or the scenario with safe fixes applied. The return value does not depend on the simulation results.
 ///
 /// # Errors
 /// If the scenario is invalid.
@@ -44,7 +44,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
             .collect()
     };
     let simulator = Simulator::new(seeds, SEARCH_EVENTS, &run);
-    let not_run = (seeds == 0).then_some(match lint.seeds {
+    let skip_reason = (seeds == 0).then_some(match lint.seeds {
         Some(_) => "The simulation was not run (--seeds 0)",
         None => "The simulation was skipped because this scenario is slow to simulate (use --seeds N to run it)",
     });
@@ -56,9 +56,9 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
         } else {
             output::print_edited(original.as_deref(), &fixed.document)?;
         }
-        if let Some(not_run) = not_run {
+        if let Some(skip_reason) = skip_reason {
             output::note(&format!(
-                "No fix was applied to the scenario. {not_run}, so no fix could be tested for regressions."
+                "No fix was applied to the scenario. {skip_reason}, so no fix could be tested for regressions."
             ));
         }
         fix_notes(&fixed)
@@ -68,22 +68,22 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     }
     let failures = guidance::diagnose(&document, &simulator)?;
     let print = |text: &str| progress.suspend(|| output::print(&output::sanitize(text)));
-    let measured = if seeds == 0 {
+    let run_notices = if seeds == 0 {
         Vec::new()
     } else {
         progress.suspend(|| run_caveats(&plan))
     };
     if lint.json {
-        note_run(&plan, &measured);
+        note_run(&plan, &run_notices);
     } else {
-        print(&headline(&plan, &notices, &failures, not_run))?;
-        print(&(section("Assumptions", &assumptions) + &section("Notices", &measured)))?;
+        print(&headline(&plan, &notices, &failures, skip_reason))?;
+        print(&(section("Assumptions", &assumptions) + &section("Notices", &run_notices)))?;
         print(&failures.iter().map(failure_text).collect::<String>())?;
     }
-    let groups = measure(&document, lint.all, &simulator, &progress)?;
+    let groups = measure_advice(&document, lint.all, &simulator, &progress)?;
     progress.clear();
     if lint.json {
-        output::print_json(&all_json(&notices, &failures, &groups, &assumptions))?;
+        output::print_json(&findings_json(&notices, &failures, &groups, &assumptions))?;
     } else if !groups.is_empty() {
         let order = if seeds == 0 {
             "not measured"
@@ -96,35 +96,41 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     Ok(is_clean)
 }
 
-/// A measured finding, and the unmeasured findings that it stands for.
-type Group = (Assessment, Vec<Advice>);
+/// A measured finding, and the similar findings that were not measured separately.
+type AdviceGroup = (Assessment, Vec<Advice>);
 
 /// Measures the advice and sorts it by benefit.
-fn measure(
+fn measure_advice(
     document: &Document,
     is_ungrouped: bool,
     simulator: &Simulator<'_>,
     progress: &Progress,
-) -> Result<Vec<Group>, Issues> {
+) -> Result<Vec<AdviceGroup>, Issues> {
     let groups = if is_ungrouped {
         let advice = advisor::advise(document)?.into_iter();
         advice.map(|advice| (advice, Vec::new())).collect()
     } else {
         advisor::grouped(document)?
     };
-    let mut measured = Vec::new();
-    for (first, alike) in groups {
-        progress.announce(&format!("Found: {} [{}]", first.path, first.rule));
-        measured.push((guidance::assess(document, &first, simulator), alike));
+    let mut measured_groups = Vec::new();
+    for (representative, similar) in groups {
+        progress.announce(&format!(
+            "Found: {} [{}]",
+            representative.path, representative.rule
+        ));
+        measured_groups.push((
+            guidance::assess(document, &representative, simulator),
+            similar,
+        ));
     }
-    measured.sort_by(|(left, _), (right, _)| left.order(right));
-    Ok(measured)
+    measured_groups.sort_by(|(left, _), (right, _)| left.order(right));
+    Ok(measured_groups)
 }
 
-fn all_json(
+fn findings_json(
     notices: &[Notice],
     failures: &[Failure],
-    groups: &[Group],
+    groups: &[AdviceGroup],
     assumptions: &[Caveat],
 ) -> Value {
     let mut entries: Vec<_> = notices
@@ -132,16 +138,16 @@ fn all_json(
         .map(|notice| with_code(json!(notice), CaveatCode::Setting))
         .collect();
     entries.extend(failures.iter().map(failure_json));
-    for (first, alike) in groups {
-        entries.push(advice_json(first));
+    for (assessment, similar) in groups {
+        entries.push(advice_json(assessment));
         entries.extend(
-            alike
+            similar
                 .iter()
                 .map(|advice| advice_json(&Assessment::unmeasured(advice))),
         );
     }
     for Caveat { code, text, .. } in assumptions {
-        let entry = without_fix(
+        let entry = entry_without_fix(
             "assumption",
             "provenance",
             text,
@@ -166,27 +172,27 @@ fn section(title: &str, caveats: &[Caveat]) -> String {
     format!("\n{title}:\n  {}\n", lines.join("\n  "))
 }
 
-/// An entry with every field of advice, and an empty `fix`.
-fn without_fix(rule: &str, path: &str, problem: &str, remedy: Option<&str>) -> Value {
+/// Builds a JSON entry with the same fields as an advice entry, and an empty `fix`.
+fn entry_without_fix(rule: &str, path: &str, problem: &str, remedy: Option<&str>) -> Value {
     json!({
         "rule": rule, "path": path, "problem": problem, "remedy": remedy, "fix": [],
         "lab": "", "source": "", "differences": [], "rating": null, "benefit": 0.0, "warning": null,
     })
 }
 
-/// The notices, or one line on the scenario. It is called fine only if it ran and passed every check.
+/// Formats the notices, or a one-line summary if there are none. The summary reports success only if the scenario ran and passed every check.
 fn headline(
     plan: &Plan,
     notices: &[Notice],
     failures: &[Failure],
-    not_run: Option<&str>,
+    skip_reason: Option<&str>,
 ) -> String {
     if !notices.is_empty() {
-        let line = |notice: &Notice| {
+        let format_notice = |notice: &Notice| {
             let text = format!("{}; {}", notice_text(notice), notice.advice);
             CaveatCode::Setting.with(text).to_string() + "\n"
         };
-        return notices.iter().map(line).collect();
+        return notices.iter().map(format_notice).collect();
     }
     let topology = &plan.shape.topology;
     let size = format!(
@@ -195,7 +201,7 @@ fn headline(
         counted(topology.routes.len(), "call"),
         counted(plan.faults.len(), "fault"),
     );
-    match (not_run, failures.len()) {
+    match (skip_reason, failures.len()) {
         (Some(why), _) => format!(
             "This scenario is valid: {size}. {why}, so the scenario's SLOs and verdicts were not checked.\n"
         ),
@@ -235,13 +241,13 @@ fn failure_text(failure: &Failure) -> String {
         failure
             .mitigation
             .iter()
-            .flat_map(|closest| change_lines("Best partial fix: ", closest)),
+            .flat_map(|partial_fix| change_lines("Best partial fix: ", partial_fix)),
     );
     let path = standard_path(path);
     format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
 }
 
-fn advice_text((assessment, alike): &Group) -> String {
+fn advice_text((assessment, similar): &AdviceGroup) -> String {
     let Advice {
         rule,
         path,
@@ -249,8 +255,8 @@ fn advice_text((assessment, alike): &Group) -> String {
         ..
     } = &assessment.advice;
     let mut lines = change_lines("", assessment);
-    if !alike.is_empty() {
-        let paths: Vec<_> = alike.iter().map(|advice| advice.path.as_str()).collect();
+    if !similar.is_empty() {
+        let paths: Vec<_> = similar.iter().map(|advice| advice.path.as_str()).collect();
         lines.push(format!(
             "Also found at {}. Use --all for the details.",
             paths.join(", ")
@@ -279,9 +285,9 @@ pub(super) fn change_lines(label: &str, assessment: &Assessment) -> Vec<String> 
 }
 
 fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
-    let named = |Advice {
-                     path, rule, remedy, ..
-                 }: &Advice| format!("{path} [{rule}]: {remedy}.");
+    let describe = |Advice {
+                        path, rule, remedy, ..
+                    }: &Advice| format!("{path} [{rule}]: {remedy}.");
     let applied = fixed.applied.iter().map(move |assessment| {
         let trials = assessment
             .trials
@@ -289,16 +295,19 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
             .map(|(_, difference)| format!("\n  {difference}."));
         format!(
             "Applied {}{}",
-            named(&assessment.advice),
+            describe(&assessment.advice),
             trials.collect::<String>()
         )
     });
     let skipped = fixed.skipped.iter().map(move |assessment| {
-        let why = assessment.warning.as_deref().unwrap_or_default();
-        format!("Skipped {}\n  Reason: {why}.", named(&assessment.advice))
+        let reason = assessment.warning.as_deref().unwrap_or_default();
+        format!(
+            "Skipped {}\n  Reason: {reason}.",
+            describe(&assessment.advice)
+        )
     });
     let failures = fixed.failures.iter().map(|failure| {
-        let no_cure = failure
+        let no_fix_reason = failure
             .no_cure
             .iter()
             .map(|sentence| format!("\n  {sentence}."));
@@ -306,7 +315,7 @@ fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
             "Not passed: {} \"{}\".{}",
             failure.path,
             failure.check,
-            no_cure.collect::<String>()
+            no_fix_reason.collect::<String>()
         )
     });
     applied.chain(skipped).chain(failures)
@@ -322,7 +331,7 @@ pub(super) fn advice_json(assessment: &Assessment) -> Value {
     value
 }
 
-/// A failure has every field of advice, so programs that read advice can read it. Without a cure its `fix` is empty.
+/// Converts a failure to JSON with all the fields of an advice entry, so that programs can parse both alike. `fix` is empty if no fix was found.
 fn failure_json(failure: &Failure) -> Value {
     let Failure {
         rule,
@@ -330,8 +339,11 @@ fn failure_json(failure: &Failure) -> Value {
         problem,
         ..
     } = failure;
-    let without_cure = || without_fix(rule, path, problem, failure.no_cure.as_deref());
-    let mut value = failure.cure.as_ref().map_or_else(without_cure, advice_json);
+    let unfixed_entry = || entry_without_fix(rule, path, problem, failure.no_cure.as_deref());
+    let mut value = failure
+        .cure
+        .as_ref()
+        .map_or_else(unfixed_entry, advice_json);
     value["check"] = json!(failure.check);
     value["holds"] = json!(failure.holds);
     value["causes"] = json!(failure.causes);

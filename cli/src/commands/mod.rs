@@ -39,7 +39,7 @@ use crate::arguments::Command;
 /// # Errors
 /// If the input is invalid.
 pub(crate) fn execute(command: &Command) -> Result<Holds, Issues> {
-    let all_holds = match command {
+    let all_passed = match command {
         Command::Check(check) => return check::check(check),
         Command::Labs(labs) => labs::labs(labs),
         Command::Run(run) => run::run(run),
@@ -68,5 +68,5 @@ pub(crate) fn execute(command: &Command) -> Result<Holds, Issues> {
         Command::Schema => schema::schema(),
         Command::Digest(digest) => digest::digest(digest),
     }?;
-    Ok(if all_holds { Holds::Yes } else { Holds::No })
+    Ok(if all_passed { Holds::Yes } else { Holds::No })
 }

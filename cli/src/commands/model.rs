@@ -19,7 +19,7 @@ use crate::{output, source};
 const EXTENSIONS: [&str; 6] = ["json", "jsonl", "ndjson", "yaml", "yml", "gz"];
 
 /// Maximum number of files that the report lists one by one.
-const MAX_LISTED: usize = 12;
+const MAX_LISTED_FILES: usize = 12;
 
 /// Prints the scenario, and the fit report on standard error.
 ///
@@ -30,35 +30,35 @@ pub(super) fn model(model: &Model) -> Result<bool, Issues> {
     if let Some(probability) = model.sampling {
         importer.set_sampling(probability)?;
     }
-    let mut skipped = Vec::new();
+    let mut skipped_files = Vec::new();
     let progress = Progress::bytes("reading");
     for source in &model.sources {
-        for file in files(source, &mut skipped)? {
+        for file in files(source, &mut skipped_files)? {
             let name = source::name(&file);
             progress.set_message(&format!("reading {name}"));
             importer.add_or_skip(name, progress.read(source::stream(&file)?))?;
         }
     }
     progress.spin("fitting the model");
-    let mut built = progress.during(|| importer.finish())?;
-    let skipped = skipped
+    let mut imported_model = progress.during(|| importer.finish())?;
+    let skip_notes = skipped_files
         .iter()
         .map(|file| format!("Skipped {file}: it is not JSON, YAML or gzip."));
-    built.report.notes.extend(skipped);
+    imported_model.report.notes.extend(skip_notes);
     if model.json {
-        output::print_json(built.document.value())?;
-        output::note(&json!(built.report).to_string());
+        output::print_json(imported_model.document.value())?;
+        output::note(&json!(imported_model.report).to_string());
     } else {
-        output::print_json(&standardized(built.document.value()))?;
-        for line in lines(&built.report) {
+        output::print_json(&standardized(imported_model.document.value()))?;
+        for line in lines(&imported_model.report) {
             output::note(&line);
         }
     }
     Ok(true)
 }
 
-/// A file itself, or the files below a folder in alphabetical order. Hidden files and links to folders are not followed.
-fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues> {
+/// Returns `source` if it is a file, or else the files under that folder in alphabetical order. Skips hidden files and symlinks to folders.
+fn files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<String>, Issues> {
     if !Path::new(source).is_dir() {
         return Ok(vec![source.to_owned()]);
     }
@@ -72,51 +72,60 @@ fn files(source: &str, skipped: &mut Vec<String>) -> Result<Vec<String>, Issues>
     let mut paths = Vec::new();
     for entry in entries {
         let (path, name) = (entry.path(), entry.path().display().to_string());
-        let ending = path.extension().unwrap_or_default();
+        let extension = path.extension().unwrap_or_default();
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            paths.extend(files(&name, skipped)?);
+            paths.extend(files(&name, skipped_files)?);
         } else if path.is_file()
             && (EXTENSIONS
                 .iter()
-                .any(|known| ending.eq_ignore_ascii_case(known))
+                .any(|known| extension.eq_ignore_ascii_case(known))
                 || fs::File::open(&path).is_ok_and(is_pod_usage))
         {
             paths.push(name);
         } else {
-            skipped.push(name);
+            skipped_files.push(name);
         }
     }
     Ok(paths)
 }
 
 fn lines(report: &FitReport) -> Vec<String> {
-    let read = |file: &netsplit_core::system_import::FileRead| {
+    let describe_file = |file: &netsplit_core::system_import::FileRead| {
         format!("Read {}: {}.", file.name, file.contents)
     };
     let mut lines = Vec::from_iter(report.coverage());
-    lines.extend(report.files.iter().take(MAX_LISTED).map(read));
-    if report.files.len() > MAX_LISTED {
+    lines.extend(
+        report
+            .files
+            .iter()
+            .take(MAX_LISTED_FILES)
+            .map(describe_file),
+    );
+    if report.files.len() > MAX_LISTED_FILES {
         lines.push(format!(
             "Read {}.",
-            counted(report.files.len() - MAX_LISTED, "more file")
+            counted(report.files.len() - MAX_LISTED_FILES, "more file")
         ));
     }
-    let mut section = |title: &str, rows: Vec<String>| {
+    let mut add_section = |title: &str, rows: Vec<String>| {
         if !rows.is_empty() {
             lines.extend([String::new(), title.to_owned()].into_iter().chain(rows));
         }
     };
     if report.traces > 0 {
-        section("Services", indented(&report.services));
-        section("Calls between services", calls(&report.edges));
+        add_section("Services", indented(&report.services));
+        add_section("Calls between services", call_table(&report.edges));
     }
-    section("Calls to untraced dependencies", calls(&report.leaf_calls));
-    section("Workloads", workloads(report));
-    section(
+    add_section(
+        "Calls to untraced dependencies",
+        call_table(&report.leaf_calls),
+    );
+    add_section("Workloads", workload_table(report));
+    add_section(
         "Addresses found in the manifests (each may indicate a call between services)",
         indented(&report.addresses),
     );
-    section(
+    add_section(
         "Addresses that match no Kubernetes Service",
         indented(&report.unknown_addresses),
     );
@@ -125,12 +134,12 @@ fn lines(report: &FitReport) -> Vec<String> {
             counted(entry.traces, "trace"),
             Unit::PerSecond.print(entry.rate),
         );
-        section(
+        add_section(
             &format!("Latency of {} ({traces}, {rate})", entry.name),
-            latencies(entry),
+            latency_table(entry),
         );
     }
-    section("Notes", indented(&report.notes));
+    add_section("Notes", indented(&report.notes));
     lines
 }
 
@@ -138,7 +147,7 @@ fn indented(rows: &[String]) -> Vec<String> {
     rows.iter().map(|row| format!("  {row}")).collect()
 }
 
-fn workloads(report: &FitReport) -> Vec<String> {
+fn workload_table(report: &FitReport) -> Vec<String> {
     if report.workloads.is_empty() {
         return Vec::new();
     }
@@ -160,7 +169,7 @@ fn workloads(report: &FitReport) -> Vec<String> {
     table.lines()
 }
 
-fn calls(counts: &BTreeMap<String, u64>) -> Vec<String> {
+fn call_table(counts: &BTreeMap<String, u64>) -> Vec<String> {
     let mut table = Table::new(1..2);
     for (call, count) in counts {
         table.row(&[call, &count.to_string()]);
@@ -168,7 +177,7 @@ fn calls(counts: &BTreeMap<String, u64>) -> Vec<String> {
     table.lines()
 }
 
-fn latencies(entry: &EntryFit) -> Vec<String> {
+fn latency_table(entry: &EntryFit) -> Vec<String> {
     let mut table = Table::new(1..5);
     table.row(&["", "observed", "95 % interval", "simulated", "error"]);
     for quantile in &entry.quantiles {

@@ -16,27 +16,27 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
     let guide = guide::guide();
     if new.wanted.is_empty() {
         let mut table = Table::new(0..0);
-        for path in &guide.paths {
-            table.row(&[&path.id, &path.about]);
+        for template in &guide.paths {
+            table.row(&[&template.id, &template.about]);
         }
         output::print(&table.text())?;
         return Ok(true);
     }
     let (mut title, mut answers) = ("My design".to_owned(), Answers::new());
-    for (place, wanted) in new.wanted.iter().enumerate() {
-        match wanted.split_once('=') {
+    for (index, argument) in new.wanted.iter().enumerate() {
+        match argument.split_once('=') {
             Some((question, answer)) => {
                 answers.insert(question.to_owned(), answer.to_owned());
             }
-            None if place == 0 => {
-                let path = guide.path(wanted)?;
-                title.clone_from(&path.title);
-                answers.clone_from(&path.answers);
+            None if index == 0 => {
+                let template = guide.path(argument)?;
+                title.clone_from(&template.title);
+                answers.clone_from(&template.answers);
             }
             None => {
                 let problem = "only one template name is allowed; write any further arguments as answers, such as place=several";
                 return Err(Issue {
-                    path: wanted.clone(),
+                    path: argument.clone(),
                     problem: problem.to_owned(),
                 }
                 .into());

@@ -13,8 +13,9 @@ use crate::table::Table;
 /// If the output cannot be written.
 pub(super) fn products(products: &Products) -> Result<bool, Issues> {
     let name = products.product.as_deref().unwrap_or_default();
-    let wanted = |policy: &Policy| policy.product.to_lowercase().contains(&name.to_lowercase());
-    let of_nodes = node_defaults().into_iter().map(|default| Policy {
+    let matches_name =
+        |policy: &Policy| policy.product.to_lowercase().contains(&name.to_lowercase());
+    let node_policies = node_defaults().into_iter().map(|default| Policy {
         part: format!("nodes.{}.{}", default.kind.to_uppercase(), default.part),
         product: default.product,
         version: default.version,
@@ -24,14 +25,18 @@ pub(super) fn products(products: &Products) -> Result<bool, Issues> {
     });
     let mut table = Table::new(0..0);
     let (mut explanations, mut differences) = (Vec::new(), Vec::new());
-    for policy in policies().into_iter().chain(of_nodes).filter(wanted) {
+    for policy in policies()
+        .into_iter()
+        .chain(node_policies)
+        .filter(matches_name)
+    {
         let product = format!("{} {}", policy.product, policy.version);
         let value = policy.value.as_str().map(str::to_owned);
         let value = value.unwrap_or_else(|| policy.value.to_string());
         table.row(&[&product, &policy.part, &value]);
-        let line = |text: &String| format!("  {product} {}: {text}\n", policy.part);
-        explanations.extend((!name.is_empty()).then(|| line(&policy.about)));
-        differences.extend(policy.not_modelled.iter().map(line));
+        let format_line = |text: &String| format!("  {product} {}: {text}\n", policy.part);
+        explanations.extend((!name.is_empty()).then(|| format_line(&policy.about)));
+        differences.extend(policy.not_modelled.iter().map(format_line));
     }
     output::print(&table.text())?;
     for (title, lines) in [("About", explanations), ("Not modelled", differences)] {

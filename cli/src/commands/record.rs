@@ -15,13 +15,13 @@ pub(super) fn record(args: &arguments::Record) -> Result<Holds, Issues> {
     let link = args.selection.load()?;
     let (run, _) = super::run::with_progress(&link)?;
     let text = Progress::spinner("exporting").during(|| args.format.write(&run));
-    let truncated = run.summary.truncated.as_ref();
-    if truncated.is_some() {
+    let truncation = run.summary.truncated.as_ref();
+    if truncation.is_some() {
         output::note(&format!(
             "The run was truncated because it reached a resource limit. {}",
             output::RAISE_LIMITS
         ));
     }
     output::print(&text?)?;
-    Ok(truncated.map_or(Holds::Yes, |_| Holds::Undecided))
+    Ok(truncation.map_or(Holds::Yes, |_| Holds::Undecided))
 }

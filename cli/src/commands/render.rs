@@ -21,21 +21,21 @@ use crate::progress::Progress;
 use crate::{files, output};
 
 /// Frames per animation.
-const FRAMES: usize = 100;
+const FRAME_COUNT: usize = 100;
 
 enum Subject<'a> {
     Figure(&'a str),
     Chart(&'a str),
 }
 
-/// Times in seconds.
+/// The simulated times to draw, in seconds.
 struct Times {
-    /// The time that a flag or the link names.
+    /// The time given by `--at` or by the link.
     cursor: Option<f64>,
     range: (f64, f64),
 }
 
-/// Writes the picture. A truncated run has none, and is inconclusive.
+/// Renders and writes the picture. If the run is truncated, nothing is drawn and the result is inconclusive.
 ///
 /// # Errors
 /// If the scenario or a flag is invalid, or the file cannot be written.
@@ -69,7 +69,7 @@ pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
 fn times(args: &Render, link: &Link) -> Result<Times, Issues> {
     let scenario = link.document.scenario()?;
     let end = scenario.duration.as_secs();
-    let within =
+    let checked_time =
         |flag: &str, time: Option<Span>, (min, max): (f64, f64)| match time.map(Span::as_secs) {
             Some(time) if !(min..=max).contains(&time) => Err(Issue::whole(format!(
                 "{flag}: expected a time from {min}s to {max}s, found {time}s"
@@ -77,15 +77,15 @@ fn times(args: &Render, link: &Link) -> Result<Times, Issues> {
             time => Ok(time),
         };
     let window = link.window().filter(|_| args.animate).unwrap_or((0.0, end));
-    let from = within("--from", args.from, (0.0, end))?.unwrap_or(window.0);
-    let to = within("--to", args.to, (0.0, end))?.unwrap_or(window.1.min(end));
+    let from = checked_time("--from", args.from, (0.0, end))?.unwrap_or(window.0);
+    let to = checked_time("--to", args.to, (0.0, end))?.unwrap_or(window.1.min(end));
     if from >= to {
         return Err(Issue::whole(format!(
             "--from: expected a time before {to}s, found {from}s"
         ))
         .into());
     }
-    let cursor = within("--at", args.at, (from, to))?.or(link.at.map(|at| at.min(end)));
+    let cursor = checked_time("--at", args.at, (from, to))?.or(link.at.map(|at| at.min(end)));
     Ok(Times {
         cursor,
         range: (from, to),
@@ -94,60 +94,62 @@ fn times(args: &Render, link: &Link) -> Result<Times, Issues> {
 
 fn draw(args: &Render, link: &Link, run: &Run, times: &Times) -> Result<String, Issues> {
     let scenario = link.document.scenario()?;
-    let footer = if args.animate { FOOTER_HEIGHT } else { 0.0 };
-    let height = args.height.map(|height| height - footer);
+    let footer_height = if args.animate { FOOTER_HEIGHT } else { 0.0 };
+    let height = args.height.map(|height| height - footer_height);
     let renderer = Renderer::new(&link.document, run, args.width, height)?;
     let finding = finding(args, link, run)?;
     let (subject, clip) = (subject(args, link, run, &finding), &finding.clip);
-    let moment = times
+    let still_time = times
         .cursor
         .unwrap_or(clip.still)
         .clamp(times.range.0, times.range.1);
-    let scene = |at: Option<f64>| match subject {
+    let scene_at = |at: Option<f64>| match subject {
         Subject::Figure(id) => {
-            let at = at.unwrap_or(moment);
+            let at = at.unwrap_or(still_time);
             renderer.figure(&clip.query(id, at, args.animate), at)
         }
         Subject::Chart(id) => renderer.chart(id, at),
     };
-    let (frames, still) = if args.animate {
+    let (frames, still_index) = if args.animate {
         let speed = clip.slow_down(speed_profile(link, &scenario, run), run.summary.duration);
-        let mut instants = speed.instants(times.range, FRAMES);
-        let still = instants.partition_point(|at| *at < moment).min(FRAMES - 1);
-        instants[still] = moment;
-        let frame = |at| Ok(with_timestamp(scene(Some(at))?, at));
+        let mut instants = speed.instants(times.range, FRAME_COUNT);
+        let still_index = instants
+            .partition_point(|at| *at < still_time)
+            .min(FRAME_COUNT - 1);
+        instants[still_index] = still_time;
+        let frame_at = |at| Ok(with_timestamp(scene_at(Some(at))?, at));
         (
             instants
                 .into_iter()
-                .map(frame)
+                .map(frame_at)
                 .collect::<Result<_, Issue>>()?,
-            still,
+            still_index,
         )
     } else {
-        (vec![scene(times.cursor)?], 0)
+        (vec![scene_at(times.cursor)?], 0)
     };
     let theme = match args.theme.as_deref().or(link.shown("theme")) {
         Some("auto") => None,
         Some("dark") => Some(Theme::Dark),
         _ => Some(Theme::Light),
     };
-    let size = (frames[still].width, frames[still].height);
+    let size = (frames[still_index].width, frames[still_index].height);
     Ok(svg::file(
         &frames,
-        still,
+        still_index,
         theme,
         scale_to_fit(size, args.width, args.height),
     ))
 }
 
-/// The finding that the page has for this link.
+/// Computes the finding that the web page would show for this link.
 fn finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
     let mut brief = Brief::of(link);
     brief.figure = args.figure.clone().or(brief.figure);
-    let before = brief
+    let comparison = brief
         .step
         .and_then(|index| step_comparison(&link.original, index));
-    Finder::default().find(&link.document, run, before.as_ref(), &brief)
+    Finder::default().find(&link.document, run, comparison.as_ref(), &brief)
 }
 
 /// Chooses the picture to draw. Flags override the link, which overrides the finding.
@@ -178,10 +180,11 @@ fn subject<'a>(
         .unwrap_or(Subject::Figure(DIAGRAM))
 }
 
-/// The animation's speed. It slows down at the story's cues if they describe this run, and otherwise at the run's events.
+/// Computes the animation's playback speed. Playback slows down at the story's cues if the scenario and seed are unchanged, and otherwise at the run's
+/// own events.
 fn speed_profile(link: &Link, scenario: &Scenario, run: &Run) -> SpeedProfile {
-    let is_story = link.seed == DEFAULT_SEED && link.document.value() == link.original.value();
-    let cues = scenario.story.cues.iter().filter(|_| is_story);
+    let is_unchanged = link.seed == DEFAULT_SEED && link.document.value() == link.original.value();
+    let cues = scenario.story.cues.iter().filter(|_| is_unchanged);
     let mut events: Vec<_> = cues
         .map(|cue| (cue.at.as_secs(), cue.lasts.map_or(0.0, Span::as_secs)))
         .collect();

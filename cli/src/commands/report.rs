@@ -20,8 +20,8 @@ use crate::progress::Progress;
 /// The longest link that the text output prints.
 const MAX_LINK_LENGTH: usize = 2000;
 
-/// Every design has a bottleneck. It fails `--fail-on-harm` at up to this multiple of the load.
-const HEADROOM: f64 = 2.0;
+/// A bottleneck fails `--fail-on-harm` only if it appears at or below this multiple of the load, because every design has a bottleneck at some load.
+const REQUIRED_HEADROOM: f64 = 2.0;
 
 /// A finding in the report, with its fix and link.
 struct Entry<'a> {
@@ -32,7 +32,7 @@ struct Entry<'a> {
     fix: Option<(Assessment, bool)>,
 }
 
-/// Prints the report. Findings are its purpose, so they fail the command only with `--fail-on-harm`.
+/// Prints the report. Findings are expected, so they fail the command only with `--fail-on-harm`.
 ///
 /// # Errors
 /// If the scenario is invalid.
@@ -46,12 +46,12 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
         return Err(Issue::whole(problem).into());
     }
     let progress = Progress::counter("stress testing", "runs");
-    let run = |jobs: &[Job]| {
+    let run_jobs = |jobs: &[Job]| {
         jobs.par_iter()
             .map(|job| progress.step(|| job.run()))
             .collect()
     };
-    let simulator = Simulator::for_stress_test(&run);
+    let simulator = Simulator::for_stress_test(&run_jobs);
     let announce = |finding: &Finding| progress.announce(&format!("Harm: {}", finding.title));
     let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
     let mut caveats = assumption_caveats(&report.assumptions);
@@ -84,17 +84,17 @@ pub(super) fn report(options: &Report) -> Result<Holds, Issues> {
     Ok(options
         .fail_on_harm
         .as_ref()
-        .map_or(Holds::Yes, |kinds| gate(&report, kinds)))
+        .map_or(Holds::Yes, |kinds| check_harm(&report, kinds)))
 }
 
-/// The result of `--fail-on-harm`.
-fn gate(report: &StressReport, kinds: &[Weakness]) -> Holds {
+/// Decides whether the report passes `--fail-on-harm` for the given kinds of weakness.
+fn check_harm(report: &StressReport, kinds: &[Weakness]) -> Holds {
     let is_selected =
         |kind| kinds.contains(&kind) || kinds.is_empty() && kind != Weakness::HardDependency;
-    let fails = |finding: &Finding| {
-        is_selected(finding.weakness) && finding.load.is_none_or(|load| load <= HEADROOM)
+    let is_failure = |finding: &Finding| {
+        is_selected(finding.weakness) && finding.load.is_none_or(|load| load <= REQUIRED_HEADROOM)
     };
-    if report.findings.iter().any(fails) {
+    if report.findings.iter().any(is_failure) {
         Holds::No
     } else if report
         .not_tested
@@ -120,16 +120,16 @@ fn print_text<'a>(
         |title: &str, lines: &[String], link| print(section(title, lines, link, options.markdown));
     print(format!("{}.\n", report.headline()))?;
     for (title, is_assumption) in [("Assumptions", true), ("Notices", false)] {
-        let listed = caveats
+        let section_caveats = caveats
             .iter()
             .filter(|caveat| (caveat.code == CaveatCode::Assumption) == is_assumption);
         print_section(
             title,
-            &listed.map(ToString::to_string).collect::<Vec<_>>(),
+            &section_caveats.map(ToString::to_string).collect::<Vec<_>>(),
             None,
         )?;
     }
-    let (mut notes, mut omitted) = (report.notes.clone(), None);
+    let (mut notes, mut omitted_link_note) = (report.notes.clone(), None);
     for (rank, entry) in (1..).zip(entries) {
         let title = format!(
             "{rank}. {}: {}",
@@ -144,10 +144,10 @@ fn print_text<'a>(
                 "The scenario is too large for a shareable URL; use --json to get the scenario of each run.",
             ),
         };
-        omitted = omitted.or(link.as_ref().err().copied());
+        omitted_link_note = omitted_link_note.or(link.as_ref().err().copied());
         print_section(&title, &entry.lines(), link.ok())?;
     }
-    notes.extend(omitted.map(str::to_owned));
+    notes.extend(omitted_link_note.map(str::to_owned));
     let finding_count = report.findings.len();
     if options.fixes.is_none() && !(0..finding_count).all(|rank| report.is_top(rank)) {
         notes.push(format!(
@@ -162,12 +162,12 @@ fn print_text<'a>(
 
 /// Formats a report section; empty if there are no lines. Everything but the link is escaped.
 fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: bool) -> String {
-    let (heading, item) = if is_markdown {
+    let (heading, bullet) = if is_markdown {
         ("## ", "- ")
     } else {
         ("", "  ")
     };
-    let plain = |text: &str| {
+    let escape = |text: &str| {
         if is_markdown {
             markdown_text(text)
         } else {
@@ -176,9 +176,9 @@ fn section(title: &str, lines: &[String], link: Option<String>, is_markdown: boo
     };
     let mut text = String::new();
     if !lines.is_empty() {
-        let _ = writeln!(text, "\n{heading}{}", plain(title));
-        for line in lines.iter().map(|line| plain(line)).chain(link) {
-            let _ = writeln!(text, "{item}{line}");
+        let _ = writeln!(text, "\n{heading}{}", escape(title));
+        for line in lines.iter().map(|line| escape(line)).chain(link) {
+            let _ = writeln!(text, "{bullet}{line}");
         }
     }
     text

@@ -19,7 +19,7 @@ use crate::output;
 use crate::progress::Progress;
 use crate::report::{self, Report};
 
-/// Number of events between two updates of the progress: a few per second.
+/// The number of events between progress updates, which gives a few updates per second.
 const EVENTS_PER_SLICE: u32 = 100_000;
 
 /// Runs a scenario. Returns true if its objectives hold.
@@ -34,23 +34,24 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     )?;
     let link = run.selection.load()?;
     let scenario = link.document.scenario()?;
-    let limit = run.max_seconds.map(Duration::from_secs);
+    let time_limit = run.max_seconds.map(Duration::from_secs);
     let plan = Arc::new(experiment::plan(&link.document)?);
     let mut simulation = experiment::simulation(&plan, link.seed, run.sample);
     if let Some(events) = max_events() {
         simulation = simulation.with_budget(events);
     }
-    let (finished, Diagnosis { causes, caveats }) = simulate(plan, simulation, link.seed, limit);
+    let (finished_run, Diagnosis { causes, caveats }) =
+        simulate(plan, simulation, link.seed, time_limit);
     let report = Report {
         title: scenario.title.clone(),
         tiles: scenario.story.tiles.clone(),
         seed: link.seed,
-        summary: finished.summary,
-        digest: finished.recording.digest(),
+        summary: finished_run.summary,
+        digest: finished_run.recording.digest(),
         causes,
         caveats,
     };
-    let written = [
+    let write_results = [
         junit.map(|file| files::write(file, &report::junit(&report))),
         markdown.map(|file| files::write(file, &report::markdown(&report))),
     ];
@@ -59,11 +60,11 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     } else {
         output::print(&report::text(&report, run.verbose))?;
     }
-    if report.summary.truncated.is_some() && limit.is_none() && !run.json {
+    if report.summary.truncated.is_some() && time_limit.is_none() && !run.json {
         output::note(output::RAISE_LIMITS);
     }
-    let unwritten = written.into_iter().flatten().filter_map(Result::err);
-    Issues(unwritten.flat_map(|issues| issues.0).collect())
+    let write_errors = write_results.into_iter().flatten().filter_map(Result::err);
+    Issues(write_errors.flat_map(|issues| issues.0).collect())
         .or(report.summary.outcome() == Holds::Yes)
 }
 
@@ -78,14 +79,14 @@ pub(super) fn with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>
     Ok((run, diagnosis.caveats))
 }
 
-/// Simulates and explains a run. Both results have all its caveats.
+/// Simulates and diagnoses a run. The run's summary and the diagnosis each contain all the caveats.
 pub(super) fn simulate(
     plan: Arc<Plan>,
     simulation: Simulation,
     seed: u32,
-    limit: Option<Duration>,
+    time_limit: Option<Duration>,
 ) -> (experiment::Run, Diagnosis) {
-    let recording = Arc::new(record(simulation, limit));
+    let recording = Arc::new(record(simulation, time_limit));
     let _progress = Progress::spinner("checking the run");
     let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
     let mut run = experiment::Run {
@@ -101,24 +102,24 @@ pub(super) fn simulate(
     (run, diagnosis)
 }
 
-/// Simulates in slices, which do not affect the run, to show progress and to end it at the limit.
-fn record(mut simulation: Simulation, limit: Option<Duration>) -> Recording {
+/// Simulates in slices, to show progress and to stop at the time limit. Slicing does not change the results.
+fn record(mut simulation: Simulation, time_limit: Option<Duration>) -> Recording {
     let progress = Progress::percent("simulating");
-    let is_over = stopwatch(limit);
+    let is_timed_out = stopwatch(time_limit);
     let mut log = ProgressLog::default();
     while simulation.advance(EVENTS_PER_SLICE) == simulation::Progress::Running {
         progress.set_fraction(simulation.progress());
         if let Some(line) = log.next(simulation.progress()) {
             progress.log(&line);
         }
-        if is_over() {
+        if is_timed_out() {
             simulation.cut_short();
         }
     }
     simulation.finish()
 }
 
-/// Decides when a long run without a progress bar says that it is working: after two million events, then at each tenth.
+/// Decides when a long run without a progress bar logs its progress: first after two million events, then every 10 % of the run.
 #[derive(Default)]
 struct ProgressLog {
     slices: u32,
@@ -129,10 +130,10 @@ impl ProgressLog {
     /// The number of slices before the first progress line.
     const QUIET_SLICES: u32 = 20;
 
-    /// Maximum number of slices between two lines.
+    /// Maximum number of slices between two progress lines.
     const MAX_GAP: u32 = 300;
 
-    /// Counts a slice, and returns a progress line if one is due.
+    /// Counts a slice, and returns a progress line if it is time to print one.
     fn next(&mut self, fraction: f64) -> Option<String> {
         self.slices += 1;
         let tenths = Some((fraction * 10.0) as u32);
@@ -151,8 +152,8 @@ impl ProgressLog {
     reason = "whoever waits at a terminal has a clock of another kind than the simulation"
 )]
 fn stopwatch(limit: Option<Duration>) -> impl Fn() -> bool {
-    let began = std::time::Instant::now();
-    move || limit.is_some_and(|limit| began.elapsed() >= limit)
+    let started_at = std::time::Instant::now();
+    move || limit.is_some_and(|limit| started_at.elapsed() >= limit)
 }
 
 #[cfg(test)]
@@ -163,7 +164,11 @@ mod tests {
     use netsplit_core::scenario::Document;
     use netsplit_core::summary::Summary;
 
-    fn simulated(document: &Document, seed: u32, limit: Option<Duration>) -> (Summary, Digest) {
+    fn simulate_document(
+        document: &Document,
+        seed: u32,
+        limit: Option<Duration>,
+    ) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
         let simulation = experiment::simulation(&plan, seed, None);
         let (run, _) = simulate(plan, simulation, seed, limit);
@@ -172,34 +177,34 @@ mod tests {
 
     #[test]
     fn only_a_long_run_logs_progress() {
-        let lines = |slices: u32| -> Vec<_> {
+        let logged_lines = |slices: u32| -> Vec<_> {
             let mut log = ProgressLog::default();
             let fractions = (1..slices).map(|slice| f64::from(slice) / f64::from(slices));
             fractions
                 .filter_map(|fraction| log.next(fraction))
                 .collect()
         };
-        assert_eq!(lines(20), [""; 0]);
-        assert_eq!(lines(40), ["Still simulating: 50 % done."]);
-        assert_eq!(lines(2000).len(), 10);
-        assert!(lines(100_000).len() >= 100);
+        assert_eq!(logged_lines(20), [""; 0]);
+        assert_eq!(logged_lines(40), ["Still simulating: 50 % done."]);
+        assert_eq!(logged_lines(2000).len(), 10);
+        assert!(logged_lines(100_000).len() >= 100);
     }
 
     #[test]
     fn simulating_in_slices_gives_the_same_run() {
         let document = presets::first().document();
-        let (_, sliced) = simulated(&document, 5, None);
-        let whole = experiment::run(&document, 5).unwrap().recording;
-        assert_eq!(sliced, whole.digest());
+        let (_, sliced_digest) = simulate_document(&document, 5, None);
+        let recording = experiment::run(&document, 5).unwrap().recording;
+        assert_eq!(sliced_digest, recording.digest());
     }
 
     #[test]
     fn a_time_limit_marks_the_run_as_truncated() {
         let mut document = presets::first().document();
         document.set("duration", "600s".into()).unwrap();
-        let (summary, _) = simulated(&document, 1, Some(Duration::ZERO));
-        let says = summary.truncated.clone().expect("it is cut short");
-        assert!(says.contains("would take too long"), "{says}");
+        let (summary, _) = simulate_document(&document, 1, Some(Duration::ZERO));
+        let reason = summary.truncated.clone().expect("it is cut short");
+        assert!(reason.contains("would take too long"), "{reason}");
         assert_eq!(summary.outcome(), Holds::Undecided);
     }
 }

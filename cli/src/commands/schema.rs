@@ -1,4 +1,4 @@
-//! `schema`: prints the schema of scenarios, for editors that complete and check them.
+//! `schema`: prints the JSON Schema for scenario files, which editors use for completion and validation.
 
 use netsplit_core::params::Issues;
 use netsplit_core::scenario;

@@ -33,7 +33,7 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
     });
     let explanation = progress.during(|| search.finding().map(Finding::tell).transpose())?;
     let to_save = search.finding().zip(args.save.as_deref());
-    let saved = to_save.map_or(Ok(String::new()), |(finding, file)| save(finding, file));
+    let save_result = to_save.map_or(Ok(String::new()), |(finding, file)| save(finding, file));
     if args.json {
         output::print_json(&to_json(&search, explanation.as_ref()))?;
     } else {
@@ -41,17 +41,20 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
             (Some(finding), Some(explanation)) => finding_text(&search, finding, explanation),
             _ => no_finding_text(&search),
         };
-        let saved = saved.as_deref().unwrap_or_default();
-        output::print(&sanitize(&format!("{}\n\n{text}{saved}", one_line(&title))))?;
+        let save_note = save_result.as_deref().unwrap_or_default();
+        output::print(&sanitize(&format!(
+            "{}\n\n{text}{save_note}",
+            one_line(&title)
+        )))?;
     }
-    saved.map(|_| search.outcome())
+    save_result.map(|_| search.outcome())
 }
 
 /// Writes the failing scenario, and returns a line with the shell command that runs it.
 fn save(finding: &Finding, file: &Path) -> Result<String, Issues> {
     files::write(file, &(finding.link.document.pretty() + "\n"))?;
     let name = file.to_string_lossy();
-    // `run` would take some names for a flag, a lab or a link.
+    // Pass the file on standard input if `run` would mistake its name for a flag, a lab or a link.
     let redirect = if name.starts_with('-') || !source::is_file(&name) {
         "- < "
     } else {
@@ -75,10 +78,10 @@ fn show_progress(search: &Search, progress: &Progress) {
 
 fn to_json(search: &Search, explanation: Option<&Told>) -> Value {
     let coverage = search.coverage();
-    let mut space = json!(coverage);
-    space["says"] = json!(coverage.lines());
-    let wants = search.wants().iter();
-    let checked = wants.map(|want| (want.clone(), json!(search.passed_for(want))));
+    let mut fault_space = json!(coverage);
+    fault_space["says"] = json!(coverage.lines());
+    let checks = search.wants().iter();
+    let pass_counts = checks.map(|check| (check.clone(), json!(search.passed_for(check))));
     json!({
         "found": explanation,
         "runs": search.tried(),
@@ -87,15 +90,15 @@ fn to_json(search: &Search, explanation: Option<&Told>) -> Value {
         "violated_before": search.violated_before(),
         "holds": search.outcome(),
         "passed": search.passed(),
-        "passed_for": Value::Object(checked.collect()),
+        "passed_for": Value::Object(pass_counts.collect()),
         "inconclusive": search.inconclusive(),
-        "space": space,
+        "space": fault_space,
     })
 }
 
-/// The report of a search without a finding: the outcome, the confidence bound and the space that it covers.
+/// Formats the report of a search that found no failure: the outcome, the upper bound on the failure rate, and the faults tested.
 fn no_finding_text(search: &Search) -> String {
-    let (headline, held) = match search.outcome() {
+    let (headline, passed_heading) = match search.outcome() {
         Holds::Yes => ("No failure was found.", "Passed"),
         Holds::No => (
             "Failed: the scenario fails an SLO even without injected faults. The search found no other failure.",
@@ -111,7 +114,7 @@ fn no_finding_text(search: &Search) -> String {
         Some(bound) => format!("Violations in {bound}\n"),
         None => "The failure rate cannot be estimated, because no run passed.\n".to_owned(),
     };
-    let unchecked = match search.tried() - search.passed() - search.inconclusive().runs {
+    let unchecked_note = match search.tried() - search.passed() - search.inconclusive().runs {
         0 => String::new(),
         runs => format!(
             "Not counted: {} of {} runs, in which an SLO could not be checked. An SLO cannot be checked if the run produced no data for it; a recovery SLO also needs an injected fault and enough time after the fault to observe recovery.\n",
@@ -119,22 +122,22 @@ fn no_finding_text(search: &Search) -> String {
             count(search.tried())
         ),
     };
-    let (mut passed, mut never_checked) = (Vec::new(), Vec::new());
-    for want in search.wants() {
-        match search.passed_for(want) {
-            0 => never_checked.push(want.clone()),
-            runs if runs == search.tried() => passed.push(want.clone()),
-            runs => passed.push(format!(
-                "{want} (passed in {} of {} runs; the other runs could not check it)",
+    let (mut passed_checks, mut never_checked) = (Vec::new(), Vec::new());
+    for check in search.wants() {
+        match search.passed_for(check) {
+            0 => never_checked.push(check.clone()),
+            runs if runs == search.tried() => passed_checks.push(check.clone()),
+            runs => passed_checks.push(format!(
+                "{check} (passed in {} of {} runs; the other runs could not check it)",
                 count(runs),
                 count(search.tried())
             )),
         }
     }
     [
-        format!("{headline}\n{bound}{unchecked}"),
-        inconclusive(search),
-        section(held, &passed),
+        format!("{headline}\n{bound}{unchecked_note}"),
+        inconclusive_text(search),
+        section(passed_heading, &passed_checks),
         section("Checks that no run could evaluate", &never_checked),
         already_failing_text(search),
         section(
@@ -145,8 +148,8 @@ fn no_finding_text(search: &Search) -> String {
     .concat()
 }
 
-/// The runs that neither passed nor failed, by reason.
-fn inconclusive(search: &Search) -> String {
+/// Lists the inconclusive runs, grouped by reason.
+fn inconclusive_text(search: &Search) -> String {
     let (total, runs) = (count(search.tried()), count(search.inconclusive().runs));
     let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {total}");
     section(&heading, &search.inconclusive().lines())
@@ -161,9 +164,9 @@ fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> Strin
         one_line(&explanation.says),
         evidence.unwrap_or_default(),
         causes(search, finding, explanation),
-        fault_free_text(explanation) + &effort(search, finding),
+        fault_free_text(explanation) + &search_effort_text(search, finding),
         explanation.link,
-        inconclusive(search),
+        inconclusive_text(search),
         already_failing_text(search),
     )
 }
@@ -171,7 +174,7 @@ fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> Strin
 /// Describes the cause of the failure: the injected faults, or the seed alone.
 fn causes(search: &Search, finding: &Finding, explanation: &Told) -> String {
     let seed = explanation.seed;
-    let spared_note = match finding.spared {
+    let own_faults_note = match finding.spared {
         0 => "",
         _ => ", in addition to the scenario's own faults",
     };
@@ -180,11 +183,11 @@ fn causes(search: &Search, finding: &Finding, explanation: &Told) -> String {
         0 if is_first_run => format!("The unchanged scenario fails on seed {seed}.\n"),
         0 => format!("The scenario fails on seed {seed} without injected faults.\n"),
         1 => format!(
-            "One injected fault reproduces the failure on seed {seed}{spared_note}\n{}",
+            "One injected fault reproduces the failure on seed {seed}{own_faults_note}\n{}",
             lines(&explanation.faults)
         ),
         count => format!(
-            "Together, {count} injected faults reproduce the failure on seed {seed}{spared_note}\n{}",
+            "Together, {count} injected faults reproduce the failure on seed {seed}{own_faults_note}\n{}",
             lines(&explanation.faults)
         ),
     }
@@ -192,18 +195,18 @@ fn causes(search: &Search, finding: &Finding, explanation: &Told) -> String {
 
 /// Describes the same measurement without the faults, which shows the design's margin.
 fn fault_free_text(explanation: &Told) -> String {
-    let without = explanation.without.as_ref();
+    let baseline = explanation.without.as_ref();
     let fault_phrase = if explanation.faults.len() == 1 {
         "this fault"
     } else {
         "these faults"
     };
-    let without = without.map(|says| format!("Without {fault_phrase}\n  {}\n\n", one_line(says)));
-    without.unwrap_or_default()
+    let text = baseline.map(|result| format!("Without {fault_phrase}\n  {}\n\n", one_line(result)));
+    text.unwrap_or_default()
 }
 
 /// States how many runs it took to find the failure and to shrink it.
-fn effort(search: &Search, finding: &Finding) -> String {
+fn search_effort_text(search: &Search, finding: &Finding) -> String {
     if search.tried() == 1 && finding.runs == 0 {
         return String::new();
     }
@@ -212,15 +215,15 @@ fn effort(search: &Search, finding: &Finding) -> String {
         1 => "with one fault".to_owned(),
         count => format!("with {count} faults"),
     };
-    let run = count(search.tried());
-    let shrinking = match finding.runs {
+    let run_number = count(search.tried());
+    let shrink_note = match finding.runs {
         0 => String::new(),
         runs => format!(
             "; shrinking took {}",
             crate::report::counted(runs as usize, "more run")
         ),
     };
-    format!("Found in run {run}, {faults}{shrinking}.\n\n")
+    format!("Found in run {run_number}, {faults}{shrink_note}.\n\n")
 }
 
 /// Lists the SLOs and verdicts that the search skipped because they already fail.

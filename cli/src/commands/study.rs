@@ -1,4 +1,4 @@
-//! Output that the studies over many runs share: `compare`, `sweep` and `optimize`.
+//! Output shared by the commands that simulate many runs: `compare`, `sweep` and `optimize`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use netsplit_core::unit::Unit;
 
 use crate::output;
 
-/// Says that a study on seeds 1 to N ignores the seed of its link or of `--seed`.
+/// Warns that the seed from the link or `--seed` is ignored, because the study runs seeds 1 to N.
 pub(super) fn note_unused_seed(seed: u32, seeds: u32) {
     if seed != DEFAULT_SEED {
         output::note(&format!(
@@ -24,21 +24,21 @@ pub(super) fn note_unused_seed(seed: u32, seeds: u32) {
     }
 }
 
-/// Prints each distinct notice once. It names the first design that has the notice, unless all designs do.
+/// Prints each distinct notice once, with the name of the first affected design unless all designs are affected.
 pub(super) fn note_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
-    let (mut notices, mut total) = (BTreeMap::new(), 0);
+    let (mut notices, mut design_count) = (BTreeMap::new(), 0);
     for (name, design) in designs {
-        total += 1;
+        design_count += 1;
         for notice in plan_caveats(design.plan()) {
             let entry = notices.entry(notice.to_string());
             entry.or_insert_with(|| (name.clone(), 0)).1 += 1;
         }
     }
-    for (notice, (first, count)) in notices {
+    for (notice, (first_design, count)) in notices {
         output::note(&match count {
-            _ if count >= total => format!("Notice: {notice}"),
-            1 => format!("Notice for {first}: {notice}"),
-            _ => format!("Notice for {first} and {} more: {notice}", count - 1),
+            _ if count >= design_count => format!("Notice: {notice}"),
+            1 => format!("Notice for {first_design}: {notice}"),
+            _ => format!("Notice for {first_design} and {} more: {notice}", count - 1),
         });
     }
 }
@@ -48,19 +48,19 @@ pub(super) fn note_assumptions<'a>(
     designs: impl Iterator<Item = (String, &'a Design)>,
     shows_cost: bool,
 ) {
-    let mut is_done = [false, false, false, !shows_cost];
+    let mut printed_kinds = [false, false, false, !shows_cost];
     for (index, (name, design)) in designs.enumerate() {
         let assumptions = Assumptions::of(design.plan());
-        for (text, is_done) in [
+        for (text, is_printed) in [
             &assumptions.fit,
             &assumptions.capacity,
             &assumptions.slos,
             &assumptions.prices,
         ]
         .into_iter()
-        .zip(&mut is_done)
+        .zip(&mut printed_kinds)
         {
-            if let Some(text) = text.as_ref().filter(|_| !*is_done) {
+            if let Some(text) = text.as_ref().filter(|_| !*is_printed) {
                 let scope = if index == 0 {
                     String::new()
                 } else {
@@ -68,38 +68,39 @@ pub(super) fn note_assumptions<'a>(
                 };
                 let caveat = CaveatCode::Assumption.with(text.clone());
                 output::note(&format!("Notice{scope}: {caveat}"));
-                *is_done = true;
+                *is_printed = true;
             }
         }
     }
 }
 
-/// Prints the notices and assumptions of a scenario. The command itself reports an invalid one.
+/// Prints the notices and assumptions of a scenario. Prints nothing for an invalid scenario, which the caller reports.
 pub(super) fn note_caveats(document: &Document) {
     let design = Design::new(document);
     note_notices(design.iter().map(|design| (String::new(), design)));
     note_assumptions(design.iter().map(|design| (String::new(), design)), false);
 }
 
-/// The caveats of a run that its plan does not show, each once. The command itself reports a truncation, and may run more seeds.
-fn measured(plan: &Plan, caveats: &[Caveat]) -> Vec<Caveat> {
-    let (known, mut found) = (plan_caveats(plan), Vec::new());
+/// Returns the distinct caveats that only a run reveals. Omits assumptions and truncation, which the caller reports, and small samples, because the
+/// caller may run more seeds.
+fn run_only_caveats(plan: &Plan, caveats: &[Caveat]) -> Vec<Caveat> {
+    let (static_caveats, mut new_caveats) = (plan_caveats(plan), Vec::new());
     for caveat in caveats {
         let notice = caveat.code.with(caveat.text.clone());
         let is_reported = matches!(
             notice.code,
             CaveatCode::Assumption | CaveatCode::Truncated | CaveatCode::SmallSample
         );
-        if !is_reported && !known.contains(&notice) && !found.contains(&notice) {
-            found.push(notice);
+        if !is_reported && !static_caveats.contains(&notice) && !new_caveats.contains(&notice) {
+            new_caveats.push(notice);
         }
     }
-    found
+    new_caveats
 }
 
 /// Prints the caveats of a run that [`note_caveats`] has not printed.
 pub(super) fn note_run(plan: &Plan, caveats: &[Caveat]) {
-    for caveat in measured(plan, caveats) {
+    for caveat in run_only_caveats(plan, caveats) {
         output::note(&format!("Notice: {caveat}"));
     }
 }
@@ -109,13 +110,13 @@ pub(super) fn run_caveats(plan: &Plan) -> Vec<Caveat> {
     let plan = Arc::new(plan.clone());
     let simulation = experiment::simulation(&plan, DEFAULT_SEED, None);
     let (run, diagnosis) = super::run::simulate(plan, simulation, DEFAULT_SEED, None);
-    measured(&run.plan, &diagnosis.caveats)
+    run_only_caveats(&run.plan, &diagnosis.caveats)
 }
 
 /// Prints the [`run_caveats`] of the first and the last design, which are the extremes of a sweep.
 pub(super) fn note_runs<'a>(mut designs: impl DoubleEndedIterator<Item = (String, &'a Design)>) {
-    let ends = [designs.next(), designs.next_back()].into_iter().flatten();
-    let runs: Vec<_> = ends
+    let extremes = [designs.next(), designs.next_back()].into_iter().flatten();
+    let runs: Vec<_> = extremes
         .map(|(name, design)| (name, run_caveats(design.plan())))
         .collect();
     for (index, (name, caveats)) in runs.iter().enumerate() {
@@ -131,7 +132,7 @@ pub(super) fn note_runs<'a>(mut designs: impl DoubleEndedIterator<Item = (String
     }
 }
 
-/// The caveats for the texts of assumptions.
+/// Wraps each assumption text in a caveat.
 pub(super) fn assumption_caveats(texts: &[String]) -> Vec<Caveat> {
     texts
         .iter()
@@ -139,27 +140,27 @@ pub(super) fn assumption_caveats(texts: &[String]) -> Vec<Caveat> {
         .collect()
 }
 
-/// The result of a study over many runs. If it is inconclusive, a note says why.
+/// Returns the outcome of a study over many runs, and prints the reason if it is inconclusive.
 pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone) -> Holds {
     let total = runs.clone().count();
-    let truncated = runs.clone().filter(|(_, run)| run.is_truncated()).count();
-    let missed = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
-    if missed > 0 {
+    let truncated_runs = runs.clone().filter(|(_, run)| run.is_truncated()).count();
+    let missed_fault_runs = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
+    if missed_fault_runs > 0 {
         output::note(&format!(
-            "In {missed} of {total} runs, no target of a fault existed while it was active, so that fault had no effect."
+            "In {missed_fault_runs} of {total} runs, no target of a fault existed while it was active, so that fault had no effect."
         ));
     }
-    let inconclusive = runs
+    let inconclusive_runs = runs
         .filter(|(design, run)| design.is_inconclusive(run))
         .count();
-    if truncated > 0 {
+    if truncated_runs > 0 {
         output::note(&format!(
-            "Inconclusive: {truncated} of {total} runs were truncated by a resource limit, so their metrics are excluded. {}",
+            "Inconclusive: {truncated_runs} of {total} runs were truncated by a resource limit, so their metrics are excluded. {}",
             output::RAISE_LIMITS
         ));
-    } else if inconclusive > 0 {
+    } else if inconclusive_runs > 0 {
         output::note(&format!(
-            "Inconclusive: an SLO could not be checked in {inconclusive} of {total} runs. Use `netsplit run` to see the reason."
+            "Inconclusive: an SLO could not be checked in {inconclusive_runs} of {total} runs. Use `netsplit run` to see the reason."
         ));
     } else {
         return Holds::Yes;
@@ -167,7 +168,7 @@ pub(super) fn conclude<'a>(runs: impl Iterator<Item = (&'a Design, &'a Answers)>
     Holds::Undecided
 }
 
-/// An estimate with its margin: `98.1 % +- 0.2 %`. A margin that reaches beyond the domain becomes an interval.
+/// Formats an estimate with its margin, such as `98.1 % +- 0.2 %`. Shows an interval instead if the margin would exceed the metric's valid range.
 pub(super) fn print(unit: Unit, domain: Domain, estimate: Estimate) -> String {
     let mean = unit.print(estimate.mean);
     if let Some((low, high)) = estimate.clipped(domain) {

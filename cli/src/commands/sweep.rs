@@ -1,4 +1,4 @@
-//! `sweep`: one design with every combination of some parameter values, on many seeds.
+//! `sweep`: runs a design with every combination of the given parameter values, on many seeds.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use crate::progress::Progress;
 use crate::table::Table;
 use crate::trials;
 
-/// Metrics that are shown if none are named.
+/// The metrics to show if `--metric` is not given.
 const DEFAULT_METRICS: [&str; 3] = ["availability", "goodput", "p99"];
 
 /// The name and value of each varied parameter.
@@ -52,7 +52,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     space.check_distinct(&link.document)?;
     let batch = sweep.batch.clone().unwrap_or(0..u32::MAX);
     let points = batch.start / sweep.seeds..batch.end.div_ceil(sweep.seeds).min(space.size());
-    let first = points.start * sweep.seeds;
+    let first_run = points.start * sweep.seeds;
     let combinations: Vec<_> = points.map(|point| space.settings(point)).collect();
     let designs = combinations
         .iter()
@@ -60,17 +60,17 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
         note_unused_seed(link.seed, sweep.seeds);
-        let named = designs
+        let named_designs = designs
             .iter()
             .map(|(settings, design)| (label(settings), design));
-        note_notices(named.clone());
-        note_assumptions(named, sweep.metrics.iter().any(|id| is_cost(id)));
+        note_notices(named_designs.clone());
+        note_assumptions(named_designs, sweep.metrics.iter().any(|id| is_cost(id)));
     }
     let tasks = designs
         .iter()
         .flat_map(|design| (1..=sweep.seeds).map(move |seed| (design, seed)));
     let shard_tasks = tasks
-        .zip(first..)
+        .zip(first_run..)
         .filter(|(_, index)| batch.contains(index) && sweep.shard.has(*index as usize))
         .take(if sweep.describe { 1 } else { usize::MAX });
     let shard_tasks: Vec<_> = shard_tasks.map(|(task, _)| task).collect();
@@ -118,9 +118,9 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     Ok(conclude(runs.iter().map(|run| (run.design, &run.answers))))
 }
 
-/// The metrics to show, taken from the first run. An empty shard runs `design` to find them.
+/// Selects the metrics to show from the first run. If the shard has no runs, simulates `design` to list its metrics.
 fn metrics(
-    wanted: &[String],
+    requested_ids: &[String],
     runs: &[Run<'_>],
     design: Option<&Design>,
 ) -> Result<Vec<Metric>, Issues> {
@@ -129,23 +129,26 @@ fn metrics(
             .map(|design| design.run(1).metrics)
             .unwrap_or_default()
     };
-    let known = runs
+    let known_metrics = runs
         .first()
         .map_or_else(all_metrics, |run| run.answers.metrics.clone());
-    let find = |id: &str| known.iter().find(|metric| metric.id == id).cloned();
-    if wanted.is_empty() {
-        return Ok(DEFAULT_METRICS.iter().filter_map(|id| find(id)).collect());
+    let find_metric = |id: &str| known_metrics.iter().find(|metric| metric.id == id).cloned();
+    if requested_ids.is_empty() {
+        return Ok(DEFAULT_METRICS
+            .iter()
+            .filter_map(|id| find_metric(id))
+            .collect());
     }
-    let selected = wanted.iter().map(|id| {
-        find(id).ok_or_else(|| {
+    let selected = requested_ids.iter().map(|id| {
+        find_metric(id).ok_or_else(|| {
             let ids: Vec<_> = all_metrics().into_iter().map(|metric| metric.id).collect();
-            let says = format!(
+            let message = format!(
                 "expected a metric of this scenario ({}), found \"{id}\"",
                 ids.join(", ")
             );
             Issue {
                 path: id.clone(),
-                problem: says,
+                problem: message,
             }
             .into()
         })
@@ -175,11 +178,11 @@ fn text(
             let domain = Domain::of(&metric.id, metric.unit);
             estimate.map_or_else(|| "-".to_owned(), |mean| print(metric.unit, domain, mean))
         });
-        let broken = point_runs
+        let failed_count = point_runs
             .iter()
-            .filter(|run| violates(&run.answers))
+            .filter(|run| has_failed_check(&run.answers))
             .count();
-        let undecided = match point_runs
+        let undecided_note = match point_runs
             .iter()
             .filter(|run| run.is_inconclusive())
             .count()
@@ -187,19 +190,22 @@ fn text(
             0 => String::new(),
             count => format!(" ({count} inconclusive)"),
         };
-        let cells = cells.chain([format!("{broken} of {}{undecided}", point_runs.len())]);
+        let cells = cells.chain([format!(
+            "{failed_count} of {}{undecided_note}",
+            point_runs.len()
+        )]);
         let values = settings.iter().map(|(_, value)| value.clone());
         let cells: Vec<_> = values.chain(cells).collect();
         table.row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
     }
     let mut text = table.text();
-    if let (Some(last), Some(first)) = (axes.last(), runs.first()) {
+    if let (Some(last_axis), Some(first_run)) = (axes.last(), runs.first()) {
         let limits = metrics.iter().flat_map(|metric| {
-            let limits = Limit::on(&metric.id, &first.answers).into_iter();
+            let limits = Limit::on(&metric.id, &first_run.answers).into_iter();
             limits.map(move |limit| (metric, limit))
         });
         for (metric, limit) in limits {
-            let series = combinations.chunks(last.values.len());
+            let series = combinations.chunks(last_axis.values.len());
             text.extend(series.map(|series| tipping_point(metric, &limit, series, &groups)));
         }
     }
@@ -212,40 +218,41 @@ fn mean(metric: &Metric, settings: &Settings, groups: &Groups<'_>) -> Option<Est
     Estimate::of_metric(&metric.id, point_runs.map(|run| &run.answers))
 }
 
-/// States between which values of the last parameter an SLO changes its result. The other parameters are constant in a series.
+/// States the values of the last parameter between which an SLO changes its result. Only the last parameter varies within `series`.
 fn tipping_point(
     metric: &Metric,
     limit: &Limit,
     series: &[Vec<(String, String)>],
     groups: &Groups<'_>,
 ) -> String {
-    let confirmed = |settings: &Settings| {
+    let conclusive_mean = |settings: &Settings| {
         let mut runs = groups.get(settings)?.iter();
-        let is_open = runs.any(|run| limit.is_inconclusive(&run.answers));
-        mean(metric, settings, groups).filter(|estimate| !(is_open && limit.holds(estimate.mean)))
+        let is_inconclusive = runs.any(|run| limit.is_inconclusive(&run.answers));
+        mean(metric, settings, groups)
+            .filter(|estimate| !(is_inconclusive && limit.holds(estimate.mean)))
     };
-    let means = series.iter().map(|settings| confirmed(settings));
+    let means = series.iter().map(|settings| conclusive_mean(settings));
     let values = series
         .iter()
         .filter_map(|settings| Some(settings.last()?.1.clone()));
-    let says = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
-    let constant = series.first().and_then(|settings| settings.split_last());
-    let constant = constant.map_or(&[][..], |(_, others)| others);
-    if constant.is_empty() {
-        says + "\n"
+    let sentence = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
+    let split_settings = series.first().and_then(|settings| settings.split_last());
+    let fixed_settings = split_settings.map_or(&[][..], |(_, others)| others);
+    if fixed_settings.is_empty() {
+        sentence + "\n"
     } else {
-        format!("{}: {says}\n", label(constant))
+        format!("{}: {sentence}\n", label(fixed_settings))
     }
 }
 
-/// True if any objective or verdict does not hold.
-fn violates(answers: &Answers) -> bool {
+/// True if any SLO or verdict failed.
+fn has_failed_check(answers: &Answers) -> bool {
     answers.holds.iter().any(|(_, holds)| *holds == Holds::No)
 }
 
-/// One JSON line per run, so that the outputs of shards can be concatenated.
+/// Formats one JSON line per run, so that the outputs of shards can be concatenated.
 fn json(metrics: &[String], runs: &[Run<'_>]) -> String {
-    let line = |run: &Run<'_>| {
+    let format_run = |run: &Run<'_>| {
         let mut line = Map::new();
         for (name, value) in run.settings {
             line.insert(name.clone(), value.as_str().into());
@@ -254,11 +261,11 @@ fn json(metrics: &[String], runs: &[Run<'_>]) -> String {
         for id in metrics {
             line.insert(id.clone(), run.answers.value(id).into());
         }
-        line.insert("violated".to_owned(), violates(&run.answers).into());
+        line.insert("violated".to_owned(), has_failed_check(&run.answers).into());
         line.insert("undecided".to_owned(), run.is_inconclusive().into());
         output::escape_json(&Value::Object(line).to_string()) + "\n"
     };
-    runs.iter().map(line).collect()
+    runs.iter().map(format_run).collect()
 }
 
 fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
@@ -270,14 +277,17 @@ fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
         .chain(ids)
         .chain(["violated", "undecided"])
         .collect();
-    let line = |run: &Run<'_>| {
-        let measured = metrics.iter().map(|metric| run.answers.value(&metric.id));
-        let measured =
-            measured.map(|value| value.map_or_else(String::new, |value| value.to_string()));
+    let format_run = |run: &Run<'_>| {
+        let values = metrics.iter().map(|metric| run.answers.value(&metric.id));
+        let metric_cells =
+            values.map(|value| value.map_or_else(String::new, |value| value.to_string()));
         let cells = run.settings.iter().map(|(_, value)| cell(value));
-        let cells = cells.chain([run.seed.to_string()]).chain(measured);
+        let cells = cells.chain([run.seed.to_string()]).chain(metric_cells);
         let cells: Vec<_> = cells
-            .chain([violates(&run.answers), run.is_inconclusive()].map(|flag| flag.to_string()))
+            .chain(
+                [has_failed_check(&run.answers), run.is_inconclusive()]
+                    .map(|flag| flag.to_string()),
+            )
             .collect();
         cells.join(",") + "\n"
     };
@@ -287,5 +297,5 @@ fn csv(axes: &[Axis], metrics: &[Metric], runs: &[Run<'_>]) -> String {
         .collect::<Vec<_>>()
         .join(",")
         + "\n"
-        + &runs.iter().map(line).collect::<String>()
+        + &runs.iter().map(format_run).collect::<String>()
 }

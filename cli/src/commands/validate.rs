@@ -32,14 +32,14 @@ pub(super) fn validate(validate: &Validate) -> Result<bool, Issues> {
     if tasks.is_empty() {
         return Err(no_match_error(&topics, &validate.only).into());
     }
-    let measured = measure(&tasks)?;
+    let results = measure(&tasks)?;
     if validate.json {
-        let rows: Vec<_> = measured.iter().flatten().collect();
+        let rows: Vec<_> = results.iter().flatten().collect();
         output::print_json(&rows)?;
     } else {
-        output::print(&output::sanitize(&text(&tasks, &measured)))?;
+        output::print(&output::sanitize(&text(&tasks, &results)))?;
     }
-    Ok(measured
+    Ok(results
         .iter()
         .flatten()
         .all(|row| row.holds || row.is_known_miss()))
@@ -47,12 +47,14 @@ pub(super) fn validate(validate: &Validate) -> Result<bool, Issues> {
 
 /// Selects the reference figures whose topic, name or source contains `only`.
 fn tasks<'a>(topics: &'a [Topic], only: &str) -> Vec<Task<'a>> {
-    let has = |text: &str| text.to_lowercase().contains(only);
+    let matches_filter = |text: &str| text.to_lowercase().contains(only);
     let task = |topic: &'a Topic, reference: &Reference| {
-        let whole = has(&topic.title) || has(&reference.source);
-        let named = |figure: &Figure| has(&reference.title(figure));
+        let matches_reference = matches_filter(&topic.title) || matches_filter(&reference.source);
+        let matches_figure = |figure: &Figure| matches_filter(&reference.title(figure));
         let mut reference = reference.clone();
-        reference.figures.retain(|figure| whole || named(figure));
+        reference
+            .figures
+            .retain(|figure| matches_reference || matches_figure(figure));
         (!reference.figures.is_empty()).then_some(Task { topic, reference })
     };
     let topic_tasks = |topic: &'a Topic| {
@@ -91,12 +93,12 @@ fn rows(task: &Task<'_>, limits: RunLimits, progress: &Progress) -> Result<Vec<R
     Ok(reference.rows(&samples.collect::<Result<Vec<_>, _>>()?))
 }
 
-/// The table: each reference with its source and its figures, in aligned columns.
-fn text(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> String {
-    let mut lines = table(tasks, measured).lines().into_iter();
+/// Formats the results as a table that lists each reference with its source and figures.
+fn text(tasks: &[Task<'_>], results: &[Vec<Row>]) -> String {
+    let mut lines = table(tasks, results).lines().into_iter();
     let mut text = format!("{}\n", lines.next().unwrap_or_default());
     let mut topic = None;
-    for (task, rows) in tasks.iter().zip(measured) {
+    for (task, rows) in tasks.iter().zip(results) {
         if topic.replace(&task.topic.title) != Some(&task.topic.title) {
             text.extend(["\n", &task.topic.title, "\n"]);
         }
@@ -105,15 +107,15 @@ fn text(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> String {
         let figures = lines.by_ref().take(rows.len());
         text.extend(figures.flat_map(|line| [line, "\n".to_owned()]));
     }
-    text + "\n" + &summary(measured)
+    text + "\n" + &summary(results)
 }
 
-fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
+fn table(tasks: &[Task<'_>], results: &[Vec<Row>]) -> Table {
     let mut table = Table::new(2..7);
     table.row(&["", "", "expected", "measured", "tolerance", "error", "runs"]);
-    for (task, rows) in tasks.iter().zip(measured) {
+    for (task, rows) in tasks.iter().zip(results) {
         for (figure, row) in task.reference.figures.iter().zip(rows) {
-            let shown = row.shown();
+            let cells = row.shown();
             table.row(&[
                 match (row.holds, row.is_known_miss()) {
                     (true, _) => "passed",
@@ -121,10 +123,10 @@ fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
                     (false, false) => "FAILED",
                 },
                 &figure.name,
-                &shown.expected,
-                &shown.measured,
-                &shown.tolerance,
-                &shown.standard_error,
+                &cells.expected,
+                &cells.measured,
+                &cells.tolerance,
+                &cells.standard_error,
                 &row.samples.to_string(),
             ]);
         }
@@ -132,10 +134,10 @@ fn table(tasks: &[Task<'_>], measured: &[Vec<Row>]) -> Table {
     table
 }
 
-fn summary(measured: &[Vec<Row>]) -> String {
-    let rows = || measured.iter().flatten();
-    let holding = rows().filter(|row| row.holds).count();
-    let misses = match rows()
+fn summary(results: &[Vec<Row>]) -> String {
+    let rows = || results.iter().flatten();
+    let passed_count = rows().filter(|row| row.holds).count();
+    let misses_note = match rows()
         .filter(|row| !row.holds && row.is_known_miss())
         .count()
     {
@@ -143,7 +145,7 @@ fn summary(measured: &[Vec<Row>]) -> String {
         count => format!(" Known misses, which do not affect the exit code: {count}."),
     };
     format!(
-        "Simulated values within tolerance of their reference: {holding} of {}.{misses}\n",
+        "Simulated values within tolerance of their reference: {passed_count} of {}.{misses_note}\n",
         rows().count()
     )
 }

@@ -62,7 +62,7 @@ struct Report<'a> {
 impl Report<'_> {
     fn text(&self) -> String {
         let sections = [
-            self.truncated.map(|says| format!("{says}\n")),
+            self.truncated.map(|reason| format!("{reason}\n")),
             (self.failures.failed > 0).then(|| failures(self.failures)),
             self.events.map(events),
             Some(text(self.why)),
@@ -96,13 +96,13 @@ fn events(events: &EventDelays) -> String {
         .map(|part| (part.slow, part.usual, part.says.as_str()));
     if !events.parts.is_empty() {
         table.row(&["slow", "typical", ""]);
-        for (slow, usual, says) in
+        for (slow, typical, label) in
             parts.chain([(events.slow, events.usual, "total, from publish to handled")])
         {
             table.row(&[
                 &Unit::Seconds.print(slow),
-                &Unit::Seconds.print(usual),
-                says,
+                &Unit::Seconds.print(typical),
+                label,
             ]);
         }
     }
@@ -121,34 +121,34 @@ fn unknown_request(number: u32, count: usize) -> Issue {
 
 fn text(why: &Why) -> String {
     let mut table = Table::new(0..3);
-    let row = |table: &mut Table, slow: f64, usual: f64, says: &str| {
-        let [slow, usual, longer] =
-            [slow, usual, slow - usual].map(|seconds| Unit::Seconds.print(seconds));
-        table.row(&[&slow, &usual, &longer, says]);
+    let add_row = |table: &mut Table, slow: f64, typical: f64, label: &str| {
+        let [slow, typical, difference] =
+            [slow, typical, slow - typical].map(|seconds| Unit::Seconds.print(seconds));
+        table.row(&[&slow, &typical, &difference, label]);
     };
     table.row(&["slow", "typical", "difference", ""]);
     for part in &why.parts {
-        row(&mut table, part.slow, part.usual, &part.says);
+        add_row(&mut table, part.slow, part.usual, &part.says);
     }
-    row(&mut table, why.slow.mean, why.usual.mean, "latency");
+    add_row(&mut table, why.slow.mean, why.usual.mean, "latency");
     let slowest = why.shown.first().map(waterfall).unwrap_or_default();
-    let others = why
+    let next_slowest = why
         .shown
         .iter()
         .skip(1)
         .map(|waterfall| waterfall.request.to_string());
-    let others: Vec<_> = others.collect();
-    let [p99, slow, usual] = [
+    let next_slowest: Vec<_> = next_slowest.collect();
+    let [p99, slow_count, typical_count] = [
         Unit::Seconds.print(why.slow.from),
         Unit::Count.print(f64::from(why.slow.requests)),
         Unit::Count.print(f64::from(why.usual.requests)),
     ];
     format!(
-        "{}\n\nMean latency of slow requests ({slow} at or above p99 = {p99}) and typical requests ({usual} around the median)\n{}\nSlowest request\n{slowest}\n\
+        "{}\n\nMean latency of slow requests ({slow_count} at or above p99 = {p99}) and typical requests ({typical_count} around the median)\n{}\nSlowest request\n{slowest}\n\
          Next slowest (use --request): {}\n",
         why.says,
         table.text(),
-        others.join(", ")
+        next_slowest.join(", ")
     )
 }
 
@@ -158,14 +158,18 @@ const INDENT: &str = "  ";
 fn waterfall(request: &Waterfall) -> String {
     let mut table = Table::new(0..2);
     for row in &request.rows {
-        let since = Unit::Seconds.print(request.since(row.from));
+        let offset = Unit::Seconds.print(request.since(row.from));
         let duration = row.lasts().map(|duration| Unit::Seconds.print(duration));
-        let says = INDENT.repeat(row.depth as usize) + &row.says;
-        table.row(&[&since, &duration.unwrap_or_default(), &says, &row.outcome]);
+        let label = INDENT.repeat(row.depth as usize) + &row.says;
+        table.row(&[&offset, &duration.unwrap_or_default(), &label, &row.outcome]);
     }
-    let more = match request.more {
+    let omitted_note = match request.more {
         0 => String::new(),
         more => format!("  and {more} more\n"),
     };
-    format!("  {}\n{}{more}", one_line(&request.says), table.text())
+    format!(
+        "  {}\n{}{omitted_note}",
+        one_line(&request.says),
+        table.text()
+    )
 }

@@ -1,4 +1,4 @@
-//! Finds the `netsplit` code fences that `CommonMark`, `MkDocs` and `MyST` agree on.
+//! Finds `netsplit` code fences in `CommonMark`, `MkDocs` and `MyST` documents.
 
 use std::ops::Range;
 
@@ -6,17 +6,17 @@ use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 
 use super::{Content as Found, Embed, LANGUAGE};
 
-/// Directives of `MyST` whose content is code. The content of the others is Markdown.
+/// The `MyST` directives that contain code. All other directives contain Markdown.
 const CODE_DIRECTIVES: [&str; 4] = ["code", "code-block", "code-cell", "sourcecode"];
 
-/// Each level of nested directives is parsed again, so their depth is limited.
+/// The maximum nesting depth of directives, which is limited because each level is parsed again.
 const MAX_DEPTH: usize = 16;
 
 /// The code fences of a document.
 #[derive(Default)]
 pub(super) struct Fences {
     pub(super) blocks: Vec<Embed>,
-    /// The lines of the blocks and of code in other languages, counted from 1.
+    /// The 1-based line ranges of `netsplit` blocks and of code blocks in other languages.
     pub(super) lines: Vec<Range<usize>>,
 }
 
@@ -29,8 +29,8 @@ impl Fences {
     }
 
     fn scan(&mut self, text: &str, first_line: usize, depth: usize) {
-        let breaks: Vec<_> = text.match_indices('\n').map(|(at, _)| at).collect();
-        let line_at = |offset| first_line + breaks.partition_point(|at| *at < offset);
+        let newlines: Vec<_> = text.match_indices('\n').map(|(at, _)| at).collect();
+        let line_at = |offset| first_line + newlines.partition_point(|at| *at < offset);
         let mut events = Parser::new_ext(text, Options::ENABLE_FOOTNOTES).into_offset_iter();
         while let Some((event, range)) = events.next() {
             let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else {
@@ -40,7 +40,7 @@ impl Fences {
             while let Some((Event::Text(part), _)) = events.next() {
                 body.push_str(&part);
             }
-            let (line, last) = (line_at(range.start), line_at(range.end - 1));
+            let (line, last_line) = (line_at(range.start), line_at(range.end - 1));
             match content(&info) {
                 Content::Block => {
                     let content = Found::Text(without_options(&body));
@@ -50,23 +50,24 @@ impl Fences {
                     self.scan(&body, line + 1, depth + 1);
                     continue;
                 }
-                Content::Code if is_quotation(&text[range], &body) => {}
+                Content::Code if is_closed_fence(&text[range], &body) => {}
                 _ => continue,
             }
-            self.lines.push(line..last + 1);
+            self.lines.push(line..last_line + 1);
         }
     }
 }
 
-/// False if a fence may be the closing line of a construct that `CommonMark` does not know. Such a fence is unclosed, or ends at the next block.
-fn is_quotation(fence: &str, body: &str) -> bool {
+/// True if the fence is a properly closed code block. A fence that is unclosed, or that runs into the next block, may instead be the closing line of
+/// an extension unknown to `CommonMark`.
+fn is_closed_fence(fence: &str, body: &str) -> bool {
     let fence = fence.trim();
     let marker = fence.chars().next().unwrap_or('`');
-    let marks = &fence[..fence.len() - fence.trim_start_matches(marker).len()];
-    let reopens = body
+    let delimiter = &fence[..fence.len() - fence.trim_start_matches(marker).len()];
+    let has_inner_fence = body
         .lines()
-        .any(|line| line.trim_start().starts_with(marks));
-    fence[marks.len()..].ends_with(marks) && !reopens
+        .any(|line| line.trim_start().starts_with(delimiter));
+    fence[delimiter.len()..].ends_with(delimiter) && !has_inner_fence
 }
 
 #[derive(PartialEq)]
@@ -80,38 +81,38 @@ enum Content {
 fn content(info: &str) -> Content {
     let words = info.split([' ', '\t', ',', ':', '{', '}']);
     let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-    let first = words.first().copied().unwrap_or_default();
-    let is_directive = info.starts_with('{') && !first.starts_with(['.', '#']);
-    let is_code = is_directive && CODE_DIRECTIVES.contains(&first);
+    let first_word = words.first().copied().unwrap_or_default();
+    let is_directive = info.starts_with('{') && !first_word.starts_with(['.', '#']);
+    let is_code = is_directive && CODE_DIRECTIVES.contains(&first_word);
     let language = words.get(usize::from(is_code)).copied().unwrap_or_default();
     let is_class =
         |word: &&str| matches!(word.strip_prefix('.'), Some(LANGUAGE | "language-netsplit"));
     if language.eq_ignore_ascii_case(LANGUAGE) || words.iter().any(is_class) {
         Content::Block
-    } else if is_directive && !is_code || first == "mdx-code-block" {
+    } else if is_directive && !is_code || first_word == "mdx-code-block" {
         Content::Markdown
     } else {
         Content::Code
     }
 }
 
-/// Splits a line that opens a `netsplit` fence into its container marks, its fence and its info string.
+/// Splits the opening line of a `netsplit` fence into its list or quote prefix, its delimiter and its info string.
 pub(super) fn opening(line: &str) -> Option<(&str, &str, &str)> {
     let start = ["```", "~~~", ":::"]
         .iter()
-        .filter_map(|marks| line.find(marks))
+        .filter_map(|delimiter| line.find(delimiter))
         .min()?;
     let (prefix, rest) = line.split_at(start);
     let info = rest.trim_start_matches(rest.chars().next()?);
-    let is_container =
+    let is_prefix_char =
         |character: char| character.is_ascii_digit() || " \t>-*+:~.)".contains(character);
-    let is_block = prefix.chars().all(is_container) && content(info.trim()) == Content::Block;
+    let is_block = prefix.chars().all(is_prefix_char) && content(info.trim()) == Content::Block;
     is_block.then(|| (prefix, &rest[..rest.len() - info.len()], info))
 }
 
 /// Blanks the options that start a directive: lines such as `:caption: Retries`, or YAML between two `---` lines.
 pub(super) fn without_options(body: &str) -> String {
-    let mut options = body
+    let mut option_lines = body
         .lines()
         .take_while(|line| line.starts_with(':'))
         .count();
@@ -122,26 +123,30 @@ pub(super) fn without_options(body: &str) -> String {
             .skip(end + 2)
             .any(|line| !line.trim().is_empty())
     {
-        options = end + 2;
+        option_lines = end + 2;
     }
-    let mut text = "\n".repeat(options);
-    text.extend(body.split_inclusive('\n').skip(options));
+    let mut text = "\n".repeat(option_lines);
+    text.extend(body.split_inclusive('\n').skip(option_lines));
     text
 }
 
-/// Rewrites extensions line by line. A definition, and an admonition or tab of `MkDocs`, become list items whose content has the
-/// same indentation. A block between the colon fences of `MyST` gets tildes.
+/// Rewrites Markdown extensions as `CommonMark`, line by line. Definitions and `MkDocs` admonitions and tabs become list items with the same content
+/// indentation. `MyST` colon fences become tilde fences.
 fn to_commonmark(document: &str) -> String {
     const CONTAINERS: [&str; 6] = ["!!! ", "??? ", "???+ ", "=== \"", "===! \"", "===+ \""];
-    let (mut text, mut in_colons) = (String::new(), false);
+    let (mut text, mut in_colon_fence) = (String::new(), false);
     for line in document.lines() {
         let (indentation, rest) = line.split_at(line.len() - line.trim_start().len());
-        if let Some((prefix, marks, info)) = opening(line) {
-            in_colons = marks.starts_with(':');
+        if let Some((prefix, delimiter, info)) = opening(line) {
+            in_colon_fence = delimiter.starts_with(':');
             let prefix = prefix.replace([':', '~'], "-");
-            text.extend([prefix.as_str(), if in_colons { "~~~" } else { marks }, info]);
-        } else if in_colons && line.trim_start_matches([' ', '\t', '>']).starts_with(":::") {
-            in_colons = false;
+            text.extend([
+                prefix.as_str(),
+                if in_colon_fence { "~~~" } else { delimiter },
+                info,
+            ]);
+        } else if in_colon_fence && line.trim_start_matches([' ', '\t', '>']).starts_with(":::") {
+            in_colon_fence = false;
             text.push_str(&line.replace(':', "~"));
         } else if CONTAINERS.iter().any(|start| rest.starts_with(start)) {
             text.extend([indentation, "-   ", rest]);

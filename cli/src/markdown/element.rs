@@ -2,59 +2,59 @@
 
 use super::{Content, Embed, between, blank, line_at, unchecked};
 
-const OPEN: &str = "<netsplit-lab";
-const CLOSE: &str = "</netsplit-lab>";
+const OPEN_TAG: &str = "<netsplit-lab";
+const CLOSE_TAG: &str = "</netsplit-lab>";
 
-/// Attributes that leave the block's runs as they are.
-const NEUTRAL: &str = "source src id class className style title height max-height hide theme autoplay controls tiles view chart figure t from to";
+/// Attributes that do not override the block's simulation settings.
+const NEUTRAL_ATTRIBUTES: &str = "source src id class className style title height max-height hide theme autoplay controls tiles view chart figure t from to";
 
-/// Reads and blanks the elements that have a block.
+/// Reads the elements that contain or refer to a block, and replaces them with spaces in `rest`.
 pub(super) fn read(rest: &mut String) -> Vec<Embed> {
     let mut embeds = Vec::new();
-    let starts: Vec<_> = rest.match_indices(OPEN).map(|(at, _)| at).collect();
+    let starts: Vec<_> = rest.match_indices(OPEN_TAG).map(|(at, _)| at).collect();
     for (index, &start) in starts.iter().enumerate() {
         let text = &rest[start..starts.get(index + 1).copied().unwrap_or(rest.len())];
-        let Some((attributes, tag_length)) = attributes(&text[OPEN.len()..]) else {
+        let Some((attributes, tag_length)) = attributes(&text[OPEN_TAG.len()..]) else {
             continue;
         };
-        let inner = &text[OPEN.len() + tag_length..];
-        let inner = inner.find(CLOSE).map_or("", |end| &inner[..end]);
-        let value = |name: &str| {
+        let inner = &text[OPEN_TAG.len() + tag_length..];
+        let inner = inner.find(CLOSE_TAG).map_or("", |end| &inner[..end]);
+        let attribute = |name: &str| {
             attributes
                 .iter()
                 .find(|&&(key, _)| key == name)
                 .map(|&(_, value)| value)
         };
         let is_neutral = |name: &str| {
-            NEUTRAL.split(' ').any(|neutral| neutral == name)
+            NEUTRAL_ATTRIBUTES.split(' ').any(|neutral| neutral == name)
                 || name.starts_with("data-")
                 || name.starts_with("aria-")
         };
-        let is_changed = attributes.iter().any(|(name, _)| !is_neutral(name));
+        let has_overrides = attributes.iter().any(|(name, _)| !is_neutral(name));
         let (line, end) = (
             line_at(rest, start),
-            start + OPEN.len() + tag_length + inner.len(),
+            start + OPEN_TAG.len() + tag_length + inner.len(),
         );
-        let content = if value("lab").or(value("link")).is_some() {
+        let content = if attribute("lab").or(attribute("link")).is_some() {
             continue;
-        } else if let Some(path) = value("src") {
-            Content::File(decode(path), is_changed)
-        } else if let Some((block, is_raw)) = value("source")
+        } else if let Some(path) = attribute("src") {
+            Content::File(unescape_html(path), has_overrides)
+        } else if let Some((block, is_raw)) = attribute("source")
             .map(|source| (source, false))
-            .or(block_in(inner))
+            .or(find_block(inner))
         {
             let offset = block.as_ptr().addr() - text.as_ptr().addr();
             let block = if is_raw {
                 block.to_owned()
             } else {
-                decode(block)
+                unescape_html(block)
             };
-            if is_changed {
+            if has_overrides {
                 Content::Unknown(block.lines().any(unchecked::has_expect))
             } else {
-                // The text starts on the line of the tag, or further down.
-                let skipped = line_at(text, offset) - 1;
-                Content::Text(match skipped.checked_sub(1) {
+                // The block may start on the tag's line or below it. Pad it so that line numbers match the file.
+                let lines_before = line_at(text, offset) - 1;
+                Content::Text(match lines_before.checked_sub(1) {
                     Some(blank_lines) => "\n".repeat(blank_lines) + &block,
                     None => block.strip_prefix('\n').unwrap_or(&block).to_owned(),
                 })
@@ -68,7 +68,8 @@ pub(super) fn read(rest: &mut String) -> Vec<Embed> {
     embeds
 }
 
-/// The attributes and the length of the rest of a start tag. `None` if it has an expression of a template or of JSX.
+/// Parses a start tag after its name, and returns the attributes and the length consumed. Returns `None` if the tag contains a template or JSX
+/// expression.
 fn attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
     let (mut pairs, mut rest) = (Vec::new(), tag);
     loop {
@@ -93,8 +94,8 @@ fn attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
     }
 }
 
-/// The block in an element's content, and whether it is raw text without character references.
-fn block_in(inner: &str) -> Option<(&str, bool)> {
+/// Finds the block in an element's content. The flag is true for raw text, in which HTML character references are not decoded.
+fn find_block(inner: &str) -> Option<(&str, bool)> {
     for (open, close) in [
         ("<script", "</script>"),
         ("<code", "</code>"),
@@ -121,7 +122,7 @@ fn block_in(inner: &str) -> Option<(&str, bool)> {
     (has_key && !has_tag && !inner.contains("{`")).then_some((inner, false))
 }
 
-fn decode(html: &str) -> String {
+fn unescape_html(html: &str) -> String {
     let references = [
         ("&lt;", "<"),
         ("&gt;", ">"),

@@ -19,7 +19,7 @@ pub(crate) struct Document {
 }
 
 pub(crate) struct LoadedBlock {
-    /// The file that has the block's text.
+    /// The file that contains the block's text.
     pub(crate) file: String,
     pub(crate) resolved: Resolved,
     pub(crate) poster_name: String,
@@ -28,47 +28,47 @@ pub(crate) struct LoadedBlock {
 /// # Errors
 /// The errors of all blocks, or if there is none.
 pub(crate) fn load(files: &[String]) -> Result<Document, Issues> {
-    let (mut loaded, mut issues) = (Document::default(), Issues::default());
+    let (mut document, mut issues) = (Document::default(), Issues::default());
     for file in files {
         for embed in find(file, &source::file_text(file)?) {
             let line = embed.line;
             let file_and_text = match embed.content {
-                // With the blank lines, every position in the block is a position in the file.
+                // Pad with blank lines so that line numbers in the block match those in the file.
                 Content::Text(text) => Ok((file.clone(), "\n".repeat(line) + &text)),
-                Content::File(path, is_changed) => match read_beside(file, &path) {
+                Content::File(path, is_changed) => match read_relative(file, &path) {
                     Ok((_, text)) if is_changed => Err(text.lines().any(unchecked::has_expect)),
                     read => read.map_err(|_| true),
                 },
                 Content::Unknown(has_expect) => Err(has_expect),
             };
             match file_and_text.map(|(file, text)| (resolve(&file, &text), file)) {
-                Ok((Ok(block), _)) => loaded.blocks.push(block),
+                Ok((Ok(block), _)) => document.blocks.push(block),
                 Ok((Err(errors), file)) => issues.0.extend(errors.into_iter().map(|error| Issue {
                     path: format!("{file}:{}", error.line),
                     problem: error.message,
                 })),
-                Err(true) => loaded.unchecked.push((file.clone(), line)),
+                Err(true) => document.unchecked.push((file.clone(), line)),
                 Err(false) => output::note(&format!(
                     "{file}:{line}: this block is not checked, because its form is not supported. Use an unindented code fence after a blank line."
                 )),
             }
         }
     }
-    if loaded.blocks.is_empty() && loaded.unchecked.is_empty() && issues.is_empty() {
+    if document.blocks.is_empty() && document.unchecked.is_empty() && issues.is_empty() {
         let files = listed(files.iter().map(String::as_str));
         return Err(Issue::whole(format!(
             "expected a ```netsplit block in {files}, found none"
         ))
         .into());
     }
-    issues.or(loaded)
+    issues.or(document)
 }
 
 fn resolve(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>> {
     let block = Block::parse(text)?;
     let source = match block.source() {
         Source::Lab(id) => presets::named(id).map(|lab| lab.text.to_owned()),
-        Source::File(path) => read_beside(file, path).map(|(_, text)| text),
+        Source::File(path) => read_relative(file, path).map(|(_, text)| text),
         _ => Ok(String::new()),
     };
     let source = source.map_err(|issues| block.source_error(issues.to_string()))?;
@@ -79,8 +79,8 @@ fn resolve(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>> {
     })
 }
 
-/// The name and the text of the file at a path relative to another.
-fn read_beside(file: &str, path: &str) -> Result<(String, String), Issues> {
+/// Reads the file at `path`, which is relative to `file`, and returns its name and text.
+fn read_relative(file: &str, path: &str) -> Result<(String, String), Issues> {
     if path.contains("://") || path.starts_with('/') {
         return Err(Issue::whole(format!(
             "expected a path relative to this file, found {path}"

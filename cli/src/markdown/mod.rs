@@ -1,6 +1,6 @@
-//! Finds the blocks of a document.
+//! Finds the `netsplit` blocks in a Markdown or HTML document.
 //!
-//! Each pass blanks the text that it has understood, and keeps the line breaks. The last pass reports what still looks like a block.
+//! Each pass blanks the text that it has parsed, keeping the line breaks. The last pass reports any remaining text that looks like a block.
 
 mod commonmark;
 mod element;
@@ -15,19 +15,19 @@ pub(crate) use load::{Document, LoadedBlock, load};
 
 const LANGUAGE: &str = "netsplit";
 
-/// A comment with this text marks the lookalike below it as an example.
-const EXAMPLE: &str = "netsplit: example";
+/// A comment with this text marks the block-like text below it as an example that is not checked.
+const EXAMPLE_MARKER: &str = "netsplit: example";
 
 /// A block in a document, or text that looks like a block.
 struct Embed {
-    /// The line before the block's first, counted from 1.
+    /// The 1-based number of the line just above the block's text.
     line: usize,
     content: Content,
 }
 
 enum Content {
     Text(String),
-    /// The `src` attribute of an element, and whether other attributes change its run.
+    /// The `src` attribute of an element, and whether other attributes override the block's settings.
     File(String, bool),
     /// A block that a page may run but the CLI cannot read. True if it has an `expect`.
     Unknown(bool),
@@ -38,9 +38,9 @@ pub(crate) fn is_markdown(name: &str) -> bool {
     has_extension(name, &["md", "markdown", "mdx", "qmd", "html"])
 }
 
-fn has_extension(name: &str, known: &[&str]) -> bool {
+fn has_extension(name: &str, extensions: &[&str]) -> bool {
     let extension = Path::new(name).extension().unwrap_or_default();
-    known
+    extensions
         .iter()
         .any(|candidate| extension.eq_ignore_ascii_case(candidate))
 }
@@ -56,20 +56,20 @@ fn find(name: &str, document: &str) -> Vec<Embed> {
             .for_each(String::clear);
     }
     let mut rest = rest.join("\n");
-    let examples = examples(&rest, document);
-    let comments = [("<!--", "-->"), ("{/*", "*/}")];
-    for (open, close) in &comments[..=usize::from(is_mdx)] {
+    let examples = example_lines(&rest, document);
+    let comment_delimiters = [("<!--", "-->"), ("{/*", "*/}")];
+    for (open, close) in &comment_delimiters[..=usize::from(is_mdx)] {
         for comment in between(&rest, open, close) {
             let lines = line_at(&rest, comment.start)..line_at(&rest, comment.end);
             blocks.retain(|block| !lines.contains(&block.line));
             blank(&mut rest, comment);
         }
     }
-    let mut others = delimited(&mut rest, is_mdx);
-    others.extend(element::read(&mut rest));
-    others.extend(unchecked::find(&rest, &examples));
+    let mut other_embeds = read_delimited(&mut rest, is_mdx);
+    other_embeds.extend(element::read(&mut rest));
+    other_embeds.extend(unchecked::find(&rest, &examples));
     blocks.extend(
-        others
+        other_embeds
             .into_iter()
             .filter(|embed| !examples.contains(&embed.line)),
     );
@@ -77,29 +77,32 @@ fn find(name: &str, document: &str) -> Vec<Embed> {
     blocks
 }
 
-/// The first line of text after each example mark.
-fn examples(rest: &str, document: &str) -> Vec<usize> {
-    let marks = (1..)
+/// Returns the number of the first non-blank line after each example marker.
+fn example_lines(rest: &str, document: &str) -> Vec<usize> {
+    let markers = (1..)
         .zip(rest.lines())
-        .filter(|(_, line)| line.contains(EXAMPLE));
-    let next = |(mark, _)| {
+        .filter(|(_, line)| line.contains(EXAMPLE_MARKER));
+    let next_text_line = |(marker_line, _)| {
         (1..)
             .zip(document.lines())
-            .skip(mark)
+            .skip(marker_line)
             .find(|(_, line)| !line.trim().is_empty())
     };
-    marks.filter_map(next).map(|(line, _)| line).collect()
+    markers
+        .filter_map(next_text_line)
+        .map(|(line, _)| line)
+        .collect()
 }
 
-/// Removes inline code. A template literal of JSX is no inline code.
+/// Blanks inline code that could be mistaken for a block or a comment. JSX template literals are kept.
 fn without_code_spans(line: &str) -> String {
     if line.contains("={") || line.contains("{`") || line.contains("```") {
         return line.to_owned();
     }
     let mut line = line.to_owned();
-    for marks in ["``", "`"] {
-        for span in between(&line, marks, marks) {
-            // The text of a step may have inline code, in which a page finds no block.
+    for delimiter in ["``", "`"] {
+        for span in between(&line, delimiter, delimiter) {
+            // Keep other inline code, because it may be part of a step's text.
             if line[span.clone()].contains(LANGUAGE) || line[span.clone()].contains("<!--") {
                 blank(&mut line, span);
             }
@@ -126,25 +129,25 @@ fn line_at(text: &str, offset: usize) -> usize {
 
 /// Replaces a range with spaces, preserving byte offsets and line numbers.
 fn blank(text: &mut String, range: Range<usize>) {
-    let space = |byte| if byte == b'\n' { '\n' } else { ' ' };
-    let spaces: String = text[range.clone()].bytes().map(space).collect();
+    let to_space = |byte| if byte == b'\n' { '\n' } else { ' ' };
+    let spaces: String = text[range.clone()].bytes().map(to_space).collect();
     text.replace_range(range, &spaces);
 }
 
-/// Reads the fences that only some generators know, and the `highlight` tags of Hugo and Jekyll.
-fn delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
+/// Reads the fences that only some site generators support, and the `highlight` tags of Hugo and Jekyll.
+fn read_delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
     let mut lines: Vec<_> = rest.lines().collect();
     let mut embeds = Vec::new();
     for index in 0..lines.len() {
         let Some(close) = closing_text(lines[index], is_mdx) else {
             continue;
         };
-        let below = &lines[index + 1..];
-        let Some(length) = below.iter().position(|line| line.contains(close)) else {
+        let lines_below = &lines[index + 1..];
+        let Some(length) = lines_below.iter().position(|line| line.contains(close)) else {
             continue;
         };
         let is_quoted = lines[index].trim_start().starts_with('>');
-        let body = below[..length].iter().map(|line| {
+        let body = lines_below[..length].iter().map(|line| {
             if is_quoted {
                 line.trim_start().trim_start_matches('>')
             } else {
@@ -162,20 +165,20 @@ fn delimited(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
     embeds
 }
 
-/// The text that closes the block that a line opens. Only MDX has no indented code.
+/// If the line opens a block, returns the closing delimiter. An indented fence is literal code, except in MDX.
 fn closing_text(line: &str, is_mdx: bool) -> Option<&str> {
-    if let Some((prefix, marks, _)) = opening(line) {
-        let is_code = prefix.trim_matches([' ', '\t', '>']).is_empty()
+    if let Some((prefix, delimiter, _)) = opening(line) {
+        let is_indented_code = prefix.trim_matches([' ', '\t', '>']).is_empty()
             && (prefix.ends_with("    ") || prefix.contains('\t'));
-        return (is_mdx || !is_code).then_some(marks);
+        return (is_mdx || !is_indented_code).then_some(delimiter);
     }
     let mut words = line
         .split([' ', '\t', '"', '{', '}', '<', '>', '%', '-'])
         .filter(|word| !word.is_empty());
     let is_tag = words.next() == Some("highlight") && words.next() == Some(LANGUAGE);
-    let closing = [("{{", "/highlight"), ("{%", "endhighlight")];
-    let closing = closing
+    let tag_pairs = [("{{", "/highlight"), ("{%", "endhighlight")];
+    let tag_pair = tag_pairs
         .iter()
         .find(|(open, _)| is_tag && line.trim_start().starts_with(open));
-    closing.map(|(_, close)| *close)
+    tag_pair.map(|(_, close)| *close)
 }

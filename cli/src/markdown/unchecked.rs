@@ -1,10 +1,10 @@
-//! Finds what still looks like a block after all known forms have been read.
+//! Finds text that still looks like a block after all supported syntaxes have been parsed.
 
 use super::{Content, Embed, LANGUAGE, opening};
 
-/// Reports the markup that names Netsplit above each `expect` key, and every fence that was not read.
+/// Reports every unparsed `netsplit` fence and, for each remaining `expect` key, the Netsplit markup above it.
 ///
-/// A lookalike that begins on one of the lines in `examples` is reported with that line.
+/// A match that begins on a line in `examples` is reported at that line, so that the caller can filter it out.
 pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
     let mut lookalikes: Vec<Embed> = Vec::new();
     let mut report = |line, has_expect| {
@@ -14,30 +14,30 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
             content: Content::Unknown(has_expect),
         });
     };
-    let (mut markup, mut scenario) = (None, None);
+    let (mut markup_line, mut scenario_line) = (None, None);
     for (number, line) in (1..).zip(rest.lines()) {
         if is_markup(line) || examples.contains(&number) {
-            // The markup that names Netsplit may be inside a tag or two.
+            // Enclosing tags may put the Netsplit markup up to two lines below the start of an example.
             let example = examples
                 .iter()
                 .find(|start| (**start..**start + 3).contains(&number));
             let number = example.copied().unwrap_or(number);
-            markup = Some(number);
-            // The text of an included file is unknown.
-            let includes = line.contains(":language:");
-            if includes || opening(line).is_some() {
-                report(number, includes);
+            markup_line = Some(number);
+            // An included file is not read, so assume that it has an `expect`.
+            let is_include = line.contains(":language:");
+            if is_include || opening(line).is_some() {
+                report(number, is_include);
             }
         }
         if ["lab", "src", "nodes"].iter().any(|key| has_key(line, key)) {
-            scenario = Some(number);
+            scenario_line = Some(number);
         }
         if has_expect(line) {
-            // The class of a block may also follow it, and a shortcode of the author's may have any name.
-            if let Some(start) = markup.take().or(scenario) {
+            // Fall back to the scenario's line: the class may follow the block, and a custom shortcode may have any name.
+            if let Some(start) = markup_line.take().or(scenario_line) {
                 report(start, true);
             }
-            scenario = None;
+            scenario_line = None;
         }
     }
     lookalikes
@@ -45,20 +45,20 @@ pub(super) fn find(rest: &str, examples: &[usize]) -> Vec<Embed> {
 
 fn is_markup(line: &str) -> bool {
     let line = line.to_ascii_lowercase();
-    let is_address = line.contains("embed.js")
+    let is_link_or_end_tag = line.contains("embed.js")
         || line.contains("](")
         || line.contains("</netsplit-lab") && !line.contains("<netsplit-lab");
-    let has_marks = ["```", "~~~", "::", "<", "{", ":language:", "[source"]
+    let has_markup_syntax = ["```", "~~~", "::", "<", "{", ":language:", "[source"]
         .iter()
-        .any(|marks| line.contains(marks));
-    line.contains(LANGUAGE) && has_marks && !is_address
+        .any(|token| line.contains(token));
+    line.contains(LANGUAGE) && has_markup_syntax && !is_link_or_end_tag
 }
 
 pub(super) fn has_expect(line: &str) -> bool {
     has_key(line, "expect")
 }
 
-/// True if a line has a key of YAML or JSON, and not just that word in a sentence.
+/// True if `key` appears in the line as a YAML or JSON key, rather than as a word in a sentence.
 fn has_key(line: &str, key: &str) -> bool {
     line.match_indices(key).any(|(at, _)| {
         let (before, after) = (line[..at].trim_end(), &line[at + key.len()..]);

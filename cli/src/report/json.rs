@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 
 use super::Report;
 
-/// Metrics that are always in `summary`: `null` for a scenario without a leader.
-const ALWAYS_PRESENT: [&str; 3] = ["first_leader", "leaderless", "terms"];
+/// Metrics that always appear in `summary`. They are `null` if the scenario has no leader.
+const LEADER_METRICS: [&str; 3] = ["first_leader", "leaderless", "terms"];
 
 /// Structure of a run as JSON.
 #[derive(Serialize)]
@@ -33,7 +33,7 @@ pub(crate) struct RunJson<'a> {
     engine: &'a str,
 }
 
-/// The result of an SLO, with the reasons why its pass may mislead.
+/// The result of an SLO, with warnings if a passing result may be misleading.
 #[derive(Serialize)]
 struct Objective<'a> {
     #[serde(flatten)]
@@ -51,10 +51,10 @@ impl<'a> Objective<'a> {
     }
 }
 
-/// A run as JSON.
+/// Converts a run's report to its JSON structure.
 pub(crate) fn json(report: &Report) -> RunJson<'_> {
     let summary = &report.summary;
-    let mut metrics = BTreeMap::from(ALWAYS_PRESENT.map(|id| (id, None)));
+    let mut metrics = BTreeMap::from(LEADER_METRICS.map(|id| (id, None)));
     for metric in &summary.metrics {
         metrics.insert(metric.id.as_str(), metric.value);
     }
@@ -80,12 +80,12 @@ pub(crate) fn json(report: &Report) -> RunJson<'_> {
     }
 }
 
-/// A route with named counts, so that readers need not know their order.
+/// Converts a route to JSON, with its outcome counts keyed by name.
 ///
-/// A peer route has `messages`, and the fields of every other route too: each message counts as an original attempt.
+/// A route between peers also has a `messages` field. Each of its messages counts as a first attempt.
 fn route(route: &RouteSummary) -> Value {
-    let words = Outcome::ALL.map(Outcome::word);
-    let outcomes: BTreeMap<_, _> = words.into_iter().zip(&route.outcomes).collect();
+    let outcome_names = Outcome::ALL.map(Outcome::word);
+    let outcomes: BTreeMap<_, _> = outcome_names.into_iter().zip(&route.outcomes).collect();
     let mut fields = json!({
         "route": route.route,
         "attempts": route.messages.unwrap_or(route.attempts),
@@ -99,7 +99,7 @@ fn route(route: &RouteSummary) -> Value {
 }
 
 fn verdicts(summary: &Summary) -> Vec<Value> {
-    let json = |verdict: &Verdict| {
+    let verdict_json = |verdict: &Verdict| {
         let evidence = verdict.evidence.as_ref();
         json!({
             "id": verdict.id,
@@ -109,7 +109,7 @@ fn verdicts(summary: &Summary) -> Vec<Value> {
             "evidence": evidence.map(|evidence| evidence_json(summary, evidence)),
         })
     };
-    summary.verdicts.iter().map(json).collect()
+    summary.verdicts.iter().map(verdict_json).collect()
 }
 
 fn evidence_json(summary: &Summary, evidence: &Evidence) -> Value {

@@ -1,4 +1,4 @@
-//! A history with the result of its check, as text and as JSON.
+//! Formats the result of a history check as text or JSON.
 
 use netsplit_core::history::{Call, Clock, Completion, History, Operation, Value};
 pub(crate) use netsplit_core::params::counted;
@@ -16,14 +16,14 @@ pub(crate) fn text(judged: &JudgedKeys) -> String {
     let violation = judged.finding.violation.as_ref();
     let remarks = evidence::remarks(judged).into_iter();
     let remarks = remarks.map(|remark| format!("{remark}\n"));
-    let shown = violation.map(|violation| violation_text(judged, violation));
+    let counterexample = violation.map(|violation| violation_text(judged, violation));
     sanitize(&format!(
         "{}\nchecked with {}\n{}\n{}\n{}",
         counts(&judged.history),
         settings(judged),
         remarks.collect::<String>(),
         judged.finding.says,
-        shown.unwrap_or_default(),
+        counterexample.unwrap_or_default(),
     ))
 }
 
@@ -36,7 +36,7 @@ fn counts(history: &History) -> String {
     )
 }
 
-/// The options in effect, as flags. A surprising verdict usually comes from a wrong default.
+/// Formats the options in effect as flags. They are shown because a surprising verdict usually comes from an unsuitable default.
 fn settings(judged: &JudgedKeys) -> String {
     let options = &judged.options;
     format!(
@@ -57,8 +57,8 @@ fn nil(nil: Nil) -> &'static str {
     }
 }
 
-fn failed_cas(failed: FailedCas) -> &'static str {
-    match failed {
+fn failed_cas(meaning: FailedCas) -> &'static str {
+    match meaning {
         FailedCas::Observed => "observed",
         FailedCas::NoEffect => "no-effect",
     }
@@ -77,7 +77,7 @@ fn violation_text(judged: &JudgedKeys, violation: &Violation) -> String {
     format!("\n{heading}\n{}", table.text())
 }
 
-/// Mark after the operation that the explanation is about.
+/// The marker printed after the operation that the explanation refers to.
 const VIOLATION_MARK: &str = "<- violation";
 
 fn heading(violation: &Violation, guarantee: Guarantee) -> &'static str {
@@ -126,12 +126,12 @@ pub(crate) fn json(judged: &JudgedKeys) -> Json {
 }
 
 fn violation_json(history: &History, violation: &Violation) -> Json {
-    let listed = |index: &usize| operation_json(history, &history.operations[*index]);
+    let to_json = |index: &usize| operation_json(history, &history.operations[*index]);
     let mut writes = violation.with_writes(history);
     writes.retain(|index| violation.operations.binary_search(index).is_err());
     json!({
-        "operations": violation.operations.iter().map(listed).collect::<Vec<_>>(),
-        "writes": writes.iter().map(listed).collect::<Vec<_>>(),
+        "operations": violation.operations.iter().map(to_json).collect::<Vec<_>>(),
+        "writes": writes.iter().map(to_json).collect::<Vec<_>>(),
         "last": violation.operations.iter().position(|index| *index == violation.last),
         "minimal": violation.minimal,
         "says": violation.says,
@@ -166,7 +166,7 @@ fn call_json(call: &Call) -> (&'static str, Json) {
     }
 }
 
-/// Type of the completion, and the returned value.
+/// Returns the Jepsen event type of a completion, and its returned value.
 fn outcome_json(outcome: &Completion) -> (&'static str, Option<Json>) {
     match outcome {
         Completion::Unknown => ("info", None),
@@ -191,7 +191,7 @@ mod tests {
     use netsplit_core::summary::Holds;
     use netsplit_core::verdicts::linearizability::{Options, check};
 
-    fn judged(lines: &str, options: Options) -> JudgedKeys {
+    fn check_history(lines: &str, options: Options) -> JudgedKeys {
         let history = read(lines.as_bytes()).unwrap();
         let finding = check(&history, &options).unwrap();
         JudgedKeys {
@@ -204,7 +204,7 @@ mod tests {
         }
     }
 
-    const STALE: &str = r#"
+    const STALE_READ_HISTORY: &str = r#"
         {"process": "a\nb", "type": "invoke", "f": "write", "value": 1, "time": 1000000000}
         {"process": "a\nb", "type": "ok", "f": "write", "value": 1, "time": 1000000500}
         {"process": 7, "type": "invoke", "f": "read", "time": 1000007000}
@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     fn timestamps_have_enough_digits_to_differ() {
-        let judged = judged(STALE, Options::default());
+        let judged = check_history(STALE_READ_HISTORY, Options::default());
         let text = text(&judged);
         assert!(text.contains("1.000000500 s"), "{text}");
         assert!(text.contains("1.000007000 s (line 4)"), "{text}");
@@ -220,7 +220,7 @@ mod tests {
 
     #[test]
     fn the_name_of_a_process_stays_on_its_line() {
-        let text = text(&judged(STALE, Options::default()));
+        let text = text(&check_history(STALE_READ_HISTORY, Options::default()));
         assert!(text.contains("\n  a\u{fffd}b       write of 1"), "{text}");
         assert_eq!(text.lines().count(), 9, "{text}");
     }
@@ -232,14 +232,14 @@ mod tests {
             ..Options::default()
         };
         // Two clients write the same value concurrently, so the read does not identify its writer.
-        let twice = r#"
+        let duplicate_writes = r#"
             {"process": 0, "type": "invoke", "f": "write", "value": 1}
             {"process": 1, "type": "invoke", "f": "write", "value": 1}
             {"process": 0, "type": "ok", "f": "write", "value": 1}
             {"process": 1, "type": "ok", "f": "write", "value": 1}
             {"process": 2, "type": "invoke", "f": "read"}
             {"process": 2, "type": "ok", "f": "read", "value": 1}"#;
-        let judged = judged(twice, options);
+        let judged = check_history(duplicate_writes, options);
         assert_eq!(judged.finding.holds, Holds::Undecided);
         assert!(text(&judged).contains("\n\nInconclusive: "));
         assert_eq!(json(&judged)["holds"], "undecided");

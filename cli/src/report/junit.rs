@@ -1,4 +1,4 @@
-//! `JUnit` XML, which CI servers show as test results. It has a failure or an error exactly if `run` exits with 1.
+//! `JUnit` XML, which CI servers show as test results. The XML contains a failure or an error if and only if `run` exits with 1.
 
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
@@ -9,21 +9,24 @@ use super::Report;
 pub(crate) fn junit(report: &Report) -> String {
     let objectives = report.summary.objectives.iter();
     let objectives = objectives.map(|slo| slo_case(slo, report));
-    let truncated = report.summary.truncated.iter();
-    let objectives =
-        objectives.chain(truncated.map(|why| case("the run completes", Holds::Undecided, why)));
+    let truncation = report.summary.truncated.iter();
+    let objectives = objectives
+        .chain(truncation.map(|reason| case("the run completes", Holds::Undecided, reason)));
     let verdicts = report.summary.verdicts.iter();
     let verdicts = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
-    let mut slos = suite(format!("{}: objectives", report.title), objectives);
+    let mut slo_suite = suite(format!("{}: objectives", report.title), objectives);
     let notices: Vec<_> = report
         .caveats_of(None)
         .map(|notice| format!("Notice: {notice}"))
         .collect();
     if !notices.is_empty() {
-        slos.set_system_out(notices.join("\n"));
+        slo_suite.set_system_out(notices.join("\n"));
     }
     let mut junit_report = quick_junit::Report::new("netsplit");
-    junit_report.add_test_suites([slos, suite(format!("{}: verdicts", report.title), verdicts)]);
+    junit_report.add_test_suites([
+        slo_suite,
+        suite(format!("{}: verdicts", report.title), verdicts),
+    ]);
     // Serialisation fails only for a name or time that XML cannot represent, and the report has neither.
     let xml = junit_report.to_string().unwrap_or_default();
     // The library drops control characters, but not the two noncharacters that XML also forbids.
@@ -36,7 +39,7 @@ fn suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite {
     suite
 }
 
-/// A warning does not fail the test. It is a property, and the output that build servers show beside the test.
+/// Builds the test case for an SLO. Warnings do not fail it: they become properties and `system-out` text, which CI servers display.
 fn slo_case(slo: &ObjectiveResult, report: &Report) -> TestCase {
     let (mut case, mut output) = (case(&slo.want, slo.holds, &slo.says), Vec::new());
     for warning in report.caveats_of(Some(&slo.want)) {
@@ -49,7 +52,7 @@ fn slo_case(slo: &ObjectiveResult, report: &Report) -> TestCase {
     case
 }
 
-/// Only an objective decides the exit code, so any other verdict that did not pass is skipped, with its result as the message.
+/// Builds the test case for a verdict. Only SLOs affect the exit code, so a verdict that did not pass is marked as skipped unless it is also an SLO.
 fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     let is_objective = summary
         .objectives
@@ -70,13 +73,13 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     TestCase::new(&verdict.id, status)
 }
 
-fn case(name: &str, holds: Holds, says: &str) -> TestCase {
-    let kind = match holds {
+fn case(name: &str, outcome: Holds, message: &str) -> TestCase {
+    let kind = match outcome {
         Holds::Yes => return TestCase::new(name, TestCaseStatus::success()),
         Holds::No => NonSuccessKind::Failure,
         Holds::Undecided => NonSuccessKind::Error,
     };
     let mut status = TestCaseStatus::non_success(kind);
-    status.set_message(says);
+    status.set_message(message);
     TestCase::new(name, status)
 }

@@ -19,7 +19,7 @@ use netsplit_core::summary::Summary;
 pub(crate) struct Report {
     /// Title of the scenario.
     pub(crate) title: String,
-    /// Ids of the metrics that the story puts first.
+    /// The ids of the scenario's key metrics.
     pub(crate) tiles: Vec<String>,
     pub(crate) seed: u32,
     pub(crate) summary: Summary,

@@ -1,4 +1,4 @@
-//! A run as text.
+//! Formats the results of a run as text.
 
 use std::fmt::Write as _;
 
@@ -13,30 +13,31 @@ use super::Report;
 use crate::output::{one_line, sanitize};
 use crate::table::Table;
 
-/// A run as text; if verbose, with the definition of each metric.
+/// Formats a run's report. With `verbose`, includes the definition of each metric.
 pub(crate) fn text(report: &Report, verbose: bool) -> String {
     let summary = &report.summary;
-    let (key, other) = split_metrics(&summary.metrics, &report.tiles);
-    let failed = |verdict: &&Verdict| verdict.holds == Holds::No;
-    let (failed, rest): (Vec<_>, Vec<_>) = summary.verdicts.iter().partition(failed);
+    let (key_metrics, other_metrics) = split_metrics(&summary.metrics, &report.tiles);
+    let is_failed = |verdict: &&Verdict| verdict.holds == Holds::No;
+    let (failed_verdicts, other_verdicts): (Vec<_>, Vec<_>) =
+        summary.verdicts.iter().partition(is_failed);
     let sections = [
         ("SLOs", objectives(report)),
         (
             "Failed verdicts",
-            verdicts(summary, &failed) + &exit_hint(summary, &failed),
+            verdicts(summary, &failed_verdicts) + &exit_hint(summary, &failed_verdicts),
         ),
         ("Main causes", causes(&report.causes)),
-        ("Key metrics", metrics(&key, verbose)),
+        ("Key metrics", metrics(&key_metrics, verbose)),
         ("Incident", incident(summary)),
         ("Notices", notices(report)),
-        ("Verdicts", verdicts(summary, &rest)),
-        ("Other metrics", metrics(&other, verbose)),
+        ("Verdicts", verdicts(summary, &other_verdicts)),
+        ("Other metrics", metrics(&other_metrics, verbose)),
         ("Nodes", nodes(summary)),
         ("Routes", routes(&summary.routes)),
         ("Measurement", measurement(summary)),
     ];
-    let filled = sections.iter().filter(|(_, section)| !section.is_empty());
-    let body: Vec<_> = filled
+    let non_empty_sections = sections.iter().filter(|(_, section)| !section.is_empty());
+    let body: Vec<_> = non_empty_sections
         .map(|(name, section)| format!("\n{name}\n{section}"))
         .collect();
     sanitize(&format!(
@@ -50,7 +51,7 @@ pub(crate) fn text(report: &Report, verbose: bool) -> String {
     ))
 }
 
-/// Mark for a metric without a value.
+/// The placeholder for a metric without a value.
 const NO_VALUE: &str = "-";
 
 /// Indentation of an explanation below its line.
@@ -69,8 +70,8 @@ fn print(unit: Unit, value: Option<f64>) -> String {
     value.map_or_else(|| NO_VALUE.to_owned(), |value| unit.print(value))
 }
 
-/// The key metrics of a scenario whose story names no tiles.
-const KEY_METRICS: [&str; 4] = ["availability", "goodput", "p50", "p99"];
+/// The key metrics to show if the scenario's `story.tiles` is empty.
+const DEFAULT_KEY_METRICS: [&str; 4] = ["availability", "goodput", "p50", "p99"];
 
 /// Splits the metrics into the key metrics, in the order of `tiles`, and the rest.
 fn split_metrics<'a>(
@@ -79,13 +80,13 @@ fn split_metrics<'a>(
 ) -> (Vec<&'a Metric>, Vec<&'a Metric>) {
     let mut ids: Vec<_> = tiles.iter().map(String::as_str).collect();
     if ids.is_empty() {
-        ids.extend(KEY_METRICS);
+        ids.extend(DEFAULT_KEY_METRICS);
     }
     let rank = |metric: &&Metric| ids.iter().position(|id| *id == metric.id);
-    let (mut key, other): (Vec<_>, Vec<_>) =
+    let (mut key_metrics, other_metrics): (Vec<_>, Vec<_>) =
         metrics.iter().partition(|metric| rank(metric).is_some());
-    key.sort_by_key(rank);
-    (key, other)
+    key_metrics.sort_by_key(rank);
+    (key_metrics, other_metrics)
 }
 
 fn metrics(metrics: &[&Metric], verbose: bool) -> String {
@@ -93,7 +94,7 @@ fn metrics(metrics: &[&Metric], verbose: bool) -> String {
     for metric in metrics {
         table.row(&[&metric.id, &print(metric.unit, metric.value), &metric.name]);
     }
-    let explained = |(line, metric): (String, &Metric)| {
+    let with_definition = |(line, metric): (String, &Metric)| {
         if verbose {
             format!("{line}\n{INDENT}{}\n", metric.definition)
         } else {
@@ -104,7 +105,7 @@ fn metrics(metrics: &[&Metric], verbose: bool) -> String {
         .lines()
         .into_iter()
         .zip(metrics.iter().copied())
-        .map(explained)
+        .map(with_definition)
         .collect()
 }
 
@@ -128,12 +129,12 @@ fn nodes(summary: &Summary) -> String {
             &print(Unit::Seconds, node.time_in_node),
         ]);
     }
-    let is_mean = |node: &NodeSummary| {
+    let averages_replicas = |node: &NodeSummary| {
         let mut shapes = summary.topology.nodes.iter();
         node.utilisation.is_some()
             && shapes.any(|shape| shape.name == node.node && shape.processes().len() > 1)
     };
-    if summary.nodes.iter().any(is_mean) {
+    if summary.nodes.iter().any(averages_replicas) {
         return table.text()
             + "  Utilisation is the mean over a node's replicas: one saturated replica beside two idle ones shows 33 %.\n";
     }
@@ -145,21 +146,21 @@ fn routes(routes: &[RouteSummary]) -> String {
         return String::new();
     }
     // Only the outcomes that occurred get a column, so that the table fits a terminal.
-    let occurs = |outcome: &Outcome| {
+    let has_occurred = |outcome: &Outcome| {
         routes
             .iter()
             .any(|route| route.outcomes[*outcome as usize] > 0)
     };
-    let outcomes: Vec<_> = Outcome::ALL.into_iter().filter(occurs).collect();
-    let words = outcomes.iter().map(|outcome| outcome.word());
-    let heading: Vec<_> = ["", "attempts"].into_iter().chain(words).collect();
+    let outcomes: Vec<_> = Outcome::ALL.into_iter().filter(has_occurred).collect();
+    let outcome_names = outcomes.iter().map(|outcome| outcome.word());
+    let heading: Vec<_> = ["", "attempts"].into_iter().chain(outcome_names).collect();
     let mut table = Table::new(1..heading.len());
     table.row(&heading);
     for route in routes.iter().filter(|route| route.messages.is_none()) {
-        let ended = outcomes
+        let outcome_counts = outcomes
             .iter()
             .map(|outcome| &route.outcomes[*outcome as usize]);
-        let counts = std::iter::once(&route.attempts).chain(ended);
+        let counts = std::iter::once(&route.attempts).chain(outcome_counts);
         let counts: Vec<_> = counts
             .map(|count| Unit::Count.print(*count as f64))
             .collect();
@@ -191,8 +192,8 @@ fn verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
     }
     let with_evidence = |(line, verdict): (String, &Verdict)| {
         let evidence = verdict.evidence.as_ref();
-        let shown = evidence.map(|evidence| evidence_line(summary, evidence));
-        format!("{line}\n{}", shown.unwrap_or_default())
+        let evidence_text = evidence.map(|evidence| evidence_line(summary, evidence));
+        format!("{line}\n{}", evidence_text.unwrap_or_default())
     };
     let lines = table.lines().into_iter().zip(verdicts.iter().copied());
     lines.map(with_evidence).collect()
@@ -212,8 +213,8 @@ fn evidence_line(summary: &Summary, evidence: &Evidence) -> String {
         _ => format!(" ({})", culprits.join(", ")),
     };
     let at = Unit::Seconds.print(evidence.at);
-    let shown = one_line(&format!("at {at}{culprits}: {}", evidence.says));
-    format!("{INDENT}{shown}\n")
+    let line = one_line(&format!("at {at}{culprits}: {}", evidence.says));
+    format!("{INDENT}{line}\n")
 }
 
 /// The names of the processes that the evidence involves.
@@ -243,15 +244,15 @@ fn objectives(report: &Report) -> String {
 }
 
 /// Says how to make a failed verdict fail the command.
-fn exit_hint(summary: &Summary, failed: &[&Verdict]) -> String {
+fn exit_hint(summary: &Summary, failed_verdicts: &[&Verdict]) -> String {
     let is_slo = |id: &str| {
         summary
             .objectives
             .iter()
             .any(|slo| names_verdict(&slo.want, id))
     };
-    let unlisted = failed.iter().find(|verdict| !is_slo(&verdict.id));
-    unlisted.map_or_else(String::new, |Verdict { id, .. }| {
+    let non_slo_verdict = failed_verdicts.iter().find(|verdict| !is_slo(&verdict.id));
+    non_slo_verdict.map_or_else(String::new, |Verdict { id, .. }| {
         format!("  A verdict decides the exit code only as an SLO: add `{id}` to `slos`.\n")
     })
 }
@@ -264,7 +265,7 @@ fn causes(causes: &[(String, String)]) -> String {
     text
 }
 
-/// The scope and precision of the numbers.
+/// Describes the measurement window and the precision of the metrics.
 fn measurement(summary: &Summary) -> String {
     let (from, to) = summary.window;
     let Some(rate) = summary.metric("offered").and_then(|metric| metric.value) else {
@@ -279,7 +280,7 @@ fn measurement(summary: &Summary) -> String {
     )
 }
 
-/// The cost of the run's faults, with its assumption.
+/// Formats the note that gives the cost of the run's faults and the assumption behind it.
 fn incident(summary: &Summary) -> String {
     let note = summary
         .metric("incident_cost")
@@ -331,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn slos_and_tiles_lead_and_every_metric_is_printed_once() {
+    fn slos_and_key_metrics_come_first_and_no_metric_repeats() {
         let document = netsplit_core::presets::first().document();
         let report = Report {
             caveats: Vec::new(),
@@ -345,14 +346,16 @@ mod tests {
             digest: Digest::default(),
         };
         let text = text(&report, false);
-        let order = [
+        let expected_order = [
             "\nSLOs\n",
             "\nKey metrics\n  p99 ",
             "\n  cost ",
             "\nOther metrics\n",
         ];
         assert!(
-            order.map(|part| text.find(part).unwrap()).is_sorted(),
+            expected_order
+                .map(|part| text.find(part).unwrap())
+                .is_sorted(),
             "{text}"
         );
         for metric in &report.summary.metrics {

@@ -1,4 +1,4 @@
-//! Guesses are never stated as facts: assumed capacity, SLOs, prices and policies, and the CPU usage that replaces a guess.
+//! The CLI marks assumed capacity, SLOs, prices and policies as assumptions. Measured CPU usage replaces an assumed capacity.
 
 use serde_json::{Value, json};
 
@@ -12,16 +12,17 @@ fn run_on(scenario: &Value, command: &str) -> CliOutput {
 }
 
 #[track_caller]
-fn assert_output(output: &CliOutput, code: i32, part: &str) {
+fn assert_output(output: &CliOutput, code: i32, expected_text: &str) {
     let text = format!("{}{}", output.out, output.err);
     assert!(
-        output.code == code && text.contains(part),
-        "expected {code} and {part}, found {}: {text}",
+        output.code == code && text.contains(expected_text),
+        "expected {code} and {expected_text}, found {}: {text}",
         output.code
     );
 }
 
-/// Imports 20 requests/s of 20 ms each to two pods with these `resources`, and `top` unless it is empty.
+/// Runs `netsplit model` on traces of 20 requests/s at 20 ms each, a manifest of two pods with these `resources`, and the `kubectl top` output `top`
+/// unless it is empty.
 fn import(name: &str, resources: &Value, top: &str) -> CliOutput {
     let span = |index: u64| {
         json!({
@@ -42,8 +43,8 @@ fn import(name: &str, resources: &Value, top: &str) -> CliOutput {
     with_input(&arguments, traces.to_string().as_bytes())
 }
 
-fn shortened(imported: &CliOutput) -> Value {
-    let mut model = with_input(&["open", "-"], imported.out.as_bytes()).json();
+fn short_model(import_output: &CliOutput) -> Value {
+    let mut model = with_input(&["open", "-"], import_output.out.as_bytes()).json();
     model["duration"] = json!("5s");
     model
 }
@@ -60,8 +61,8 @@ fn top(millicores: u32) -> String {
 
 #[test]
 fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
-    let mut model = shortened(&import("unknown", &json!({}), ""));
-    for (settings, holds) in [
+    let mut model = short_model(&import("unknown", &json!({}), ""));
+    for (settings, should_pass) in [
         ("", true),
         ("--set global.load=1.5", true),
         ("--set global.load=3", false),
@@ -74,14 +75,14 @@ fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
         let output = run_on(&model, &format!("run {settings}"));
         assert_eq!(
             output.code == 0,
-            holds,
+            should_pass,
             "{settings}: {}{}",
             output.out,
             output.err
         );
         assert_eq!(
             output.out.contains("--set nodes.app.concurrency="),
-            !holds,
+            !should_pass,
             "{settings}"
         );
     }
@@ -130,11 +131,11 @@ fn invented_slos_and_a_failed_fit_are_reported() {
         assert_output(&output, 0, "failed its fit");
         assert_output(&output, 0, "assumed");
     }
-    let explicit = run_on(&model, "run --set objectives.0.want=p99<=1s");
+    let explicit_slo_run = run_on(&model, "run --set objectives.0.want=p99<=1s");
     assert!(
-        explicit.code == 0 && !explicit.out.contains("assumed"),
+        explicit_slo_run.code == 0 && !explicit_slo_run.out.contains("assumed"),
         "{}",
-        explicit.out
+        explicit_slo_run.out
     );
     model["recorded"] = json!({ "rate": "fast" });
     assert_output(&run_on(&model, "run"), 2, "recorded.rate");
@@ -149,9 +150,9 @@ fn placeholder_prices_are_marked_until_they_are_set() {
         "optimize --over replicas=2 --seeds 1 --confirm 1 --json",
     ] {
         assert_output(&run_on(&scenario(), command), 0, "placeholder prices");
-        let priced = run_on(&scenario(), &format!("{command} --set nodes.app.price=$50"));
+        let priced_run = run_on(&scenario(), &format!("{command} --set nodes.app.price=$50"));
         assert!(
-            priced.code == 0 && !(priced.out + &priced.err).contains("placeholder"),
+            priced_run.code == 0 && !(priced_run.out + &priced_run.err).contains("placeholder"),
             "{command}"
         );
     }
@@ -167,10 +168,10 @@ fn an_export_has_no_assumed_policy() {
         let output = run_on(&model, &format!("export --as {product}"));
         assert_output(&output, 0, "assumed connections.size");
         assert_output(&output, 0, "7s");
-        for guess in ["9876", "attempts", "round_robin", "no limit"] {
+        for assumed_value in ["9876", "attempts", "round_robin", "no limit"] {
             assert!(
-                !output.out.to_lowercase().contains(guess),
-                "{guess}: {}",
+                !output.out.to_lowercase().contains(assumed_value),
+                "{assumed_value}: {}",
                 output.out
             );
         }
@@ -185,7 +186,7 @@ fn an_export_has_no_assumed_policy() {
     );
 }
 
-/// A worker handles 40 of the 100 events per second, so three are needed.
+/// Each worker handles 40 of the 100 events per second, so three workers are needed.
 #[test]
 fn the_optimizer_rejects_a_growing_backlog() {
     for step in [
@@ -199,28 +200,28 @@ fn the_optimizer_rejects_a_growing_backlog() {
         model["nodes"]["bus"] =
             json!({ "kind": "broker", "topics": { "jobs": { "to": ["worker"], "parallel": 32 } } });
         model["nodes"]["worker"] = json!({ "kind": "service", "concurrency": 2, "handlers": { "any": [{ "work": "exp(50ms)" }] } });
-        let optimized = run_on(
+        let result = run_on(
             &model,
             "optimize --over nodes.worker.replicas=1..4 --seeds 3 --confirm 3 --json",
         )
         .json();
         assert_eq!(
-            optimized["winner"]["settings"]["nodes.worker.replicas"], "3",
-            "{optimized}"
+            result["winner"]["settings"]["nodes.worker.replicas"], "3",
+            "{result}"
         );
         assert!(
-            optimized["designs"][1]["reason"]
+            result["designs"][1]["reason"]
                 .to_string()
                 .contains("keeps growing")
         );
     }
 }
 
-/// Two cores serve 20/s divided by the utilisation.
+/// By the utilisation law, the capacity is the traced 20 requests/s divided by the utilisation of the two cores.
 #[test]
 fn cpu_usage_gives_the_capacity_of_the_utilisation_law() {
     for (millicores, capacity) in [(50, 400.0), (200, 100.0)] {
-        let mut model = shortened(&import("law", &one_core(), &top(millicores)));
+        let mut model = short_model(&import("law", &one_core(), &top(millicores)));
         model["objectives"] = json!([{ "want": "availability >= 99%" }]);
         assert_output(&run_on(&model, "run --set global.load=3"), 0, "passed");
         model["workload"]["users"] = json!({ "loop": "closed", "to": "app", "users": 24, "think": "0s", "mix": model["workload"]["users"]["mix"] });
@@ -237,7 +238,7 @@ fn cpu_usage_gives_the_capacity_of_the_utilisation_law() {
 /// Each request takes 40 ms of CPU time, half of it outside its span, so the pods saturate at 2.5 times the load.
 #[test]
 fn cpu_time_outside_spans_counts() {
-    let mut model = shortened(&import("background", &one_core(), &top(400)));
+    let mut model = short_model(&import("background", &one_core(), &top(400)));
     model["objectives"] = json!([{ "want": "p99 <= 400ms" }]);
     assert_output(&run_on(&model, "run --set global.load=1.6"), 0, "passed");
     assert_output(&run_on(&model, "run --set global.load=4"), 1, "failed");
@@ -250,7 +251,7 @@ fn capacity_needs_both_cpu_usage_and_a_limit() {
         (one_core(), String::new(), ".work"),
         (one_core(), top(1500), ".work"),
     ] {
-        let model = shortened(&import("partial", &resources, &top));
+        let model = short_model(&import("partial", &resources, &top));
         assert_output(
             &run_on(&model, "run --set global.load=2"),
             1,
@@ -259,12 +260,12 @@ fn capacity_needs_both_cpu_usage_and_a_limit() {
     }
 }
 
-const DATE: &str = "Tue Mar  3 10:15:00 UTC 2026\n";
+const DATE_LINE: &str = "Tue Mar  3 10:15:00 UTC 2026\n";
 
 #[test]
 fn kubectl_top_output_is_found_in_a_folder_in_any_encoding() {
     let folder = tempfile::tempdir().unwrap();
-    let text = format!("\u{feff}{DATE}{}", top(50));
+    let text = format!("\u{feff}{DATE_LINE}{}", top(50));
     let bytes: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
     std::fs::write(folder.path().join("top.txt"), bytes).unwrap();
     let output = crate::harness::netsplit(&["model", folder.path().to_str().unwrap()]);
@@ -281,28 +282,35 @@ fn a_new_model_uses_the_standard_terms() {
 #[ignore = "slow: cargo xtask test"]
 fn the_layouts_of_kubectl_top_are_read_or_refused() {
     let containers = "NAMESPACE POD NAME CPU(cores) MEMORY(bytes)\r\nshop app-0 app 100m 9Mi\r\nshop app-0 istio-proxy 70m 9Mi\r\n";
-    let read = "app uses 100m of CPU, which is 5.00 ms per request";
-    let second = top(80);
-    let (_, rows) = second.split_once('\n').unwrap();
-    for (text, code, part) in [
-        (top(20) + &top(80), 0, read),
+    let usage_note = "app uses 100m of CPU, which is 5.00 ms per request";
+    let second_sample = top(80);
+    let (_, rows) = second_sample.split_once('\n').unwrap();
+    for (text, code, message) in [
+        (top(20) + &top(80), 0, usage_note),
         (
             top(50) + "app-db-0 900m 9Mi\n ________ ________\n 1000m 27Mi\n",
             0,
-            read,
+            usage_note,
         ),
-        (top(50) + "app-backup-q8z2m 9m 9Mi\n", 0, read),
-        (top(50) + "app-debug 9m 9Mi\n", 0, read),
-        (top(20) + rows, 0, read),
-        (top(20) + " ____ ____\n 40m 18Mi\n" + rows, 0, read),
+        (top(50) + "app-backup-q8z2m 9m 9Mi\n", 0, usage_note),
+        (top(50) + "app-debug 9m 9Mi\n", 0, usage_note),
+        (top(20) + rows, 0, usage_note),
+        (top(20) + " ____ ____\n 40m 18Mi\n" + rows, 0, usage_note),
         (
-            format!("{DATE}$ kubectl top pods\n{}{DATE}{rows}", top(20)),
+            format!(
+                "{DATE_LINE}$ kubectl top pods\n{}{DATE_LINE}{rows}",
+                top(20)
+            ),
             0,
-            read,
+            usage_note,
         ),
-        (format!("{DATE}{rows}"), 2, "line 2: expected the header"),
+        (
+            format!("{DATE_LINE}{rows}"),
+            2,
+            "line 2: expected the header",
+        ),
         (top(50) + "app-1 50m\n", 2, "line 4: expected"),
-        (containers.to_owned(), 0, read),
+        (containers.to_owned(), 0, usage_note),
         (
             format!("{containers}test app-0 app 1m 9Mi\n"),
             0,
@@ -316,7 +324,7 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
             "top nodes",
         ),
     ] {
-        assert_output(&import("layouts", &one_core(), &text), code, part);
+        assert_output(&import("layouts", &one_core(), &text), code, message);
     }
     assert_output(
         &with_input(&["model", "-"], top(50).as_bytes()),
@@ -326,8 +334,8 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
 }
 
 #[test]
-fn a_guess_that_is_edited_in_the_text_is_no_longer_assumed() {
-    let mut model = shortened(&import("edited", &json!({}), ""));
+fn editing_an_assumed_value_clears_the_assumption() {
+    let mut model = short_model(&import("edited", &json!({}), ""));
     model["nodes"]["app"]["concurrency"] = json!(16);
     model["objectives"] = json!([{ "want": "p50 <= 1s" }, { "want": "availability >= 99%" }]);
     let output = run_on(&model, "run --set global.load=3");
@@ -341,7 +349,7 @@ fn a_guess_that_is_edited_in_the_text_is_no_longer_assumed() {
 }
 
 #[test]
-fn workers_just_short_of_the_load_are_not_confirmed() {
+fn the_optimizer_rejects_capacity_just_below_the_load() {
     // Four workers handle 4 / 105 ms = 38.1 jobs/s.
     let design = json!({
         "v": 1, "duration": "18s",
@@ -364,7 +372,7 @@ fn workers_just_short_of_the_load_are_not_confirmed() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_declared_retry_of_a_traced_insert_may_write_twice() {
-    for (verb, is_found) in [("INSERT", true), ("SELECT", false)] {
+    for (verb, is_flagged) in [("INSERT", true), ("SELECT", false)] {
         let trace = |index: u64| {
             let span = |id: &str, name: &str, kind: &str| {
                 json!({
@@ -381,11 +389,11 @@ fn a_declared_retry_of_a_traced_insert_may_write_twice() {
         let model = with_input(&["model", "-"], traces.to_string().as_bytes()).json();
         let retry = "--set calls.app->postgresql.retry.attempts=3";
         let report = run_on(&model, "report --set duration=6s").out;
-        assert!(!is_found || !report.contains("attempts"), "{report}");
+        assert!(!is_flagged || !report.contains("attempts"), "{report}");
         let output = run_on(&model, &format!("lint --seeds 0 {retry}"));
         assert_eq!(
             output.out.contains("[retry-twice]"),
-            is_found,
+            is_flagged,
             "{}",
             output.out
         );
@@ -398,6 +406,6 @@ fn optimize_warns_of_a_design_that_is_fast_because_it_fails() {
     design["objectives"] = json!([{ "want": "p99 <= 1s" }]);
     let optimize = "optimize --over replicas=1,2 --seeds 1 --confirm 1";
     assert!(!run_on(&design, optimize).out.contains("failing fast"));
-    let failing = run_on(&design, &format!("{optimize} --set global.errors=50%"));
-    assert_output(&failing, 0, "by failing fast");
+    let failing_run = run_on(&design, &format!("{optimize} --set global.errors=50%"));
+    assert_output(&failing_run, 0, "by failing fast");
 }

@@ -1,7 +1,7 @@
 //! Known-answer cases from the shared data: measurements of real servers, and models with a derived result.
 //!
-//! Each line of a folder's `cases.jsonl` has the arguments of a command, the allowed exit codes, and bounds on metrics, averaged over
-//! `seeds` runs. With `then`, a second command reads the first one's output.
+//! Each line of a folder's `cases.jsonl` gives a command's arguments, its allowed exit codes, and bounds on metrics averaged over `seeds` runs. The
+//! optional `then` key gives a second command, which reads the first command's output.
 
 use std::path::Path;
 
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::harness::{CliOutput, netsplit, with_input};
 
-/// The arguments at a key, with `{}` and the names of files replaced by paths.
+/// Returns the arguments in `case[key]`, with `{}` and file names replaced by paths.
 fn arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
     let words = case[key].as_array().into_iter().flatten();
     let resolve = |word: &str| {
@@ -26,29 +26,32 @@ fn arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
 
 /// The runs of a case, one for each seed.
 fn runs(case: &Value, folder: &Path) -> Vec<CliOutput> {
-    let [first, then] = ["args", "then"].map(|key| arguments(case, key, folder));
-    let mut words: Vec<_> = first.iter().map(String::as_str).collect();
+    let [first_command, second_command] = ["args", "then"].map(|key| arguments(case, key, folder));
+    let mut args: Vec<_> = first_command.iter().map(String::as_str).collect();
     let mut input = String::new();
-    if !then.is_empty() {
-        input = netsplit(&words).out;
-        words = then.iter().map(String::as_str).collect();
+    if !second_command.is_empty() {
+        input = netsplit(&args).out;
+        args = second_command.iter().map(String::as_str).collect();
     }
-    let mut outputs = vec![with_input(&words, input.as_bytes())];
+    let mut outputs = vec![with_input(&args, input.as_bytes())];
     for seed in 2..=case["seeds"].as_u64().unwrap_or(1) {
         let seed = seed.to_string();
-        let words = [&words[..], &["--seed", &seed]].concat();
-        outputs.push(with_input(&words, input.as_bytes()));
+        let seeded_args = [&args[..], &["--seed", &seed]].concat();
+        outputs.push(with_input(&seeded_args, input.as_bytes()));
     }
     outputs
 }
 
 /// The first expectation that a case does not meet.
-fn failure(case: &Value, folder: &Path) -> Option<String> {
-    let (runs, exit) = (runs(case, folder), &case["exit"]);
-    let allowed = exit
+fn first_failure(case: &Value, folder: &Path) -> Option<String> {
+    let (runs, expected_exit) = (runs(case, folder), &case["exit"]);
+    let allowed_codes = expected_exit
         .as_array()
-        .map_or(std::slice::from_ref(exit), Vec::as_slice);
-    if let Some(run) = runs.iter().find(|run| !allowed.contains(&run.code.into())) {
+        .map_or(std::slice::from_ref(expected_exit), Vec::as_slice);
+    if let Some(run) = runs
+        .iter()
+        .find(|run| !allowed_codes.contains(&run.code.into()))
+    {
         return Some(format!("exit code {}: {}", run.code, run.err));
     }
     let mut metrics = case["metrics"].as_object().into_iter().flatten();
@@ -59,8 +62,8 @@ fn failure(case: &Value, folder: &Path) -> Option<String> {
             .map(|run| number(&run.json()["summary"][name]))
             .sum();
         let mean = sum / runs.len() as f64;
-        let is_within = (number(&bounds[0])..=number(&bounds[1])).contains(&mean);
-        (!is_within).then(|| format!("{name} is {mean}, expected {bounds}"))
+        let is_in_bounds = (number(&bounds[0])..=number(&bounds[1])).contains(&mean);
+        (!is_in_bounds).then(|| format!("{name} is {mean}, expected {bounds}"))
     })
 }
 
@@ -68,14 +71,18 @@ fn assert_cases_pass(folder: &str) {
     let folder = crate::shared_data::path(folder);
     let text = std::fs::read_to_string(folder.join("cases.jsonl")).expect("the folder has cases");
     assert!(!text.is_empty());
-    let failed = text.lines().filter_map(|line| {
+    let failures = text.lines().filter_map(|line| {
         let case: Value = serde_json::from_str(line).expect("a case is JSON");
         let has_patterns = case.get("match").or(case.get("nomatch")).is_some();
         assert!(!has_patterns, "this runner does not check patterns: {line}");
-        Some(format!("{}: {}", case["file"], failure(&case, &folder)?))
+        Some(format!(
+            "{}: {}",
+            case["file"],
+            first_failure(&case, &folder)?
+        ))
     });
-    let failed: Vec<_> = failed.collect();
-    assert!(failed.is_empty(), "{failed:#?}");
+    let failures: Vec<_> = failures.collect();
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Defaults that decide a result, the parts that a pass did not exercise, and the outputs that print them.
+//! Caveats about defaults that decide a result and about behaviour that a passing run did not exercise, in every output format.
 
 use std::fs;
 
@@ -10,10 +10,10 @@ const SERVICE: &str = "app: { kind: service, handlers: { any: [{ work: 5ms }] } 
 const SAGA: &str = "app: { kind: orchestrator, steps: [{ debit: a }, { credit: b }] }, a: { kind: participant }, b: { kind: participant }";
 const QUORUM: &str = "app: { kind: store, zones: [home/a, home/b, home/c, us/a, us/b, us/c], replication: { mode: quorum, replicas: 6, read: 2, write: 2, local: true } }";
 
-/// `users` sends 40 requests a second to `app` for 20 s.
-fn design(nodes: &str, rest: &str) -> String {
+/// Builds a scenario in which `users` sends 40 requests per second to `app` for 20 s.
+fn design(nodes: &str, extra_yaml: &str) -> String {
     format!(
-        "v: 1\nduration: 20s\nnodes: {{ users: {{ kind: client }}, {nodes} }}\nworkload: {{ users: {{ loop: open, to: app, rate: 40 req/s }} }}\n{rest}\n"
+        "v: 1\nduration: 20s\nnodes: {{ users: {{ kind: client }}, {nodes} }}\nworkload: {{ users: {{ loop: open, to: app, rate: 40 req/s }} }}\n{extra_yaml}\n"
     )
 }
 
@@ -34,7 +34,7 @@ fn messages(run: &Value, code: &str) -> String {
 fn the_advised_line_fixes_the_slo() {
     let queue = "app: { kind: service, handlers: { any: [{ publish: jobs, to: bus }] } }, bus: { kind: broker, topics: { jobs: { to: [worker], delivery: queue } } }, \
         worker: { kind: service, threads: 16, handlers: { any: [{ work: 300ms }] } }";
-    for (nodes, rest, key) in [
+    for (nodes, extra_yaml, key) in [
         (
             "app: { kind: store, replication: { mode: raft, election_timeout: 1s } }",
             "slos: [error rate ≤ 1%]",
@@ -58,16 +58,19 @@ fn the_advised_line_fixes_the_slo() {
             "host",
         ),
     ] {
-        let text = design(nodes, rest);
+        let text = design(nodes, extra_yaml);
         let notice = messages(&run(&text, &["--json"]).json(), "unset-default");
         let (_, advice) = notice.split_once(&format!("Add `{key}: ")).expect(&text);
         let setting = match advice.split('`').collect::<Vec<_>>()[..] {
             [value, _, parent, ..] => format!("{parent}.{key}={value}"),
             ref parts => format!("{key}={}", parts[0]),
         };
-        let fixed = run(&text, &["--json", "--set", &setting]);
+        let fixed_run = run(&text, &["--json", "--set", &setting]);
         assert_eq!(
-            (fixed.code, &*messages(&fixed.json(), "unset-default")),
+            (
+                fixed_run.code,
+                &*messages(&fixed_run.json(), "unset-default")
+            ),
             (0, ""),
             "{setting}"
         );
@@ -76,11 +79,11 @@ fn the_advised_line_fixes_the_slo() {
 
 #[test]
 fn only_an_implicit_default_is_named_as_a_cause() {
-    let slow = "app: { kind: service, handlers: { any: [{ work: 4s }] } }";
+    let slow_service = "app: { kind: service, handlers: { any: [{ work: 4s }] } }";
     let raft = "app: { kind: store, zones: [home/a, us/a, asia/a], replication: { mode: raft, election_timeout: 1s } }";
-    for (nodes, rest, setting, line) in [
+    for (nodes, extra_yaml, setting, hint) in [
         (
-            slow,
+            slow_service,
             "slos: [p99 < 5s]",
             "nodes.app.concurrency=8",
             "`concurrency: ",
@@ -110,14 +113,14 @@ fn only_an_implicit_default_is_named_as_a_cause() {
             "partition between app and db, and `timeout` is not set. Add `timeout: 200ms` to `calls.app->db`",
         ),
     ] {
-        let text = design(nodes, rest);
-        assert!(run(&text, &[]).out.contains(line), "{text}");
+        let text = design(nodes, extra_yaml);
+        assert!(run(&text, &[]).out.contains(hint), "{text}");
         assert!(
-            !run(&text, &["--set", setting]).out.contains(line),
+            !run(&text, &["--set", setting]).out.contains(hint),
             "{text}"
         );
     }
-    // Calls follow the leader, whatever their load balancing.
+    // Calls always go to the leader, so the load balancing default is irrelevant.
     assert!(
         !run(&design(raft, "warm_up: 10s"), &[])
             .out
@@ -162,7 +165,7 @@ fn fresh_reads_without_a_guarantee_get_a_notice() {
 fn the_main_cause_selects_the_default() {
     let store =
         |replication: &str| format!("app: {{ kind: store, replication: {{ {replication} }} }}");
-    for (nodes, rest, setting) in [
+    for (nodes, extra_yaml, setting) in [
         (
             store("mode: leader-follower, lag: 1s"),
             "slos: [nothing-lost]\nfaults: [{ fault: crash, target: leader:app, at: 5s }]",
@@ -184,17 +187,17 @@ fn the_main_cause_selects_the_default() {
             "calls.users->app.retry.base=100ms",
         ),
     ] {
-        let (text, (path, _)) = (design(&nodes, rest), setting.split_once('=').unwrap());
-        let (owner, key) = path.rsplit_once('.').unwrap();
+        let (text, (path, _)) = (design(&nodes, extra_yaml), setting.split_once('=').unwrap());
+        let (parent_path, key) = path.rsplit_once('.').unwrap();
         let notice = messages(&run(&text, &["--json"]).json(), "unset-default");
         assert!(
-            notice.contains(&format!("`{owner}`; the default is `{key}: ")),
+            notice.contains(&format!("`{parent_path}`; the default is `{key}: ")),
             "{text}{notice}"
         );
-        let written = run(&text, &["--set", setting]).out;
+        let explicit_output = run(&text, &["--set", setting]).out;
         assert!(
-            written.contains("Main causes") && !written.contains("unset-default"),
-            "{written}"
+            explicit_output.contains("Main causes") && !explicit_output.contains("unset-default"),
+            "{explicit_output}"
         );
     }
 }
@@ -206,7 +209,7 @@ fn every_study_prints_the_caveats_that_need_a_run() {
         &SAGA.replace("steps", "zone: eu/a, steps"),
         "slos: [p50 < 30ms]",
     );
-    for line in [
+    for command in [
         "compare - --with global.load=2 --seeds 2",
         "sweep - --over global.load=1,2 --seeds 1",
         "lint - --seeds 1",
@@ -214,10 +217,10 @@ fn every_study_prints_the_caveats_that_need_a_run() {
         "report - --fixes 0 --json",
         "why -",
     ] {
-        let output = with_input(&line.split(' ').collect::<Vec<_>>(), text.as_bytes());
-        let printed = output.out + &output.err;
+        let output = with_input(&command.split(' ').collect::<Vec<_>>(), text.as_bytes());
+        let all_output = output.out + &output.err;
         for code in ["unset-default", "not-exercised"] {
-            assert!(printed.contains(code), "{line}: {code}: {printed}");
+            assert!(all_output.contains(code), "{command}: {code}: {all_output}");
         }
     }
 }
@@ -230,18 +233,18 @@ fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
         faults,
     );
     let output = run(&text, &[]).out;
-    for words in [
+    for expected_text in [
         "too few replicas are up for a quorum",
         "Metrics cover 5.00 s to 19.0 s",
     ] {
-        assert!(output.contains(words), "{output}");
+        assert!(output.contains(expected_text), "{output}");
     }
 }
 
 #[test]
-fn a_pass_says_what_it_did_not_exercise() {
-    let commit = SAGA.replace("steps", "protocol: two-phase, steps");
-    let typed = design(&commit, "requests: { pay: {} }")
+fn a_passed_slo_warns_about_unexercised_behaviour() {
+    let two_phase_nodes = SAGA.replace("steps", "protocol: two-phase, steps");
+    let with_request_type = design(&two_phase_nodes, "requests: { pay: {} }")
         .replace("loop:", "mix: { requests: [pay] }, loop:");
     let fault = |keys: &str| {
         design(
@@ -249,13 +252,17 @@ fn a_pass_says_what_it_did_not_exercise() {
             &format!("warm_up: 3s\nfaults: [{{ target: app, {keys} }}]"),
         )
     };
-    for (text, words, fix) in [
+    for (text, warning, fix) in [
         (
             design(SAGA, ""),
             "`mix: { reads: 0% }`",
             "workload.users.mix.reads=0%",
         ),
-        (typed, "`operation: write`", "requests.pay.operation=write"),
+        (
+            with_request_type,
+            "`operation: write`",
+            "requests.pay.operation=write",
+        ),
         (
             fault("fault: outages, at: 0s, mttf: 1h, mttr: 1s"),
             "drew no outage",
@@ -274,7 +281,10 @@ fn a_pass_says_what_it_did_not_exercise() {
     ] {
         let text = text + "slos: [availability >= 99%]";
         let slo = &run(&text, &["--json"]).json()["objectives"][0];
-        assert!(slo["warnings"].to_string().contains(words), "{text}: {slo}");
+        assert!(
+            slo["warnings"].to_string().contains(warning),
+            "{text}: {slo}"
+        );
         assert_eq!(
             messages(
                 &run(&text, &["--json", "--set", fix]).json(),
@@ -307,10 +317,10 @@ fn every_output_prints_notices_and_warnings_with_their_codes() {
         with_input(&["claims", "-", "--seeds", "2"], lab.as_bytes()).out,
         with_input(&["why", "-"], text.as_bytes()).err,
     ] {
-        for words in ["read as 100%", "bare-threshold", "starts at 30s", "setting"] {
+        for expected_text in ["read as 100%", "bare-threshold", "starts at 30s", "setting"] {
             assert!(
-                output.contains(words) && !output.contains('\x1b'),
-                "{words}: {output}"
+                output.contains(expected_text) && !output.contains('\x1b'),
+                "{expected_text}: {output}"
             );
         }
     }
@@ -338,7 +348,7 @@ fn claims_says_that_a_page_would_truncate_a_block() {
 
 #[test]
 fn an_error_shows_the_correct_syntax() {
-    for (nodes, rest, words) in [
+    for (nodes, extra_yaml, expected_text) in [
         (
             SERVICE,
             "calls: { users->app: { breaker: { rate: 50% } } }",
@@ -369,8 +379,8 @@ fn an_error_shows_the_correct_syntax() {
             "expected quotes",
         ),
     ] {
-        let error = run(&design(nodes, rest), &[]).err;
-        assert!(error.contains(words), "{error}");
+        let error = run(&design(nodes, extra_yaml), &[]).err;
+        assert!(error.contains(expected_text), "{error}");
     }
 }
 

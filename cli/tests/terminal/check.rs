@@ -1,4 +1,4 @@
-//! `check`: histories of every format, and every kind of refusal.
+//! `check`: every history format, and every kind of invalid input.
 
 use std::fs;
 use std::io::Write as _;
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::harness::{CliOutput, file, netsplit, with_input};
 
 /// Options that read histories as Knossos does.
-const KNOSSOS: [&str; 6] = [
+const KNOSSOS_FLAGS: [&str; 6] = [
     "--initial",
     "0",
     "--nil",
@@ -20,8 +20,8 @@ const KNOSSOS: [&str; 6] = [
     "no-effect",
 ];
 
-fn check(history: &str, more: &[&str]) -> CliOutput {
-    with_input(&[&["check", "-"], more].concat(), history.as_bytes())
+fn check(history: &str, flags: &[&str]) -> CliOutput {
+    with_input(&[&["check", "-"], flags].concat(), history.as_bytes())
 }
 
 /// A history in each format, in which one client writes 1 and then reads the value `read`.
@@ -63,7 +63,7 @@ fn the_verdict_decides_the_exit_code() {
     }
 }
 
-const STALE: &str = "\
+const STALE_READ: &str = "\
 INFO  jepsen.util - 0 :invoke :write 1
 INFO  jepsen.util - 0 :ok :write 1
 INFO  jepsen.util - 3 :invoke :read nil
@@ -75,29 +75,29 @@ INFO  jepsen.util - 4 :ok :read 1";
 
 #[test]
 fn a_violation_lists_clients_operations_results_and_times() {
-    let output = check(STALE, &[]);
+    let output = check(STALE_READ, &[]);
     let lines: Vec<_> = output.out.lines().collect();
-    let at = lines.iter().position(|line| line.contains("  result  "));
-    let shown: Vec<Vec<&str>> = lines[at.unwrap() + 1..]
+    let header_index = lines.iter().position(|line| line.contains("  result  "));
+    let rows: Vec<Vec<&str>> = lines[header_index.unwrap() + 1..]
         .iter()
         .map(|line| line.split("  ").filter(|cell| !cell.is_empty()).collect())
         .map(|cells: Vec<&str>| cells.into_iter().map(str::trim).collect())
         .collect();
-    let written = ["client 1", "write of 2", "ok", "line 4", "line 6"];
-    let read = ["client 4", "read", "1", "line 7", "line 8"];
+    let write_row = ["client 1", "write of 2", "ok", "line 4", "line 6"];
+    let read_row = ["client 4", "read", "1", "line 7", "line 8"];
     assert!(
-        shown.iter().any(|cells| *cells == written),
+        rows.iter().any(|cells| *cells == write_row),
         "{}",
         output.out
     );
-    let last = shown.last().unwrap();
-    assert_eq!(last[..5], read, "{}", output.out);
-    assert_eq!(last[5], "<- violation");
+    let last_row = rows.last().unwrap();
+    assert_eq!(last_row[..5], read_row, "{}", output.out);
+    assert_eq!(last_row[5], "<- violation");
 }
 
 #[test]
 fn json_holds_the_verdict_and_its_operations() {
-    let output = check(STALE, &["--json"]);
+    let output = check(STALE_READ, &["--json"]);
     assert_eq!(output.code, 1);
     let verdict = output.json();
     assert_eq!(verdict["holds"], "no");
@@ -111,17 +111,17 @@ fn json_holds_the_verdict_and_its_operations() {
         (&json!(4), &json!(4), &json!(1))
     );
     let violation = &verdict["violation"];
-    let last = violation["last"].as_u64().unwrap() as usize;
+    let last_index = violation["last"].as_u64().unwrap() as usize;
     assert_eq!(
-        violation["operations"][last],
+        violation["operations"][last_index],
         json!({
             "process": "4", "key": null, "f": "read", "type": "ok", "value": 1,
             "invoked": 7, "completed": 8, "line": 7
         })
     );
-    let fine = check(&formats("1")[0], &["--json"]).json();
+    let passing = check(&formats("1")[0], &["--json"]).json();
     assert_eq!(
-        (&fine["holds"], &fine["violation"]),
+        (&passing["holds"], &passing["violation"]),
         (&json!("yes"), &Value::Null)
     );
 }
@@ -129,32 +129,32 @@ fn json_holds_the_verdict_and_its_operations() {
 #[test]
 fn flags_change_how_a_history_is_interpreted() {
     const READ: &str = "\n0 :invoke :read nil\n0 :ok :read 1";
-    let nil = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read nil";
-    let failed = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]";
-    let minus = "0 :invoke :read nil\n0 :ok :read -5";
-    let appended = "0 :invoke :write \"a\"\n0 :ok :write \"a\"\n0 :invoke :append \"b\"\n\
+    let nil_read = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read nil";
+    let failed_cas = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :cas [1 2]\n0 :fail :cas [1 2]";
+    let negative_read = "0 :invoke :read nil\n0 :ok :read -5";
+    let append_history = "0 :invoke :write \"a\"\n0 :ok :write \"a\"\n0 :invoke :append \"b\"\n\
                     0 :ok :append \"b\"\n0 :invoke :read nil\n0 :ok :read \"ab\"";
     for (history, options, code) in [
-        (nil, &[][..], 1),
-        (nil, &["--nil", "absent"], 1),
-        (nil, &["--nil", "unknown"], 3),
-        (&format!("{nil}{READ}"), &["--nil", "unknown"], 0),
-        (failed, &[], 1),
-        (failed, &["--failed-cas", "observed"], 1),
-        (failed, &["--failed-cas", "no-effect"], 3),
+        (nil_read, &[][..], 1),
+        (nil_read, &["--nil", "absent"], 1),
+        (nil_read, &["--nil", "unknown"], 3),
+        (&format!("{nil_read}{READ}"), &["--nil", "unknown"], 0),
+        (failed_cas, &[], 1),
+        (failed_cas, &["--failed-cas", "observed"], 1),
+        (failed_cas, &["--failed-cas", "no-effect"], 3),
         (
-            &format!("{failed}{READ}"),
+            &format!("{failed_cas}{READ}"),
             &["--failed-cas", "no-effect"],
             0,
         ),
-        (failed, &["--model", "cas-register"], 1),
-        (failed, &["--model", "register"], 2),
-        (minus, &[], 1),
-        (minus, &["--initial", "-5"], 0),
-        (minus, &["--initial=-5"], 0),
-        (appended, &[], 0),
-        (appended, &["--model", "kv"], 0),
-        (appended, &["--model", "cas-register"], 2),
+        (failed_cas, &["--model", "cas-register"], 1),
+        (failed_cas, &["--model", "register"], 2),
+        (negative_read, &[], 1),
+        (negative_read, &["--initial", "-5"], 0),
+        (negative_read, &["--initial=-5"], 0),
+        (append_history, &[], 0),
+        (append_history, &["--model", "kv"], 0),
+        (append_history, &["--model", "cas-register"], 2),
     ] {
         let output = check(history, options);
         assert_eq!(output.code, code, "{options:?}\n{history}\n{}", output.err);
@@ -163,21 +163,21 @@ fn flags_change_how_a_history_is_interpreted() {
 
 #[test]
 fn operations_without_completion_are_of_unknown_outcome() {
-    for end in ["", "0 :info :write :timed-out\n"] {
+    for completion in ["", "0 :info :write :timed-out\n"] {
         for read in ["1", "nil"] {
             let history =
-                format!("0 :invoke :write 1\n{end}2 :invoke :read nil\n2 :ok :read {read}");
+                format!("0 :invoke :write 1\n{completion}2 :invoke :read nil\n2 :ok :read {read}");
             assert_eq!(check(&history, &[]).code, 0, "{history}");
         }
     }
 }
 
 #[track_caller]
-fn assert_prints(output: &CliOutput, part: &str) {
-    assert!(output.out.contains(part), "{}", output.out);
+fn assert_prints(output: &CliOutput, expected: &str) {
+    assert!(output.out.contains(expected), "{}", output.out);
 }
 
-fn assert_refused(output: &CliOutput, part: &str) {
+fn assert_refused(output: &CliOutput, message: &str) {
     assert_eq!(
         (output.code, output.out.as_str()),
         (2, ""),
@@ -185,13 +185,13 @@ fn assert_refused(output: &CliOutput, part: &str) {
         output.err
     );
     assert_eq!(output.err.lines().count(), 1, "{}", output.err);
-    assert!(output.err.contains(part), "{part}: {}", output.err);
+    assert!(output.err.contains(message), "{message}: {}", output.err);
     assert!(!output.err.contains("panicked"), "{}", output.err);
 }
 
 #[test]
 fn malformed_histories_are_refused() {
-    for (name, bytes, part) in [
+    for (name, bytes, message) in [
         (
             "empty.log",
             &b""[..],
@@ -252,17 +252,17 @@ fn malformed_histories_are_refused() {
     ] {
         let path = file(name, bytes);
         let output = netsplit(&["check", &path]);
-        assert_refused(&output, part);
+        assert_refused(&output, message);
         assert!(output.err.contains(name), "{}", output.err);
         let output = with_input(&["check", "-"], bytes);
-        assert_refused(&output, part);
+        assert_refused(&output, message);
         assert!(output.err.contains("standard input"), "{}", output.err);
     }
 }
 
 #[test]
 fn invalid_arguments_are_refused() {
-    for (arguments, part) in [
+    for (arguments, message) in [
         (&["check"][..], "HISTORY"),
         (
             &["check", "nowhere.edn"],
@@ -295,7 +295,7 @@ fn invalid_arguments_are_refused() {
         ),
         (&["check", "-", "--seed", "1"], "unexpected argument"),
     ] {
-        assert_refused(&netsplit(arguments), part);
+        assert_refused(&netsplit(arguments), message);
     }
 }
 
@@ -364,18 +364,18 @@ fn the_key_layout_is_reported_and_can_be_overridden() {
         detected.out
     );
     assert_eq!(check(TUPLES, &["--json"]).json()["keys_in"], "tuples");
-    let named = check(TUPLES, &["--keys", "tuples"]);
-    assert_eq!(named.code, 0, "{}", named.err);
-    assert!(!named.out.contains("values are"), "{}", named.out);
+    let explicit = check(TUPLES, &["--keys", "tuples"]);
+    assert_eq!(explicit.code, 0, "{}", explicit.err);
+    assert!(!explicit.out.contains("values are"), "{}", explicit.out);
     let cas = TUPLES
         .replace("[7 nil]", "[7 [3 4]]")
         .replace(":read", ":cas")
         .replace(":ok :cas [7 3]", ":ok :cas [7 [3 4]]");
-    let plain = check(&cas, &["--keys", "none"]);
+    let unkeyed = check(&cas, &["--keys", "none"]);
     assert!(
-        plain.out.contains("compare-and-set from 7 to [3 4]"),
+        unkeyed.out.contains("compare-and-set from 7 to [3 4]"),
         "{}",
-        plain.out
+        unkeyed.out
     );
     assert_eq!(check(&cas, &["--keys", "tuples"]).code, 0);
     assert!(formats("1").iter().all(|history| {
@@ -403,7 +403,7 @@ fn ordering_by_index_is_reported() {
     assert_eq!(check(&history, &["--json"]).json()["clock"], "index");
 }
 
-/// Times since 1970 in nanoseconds have more digits than a float.
+/// Unix timestamps in nanoseconds have more digits than an `f64` can hold.
 #[test]
 fn timestamps_keep_full_precision() {
     let line = |process: u32, kind: &str, f: &str, value: &str, at: u64| {
@@ -431,14 +431,14 @@ fn a_count_of_one_uses_the_singular() {
         "{}",
         output.out
     );
-    let says = "\nLinearizable: 1 operation on one key fits a valid sequential order.\n";
-    assert!(output.out.contains(says), "{}", output.out);
+    let expected = "\nLinearizable: 1 operation on one key fits a valid sequential order.\n";
+    assert!(output.out.contains(expected), "{}", output.out);
 }
 
 fn gzip(text: &str) -> Vec<u8> {
-    let mut packed = GzEncoder::new(Vec::new(), Compression::default());
-    packed.write_all(text.as_bytes()).expect("it is in memory");
-    packed.finish().expect("it is in memory")
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+    encoder.write_all(text.as_bytes()).expect("it is in memory");
+    encoder.finish().expect("it is in memory")
 }
 
 #[test]
@@ -452,10 +452,10 @@ fn gzip_is_unpacked() {
         let output = netsplit(&["check", &file("history.jsonl.gz", &bytes)]);
         assert_prints(&output, "but no operation wrote value 2");
     }
-    let whole = gzip(&json);
-    let mut damaged = whole.clone();
+    let intact = gzip(&json);
+    let mut damaged = intact.clone();
     damaged[40] ^= 1;
-    for bytes in [&whole[..30], &whole[..5], &damaged, b"\x1f\x8b"] {
+    for bytes in [&intact[..30], &intact[..5], &damaged, b"\x1f\x8b"] {
         let output = with_input(&["check", "-"], bytes);
         assert_refused(&output, "standard input: cannot decompress this gzip file");
     }
@@ -485,7 +485,7 @@ const FIELD_HISTORIES: [(&str, i32); 17] = [
     ("integers-beyond-64-bits.jsonl", 1),
     ("json-array.json", 0),
     ("map-order.edn", 0),
-    // A single write, which no read checks.
+    // This history has one write and no reads, so it is inconclusive.
     ("metadata.edn", 3),
     ("read-without-value.jsonl", 2),
     ("set-order.edn", 0),
@@ -504,13 +504,13 @@ fn shared_data_field_history_verdicts_match() {
     }
     let files = fs::read_dir(&folder).expect("it can be listed").count();
     assert_eq!(files, FIELD_HISTORIES.len(), "each file has its answer");
-    let named = netsplit(&[
+    let output = netsplit(&[
         "check",
         &path("read-without-value.jsonl"),
         "--read-value",
         "result",
     ]);
-    assert_eq!(named.code, 0, "{}{}", named.out, named.err);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     let set = netsplit(&[
         "check",
         &path("set-order.edn"),
@@ -528,7 +528,7 @@ const NOTHING_SUCCEEDED: [&str; 2] = [
 ];
 
 /// Checks every row of the expected.csv of a folder; `column` has the expected verdict.
-fn assert_known(folder: &Path, column: usize, options: &[&str]) {
+fn assert_verdicts(folder: &Path, column: usize, options: &[&str]) {
     let rows = fs::read_to_string(folder.join("expected.csv")).expect("a list of answers");
     assert!(rows.lines().count() > 50, "{}", folder.display());
     for row in rows.lines().skip(1) {
@@ -548,7 +548,7 @@ fn assert_known(folder: &Path, column: usize, options: &[&str]) {
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_etcd_verdicts_match() {
-    assert_known(&crate::shared_data::path("porcupine"), 1, &[]);
+    assert_verdicts(&crate::shared_data::path("porcupine"), 1, &[]);
 }
 
 #[test]
@@ -570,10 +570,11 @@ fn shared_data_key_value_verdicts_match() {
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_knossos_verdicts_match() {
-    assert_known(&crate::shared_data::path("knossos"), 3, &KNOSSOS);
+    assert_verdicts(&crate::shared_data::path("knossos"), 3, &KNOSSOS_FLAGS);
 }
 
-/// Forty concurrent compare-and-sets without a legal order, and with far too many orders to try: 8 is written four times and never replaced.
+/// The history has forty concurrent compare-and-sets, with far too many orders to try. No order is legal, because 8 is written four times and never
+/// replaced.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_intractable_history_is_inconclusive() {

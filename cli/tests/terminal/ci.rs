@@ -15,13 +15,13 @@ fn the_steps_of_the_workflow_run() {
     assert_eq!(steps.len(), 2, "{steps:?}");
     let folder = std::env::temp_dir().join(format!("netsplit-ci-{}", std::process::id()));
     fs::create_dir_all(folder.join("design")).expect("a folder");
-    let fine = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
-    fs::write(folder.join("design/shop.json"), fine.out).expect("a file");
+    let fixed_scenario = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
+    fs::write(folder.join("design/shop.json"), fixed_scenario.out).expect("a file");
     for step in steps {
-        let words = step.replace("\"$GITHUB_STEP_SUMMARY\"", "summary.md");
+        let command_line = step.replace("\"$GITHUB_STEP_SUMMARY\"", "summary.md");
         let mut netsplit = Command::new(env!("CARGO_BIN_EXE_netsplit"));
         let output = netsplit
-            .args(words.split(' '))
+            .args(command_line.split(' '))
             .current_dir(&folder)
             .output();
         let output = output.expect("it starts");
@@ -31,7 +31,7 @@ fn the_steps_of_the_workflow_run() {
             String::from_utf8_lossy(&output.stderr)
         );
     }
-    let written = ["design.xml", "summary.md"].map(|file| folder.join(file).exists());
+    let files_exist = ["design.xml", "summary.md"].map(|file| folder.join(file).exists());
     fs::remove_dir_all(&folder).expect("it is ours");
-    assert_eq!(written, [true, true]);
+    assert_eq!(files_exist, [true, true]);
 }

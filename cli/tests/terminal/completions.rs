@@ -25,21 +25,21 @@ fn an_unknown_shell_is_refused_with_the_known_shells() {
 fn bash_completes_commands_options_and_lab_ids() {
     let script = netsplit(&["completions", "bash"]).out;
     let script = crate::harness::file("netsplit.bash", script.as_bytes());
-    let complete = r#"source "$1"; shift; COMP_WORDS=(netsplit "$@"); COMP_CWORD=$#
+    let driver_script = r#"source "$1"; shift; COMP_WORDS=(netsplit "$@"); COMP_CWORD=$#
         _netsplit netsplit "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"; printf '%s\n' "${COMPREPLY[@]}""#;
-    for (typed, expected) in [
+    for (input, expected) in [
         ("swe", "sweep"),
         ("run start --max-m", "--max-memory"),
         ("run load-bal", "load-balancing"),
         ("lint load-bal", "load-balancing"),
     ] {
         let output = std::process::Command::new("bash")
-            .args(["-c", complete, "bash", &script])
-            .args(typed.split(' '))
+            .args(["-c", driver_script, "bash", &script])
+            .args(input.split(' '))
             .output()
             .expect("bash starts");
-        let offered = String::from_utf8_lossy(&output.stdout);
-        let is_offered = offered.lines().any(|word| word == expected);
-        assert!(is_offered, "{typed}: {offered}");
+        let suggestions = String::from_utf8_lossy(&output.stdout);
+        let is_offered = suggestions.lines().any(|word| word == expected);
+        assert!(is_offered, "{input}: {suggestions}");
     }
 }

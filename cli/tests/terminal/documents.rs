@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{CliOutput, file, netsplit, scenario};
 
-/// Checks a document in which `SRC` stands for the `src` line of a small scenario beside it.
+/// Runs `claims` on a document, after replacing `SRC` with a `src` line that names a small scenario in the same folder.
 fn claims(name: &str, markdown: &str, flags: &[&str]) -> CliOutput {
     file(&format!("{name}.json"), scenario().to_string().as_bytes());
     let markdown = markdown.replace("SRC", &format!("src: {name}.json"));
@@ -45,7 +45,7 @@ steps:
 }
 
 #[test]
-fn a_number_that_is_true_only_on_the_seed_of_the_block_fails() {
+fn an_expectation_that_holds_on_only_one_seed_fails() {
     let design = file("post-seed-run.json", scenario().to_string().as_bytes());
     let run = netsplit(&["run", &design, "--seed", "7", "--json"]).json();
     let p99 = run["summary"]["p99"].as_f64().expect("requests succeeded");
@@ -205,9 +205,9 @@ fn errors_have_the_line_in_the_file() {
             &format!("# Post\n\n```netsplit\n{block}\n```\n"),
             &[],
         );
-        let is_located = output.err.contains(&format!("post-errors.md:{line}: "));
+        let has_location = output.err.contains(&format!("post-errors.md:{line}: "));
         assert!(
-            output.code == 2 && is_located && output.err.contains(message),
+            output.code == 2 && has_location && output.err.contains(message),
             "{block}\n{}",
             output.err
         );
@@ -216,9 +216,9 @@ fn errors_have_the_line_in_the_file() {
 
 #[test]
 fn several_documents_are_checked_together() {
-    let mut inline = scenario();
-    inline["expect"] = json!(["availability >= 99%"]);
-    let post = format!("```netsplit\n{inline:#}\n```");
+    let mut inline_scenario = scenario();
+    inline_scenario["expect"] = json!(["availability >= 99%"]);
+    let post = format!("```netsplit\n{inline_scenario:#}\n```");
     let prose = file("post-prose.md", b"No blocks.");
     let output = claims("post-several", &post, &[&prose]);
     assert!(
@@ -230,7 +230,7 @@ fn several_documents_are_checked_together() {
 }
 
 #[test]
-fn a_lookalike_with_an_expectation_is_inconclusive_unless_it_is_an_example() {
+fn an_unsupported_block_is_inconclusive_unless_marked_as_an_example() {
     for form in [
         "    ```netsplit\n    SRC\n    expect: [p50 <= 1ms]\n    ```",
         "<pre><code class=\"language-netsplit\">SRC\nexpect: [p50 &lt;= 1ms]</code></pre>",
@@ -278,7 +278,7 @@ fn mdx_has_no_indented_code_and_its_own_comments() {
     );
 }
 
-const RACE: &str = "```netsplit
+const COMPARISON_BLOCK: &str = "```netsplit
 SRC
 compare:
   Near: {}
@@ -292,7 +292,7 @@ steps:
 
 #[test]
 fn an_expectation_addresses_one_design_or_all() {
-    let output = claims("post-race", RACE, &["--json", "--seeds", "1"]);
+    let output = claims("post-race", COMPARISON_BLOCK, &["--json", "--seeds", "1"]);
     assert_eq!(
         column(&output, "design"),
         json!(["Near", "Far", "Far", "Near", "Far"])
@@ -310,24 +310,25 @@ fn render_writes_a_poster_whose_name_changes_with_the_run() {
     let design = file("post-poster.json", scenario().to_string().as_bytes());
     let folder = std::path::Path::new(&design).with_file_name("post-poster");
     let _ = std::fs::remove_dir_all(&folder);
-    let text = RACE
+    let text = COMPARISON_BLOCK
         .replace("SRC", "src: post-poster.json\nsteps: false\ntiles: p50")
         .replace("steps:\n  - ", "# ");
     let post = file("post-poster.md", text.as_bytes());
     let render = |flags: &[&str]| {
         netsplit(&[&["render", &post, "-o", folder.to_str().unwrap()], flags].concat())
     };
-    let read = |name: &str| std::fs::read_to_string(folder.join("posters").join(name)).unwrap();
-    let names = || serde_json::from_str::<Vec<String>>(&read("index.json")).unwrap();
+    let read_poster =
+        |name: &str| std::fs::read_to_string(folder.join("posters").join(name)).unwrap();
+    let poster_names = || serde_json::from_str::<Vec<String>>(&read_poster("index.json")).unwrap();
     assert_eq!(render(&[]).code, 0);
-    let poster = read(&format!("{}.narrow.svg", names()[0]));
-    let far = netsplit(&["run", &design, "--set", "global.latency=200ms", "--json"]).json();
-    let p50 = netsplit_core::unit::Unit::Seconds.print(far["summary"]["p50"].as_f64().unwrap());
+    let poster = read_poster(&format!("{}.narrow.svg", poster_names()[0]));
+    let far_run = netsplit(&["run", &design, "--set", "global.latency=200ms", "--json"]).json();
+    let p50 = netsplit_core::unit::Unit::Seconds.print(far_run["summary"]["p50"].as_f64().unwrap());
     for part in [">Near<", ">Far<", &p50, "@keyframes"] {
         assert!(poster.contains(part), "{part}");
     }
     file("post-poster.json", format!("{:#}", scenario()).as_bytes());
-    assert_eq!((render(&[]).code, names().len()), (0, 2));
+    assert_eq!((render(&[]).code, poster_names().len()), (0, 2));
     assert_eq!(render(&["--seed", "2"]).code, 2);
     assert_eq!(render(&["--max-events", "100"]).code, 3);
 }

@@ -1,4 +1,4 @@
-//! Commands that edit a scenario keep everything else in it.
+//! Commands that edit a scenario preserve the rest of its text.
 
 use serde_json::{Value, json};
 
@@ -16,7 +16,7 @@ workload:
 objectives: [{ want: availability >= 99% }]
 ";
 
-fn parsed(text: &str) -> Value {
+fn parse_scenario(text: &str) -> Value {
     with_input(&["open", "-"], text.as_bytes()).json()
 }
 
@@ -27,27 +27,30 @@ fn fixes_and_imports_only_add_to_the_text() {
         "editing.conf",
         b"server { location / { proxy_read_timeout 2s; proxy_pass http://desk; } }",
     );
-    let json = format!("{:#}\n", parsed(YAML));
-    let fix = ["lint", "-", "--fix", "--seeds", "2"];
+    let json = format!("{:#}\n", parse_scenario(YAML));
+    let fix_command = ["lint", "-", "--fix", "--seeds", "2"];
     for command in [
-        &fix[..],
+        &fix_command[..],
         &["import", &nginx, "--into", "-", "--call", "users->desk"],
     ] {
         let expected = with_input(command, json.as_bytes()).json();
-        assert_ne!(expected, parsed(YAML));
+        assert_ne!(expected, parse_scenario(YAML));
         for text in [
             YAML,
             &YAML.replace('\n', "\r\n"),
             &format!("\u{feff}{YAML}"),
             &format!("// Agreed\n{json}"),
         ] {
-            let edited = with_input(command, text.as_bytes()).out;
-            assert_eq!(parsed(&edited), expected);
-            let mut rest = edited.chars();
-            assert!(text.chars().all(|kept| rest.any(|c| c == kept)), "{edited}");
+            let edited_text = with_input(command, text.as_bytes()).out;
+            assert_eq!(parse_scenario(&edited_text), expected);
+            let mut rest = edited_text.chars();
+            assert!(
+                text.chars().all(|kept| rest.any(|c| c == kept)),
+                "{edited_text}"
+            );
         }
     }
-    let as_json = with_input(&[&fix[..], &["--json"]].concat(), YAML.as_bytes());
+    let as_json = with_input(&[&fix_command[..], &["--json"]].concat(), YAML.as_bytes());
     assert_eq!(as_json.json()["duration"], "6s");
 }
 
@@ -94,21 +97,21 @@ fn a_json_value_sets_a_whole_section() {
         with_setting(&with_call, "calls.users->desk=none")["calls"],
         json!({})
     );
-    let refused = with_input(
+    let invalid_run = with_input(
         &["run", "-", "--set", r#"calls.users->desk={"timeut":"1s"}"#],
         YAML.as_bytes(),
     );
     assert!(
-        refused.code == 2 && refused.err.contains("timeut"),
+        invalid_run.code == 2 && invalid_run.err.contains("timeut"),
         "{}",
-        refused.err
+        invalid_run.err
     );
 }
 
 #[test]
 fn a_product_default_keeps_the_fields_that_it_does_not_list() {
     let table = netsplit(&["products"]).out;
-    for (node, part, kept, (key, value)) in [
+    for (node, part, kept_field, (key, value)) in [
         (
             "service, autoscale: { max: 5, period: 1s }",
             "autoscale",
@@ -128,15 +131,18 @@ fn a_product_default_keeps_the_fields_that_it_does_not_list() {
             ("mode", "raft"),
         ),
     ] {
-        let listed = table
+        let table_entry = table
             .lines()
             .find_map(|line| line.split_once(&format!(".{part} ")));
         let setting = format!(
             "nodes.desk.{part}={}",
-            listed.expect("it is listed").1.trim()
+            table_entry.expect("it is listed").1.trim()
         );
         let scenario = with_setting(&YAML.replace("service, replicas: 3", node), &setting);
         let group = &scenario["nodes"]["desk"][part];
-        assert_eq!((&group[kept], &group[key]), (&json!(5), &json!(value)));
+        assert_eq!(
+            (&group[kept_field], &group[key]),
+            (&json!(5), &json!(value))
+        );
     }
 }

@@ -1,8 +1,8 @@
-//! `check` shows the operations that explain a violation, although a minimal counterexample omits them.
+//! `check` shows the operations that explain a violation, even those outside the minimal counterexample.
 
 use crate::harness::{CliOutput, with_input};
 
-/// Checks events that are separated by commas.
+/// Runs `check` on comma-separated Jepsen log events, and asserts that it finds a violation.
 fn check(events: &str, flags: &[&str]) -> CliOutput {
     let lines = events.split(", ");
     let lines: Vec<_> = lines
@@ -23,7 +23,7 @@ fn clients(output: &CliOutput) -> String {
     rows.filter_map(|row| row.split(' ').next()).collect()
 }
 
-/// The read of 5 is stale because 5 descends from 7, which the write of 6 replaced.
+/// The read of 5 is stale: 5 was derived from 7 by compare-and-sets, and the write of 6 replaced that chain.
 #[test]
 fn the_chain_of_writes_behind_a_stale_value_is_listed() {
     let events = "0 :invoke :write 7, 0 :ok :write 7, 3 :invoke :cas [7 8], 4 :invoke :cas [8 5], 1 :invoke :write 6, \
@@ -42,6 +42,7 @@ fn an_aborted_read_names_the_failed_write() {
         assert_eq!(clients(&output), "12", "{}", output.out);
         assert!(output.out.contains("recorded as failed"), "{}", output.out);
     }
-    let later = "2 :invoke :read nil, 2 :ok :read 42, 1 :invoke :write 42, 1 :fail :write 42";
-    assert_eq!(clients(&check(later, &[])), "2");
+    let write_after_read =
+        "2 :invoke :read nil, 2 :ok :read 42, 1 :invoke :write 42, 1 :fail :write 42";
+    assert_eq!(clients(&check(write_after_read, &[])), "2");
 }

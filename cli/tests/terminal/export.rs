@@ -6,7 +6,7 @@ use crate::harness::{netsplit, scenario, with_input};
 
 #[test]
 fn each_product_is_exported_in_its_format() {
-    for (product, part) in [
+    for (product, expected_text) in [
         ("envoy", "  - name: shop-to-carts\n    type: STRICT_DNS\n"),
         ("istio", "kind: DestinationRule\n"),
         ("resilience4j", "resilience4j:\n  circuitbreaker:\n"),
@@ -17,7 +17,11 @@ fn each_product_is_exported_in_its_format() {
     ] {
         let output = netsplit(&["export", "own-architecture", "--as", product]);
         assert_eq!((output.code, output.err.as_str()), (0, ""), "{product}");
-        assert!(output.out.contains(part), "{product}: {}", output.out);
+        assert!(
+            output.out.contains(expected_text),
+            "{product}: {}",
+            output.out
+        );
     }
 }
 
@@ -35,14 +39,17 @@ fn remarks_on_json_go_to_the_standard_error() {
 
 #[test]
 fn an_export_without_policies_prints_a_note() {
-    let plain = scenario().to_string();
-    let output = with_input(&["export", "-", "--as", "envoy"], plain.as_bytes());
+    let without_policies = scenario().to_string();
+    let output = with_input(
+        &["export", "-", "--as", "envoy"],
+        without_policies.as_bytes(),
+    );
     assert_eq!((output.code, output.out.lines().count()), (0, 1));
     assert!(output.out.starts_with("# This scenario has no policies"));
 }
 
 #[test]
-fn products_that_are_not_known_are_refused() {
+fn unknown_products_are_refused() {
     let output = netsplit(&["export", "start", "--as", "nginx"]);
     assert_eq!((output.code, output.out.as_str()), (2, ""));
     assert!(
@@ -54,28 +61,32 @@ fn products_that_are_not_known_are_refused() {
 
 #[test]
 fn export_and_import_round_trip() {
-    let exported = netsplit(&["export", "own-architecture", "--as", "envoy"]).out;
-    let read = with_input(&["import", "-", "--as", "envoy"], exported.as_bytes());
-    assert_eq!(read.code, 0, "{}", read.err);
+    let envoy_config = netsplit(&["export", "own-architecture", "--as", "envoy"]).out;
+    let import = with_input(&["import", "-", "--as", "envoy"], envoy_config.as_bytes());
+    assert_eq!(import.code, 0, "{}", import.err);
     assert!(
-        read.json()["shop-to-carts"]["timeout"].is_string(),
+        import.json()["shop-to-carts"]["timeout"].is_string(),
         "{}",
-        read.out
+        import.out
     );
-    assert!(read.err.starts_with("Read Envoy configuration"));
-    assert_eq!(read.err.lines().count(), 1, "{}", read.err);
+    assert!(import.err.starts_with("Read Envoy configuration"));
+    assert_eq!(import.err.lines().count(), 1, "{}", import.err);
     assert_eq!(
-        with_input(&["import", "-"], exported.as_bytes()).out,
-        read.out
+        with_input(&["import", "-"], envoy_config.as_bytes()).out,
+        import.out
     );
-    let into = ["--into", "own-architecture", "--call", "shop->carts"];
-    let arguments = [&["import", "-", "--as", "envoy"], &into[..]].concat();
-    let whole = with_input(&arguments, exported.as_bytes());
-    assert_eq!((whole.code, &whole.json()["v"]), (0, &json!(1)));
-    assert!(whole.json()["slos"].is_array(), "{}", whole.out);
-    let refused = with_input(&["import", "-", "--as", "envoy"], b"hello");
-    assert_eq!((refused.code, refused.out.as_str()), (2, ""));
-    assert!(refused.err.contains("found no policies"), "{}", refused.err);
+    let merge_flags = ["--into", "own-architecture", "--call", "shop->carts"];
+    let arguments = [&["import", "-", "--as", "envoy"], &merge_flags[..]].concat();
+    let merge = with_input(&arguments, envoy_config.as_bytes());
+    assert_eq!((merge.code, &merge.json()["v"]), (0, &json!(1)));
+    assert!(merge.json()["slos"].is_array(), "{}", merge.out);
+    let bad_import = with_input(&["import", "-", "--as", "envoy"], b"hello");
+    assert_eq!((bad_import.code, bad_import.out.as_str()), (2, ""));
+    assert!(
+        bad_import.err.contains("found no policies"),
+        "{}",
+        bad_import.err
+    );
 }
 
 #[test]

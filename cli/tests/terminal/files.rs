@@ -9,24 +9,25 @@ use serde_json::json;
 
 use crate::harness::changed;
 
-/// Each way to write a file, without the file's name.
-const WRITERS: [&str; 4] = [
+/// Commands that write a file. Each needs the output file's name appended.
+const WRITE_COMMANDS: [&str; 4] = [
     "netsplit run in.json --junit",
     "netsplit run in.json --markdown",
     "netsplit search in.json --for 'p99 <= 1us' --runs 1 --save",
     "netsplit optimize in.json --over replicas=1,2 --seeds 2 --svg",
 ];
 
-/// Runs a shell script in a new folder with the failing scenario `in.json`, which must survive. Returns both output streams.
+/// Runs a shell script in a new folder that contains the failing scenario `in.json`, and asserts that this file is unchanged. Returns both output
+/// streams.
 fn shell(script: &str) -> String {
     let folder = tempfile::tempdir().expect("a folder");
     let input = folder.path().join("in.json");
     let scenario = changed("/objectives", json!([{ "want": "p99 <= 1us" }]));
     fs::write(&input, &scenario).expect("the folder is writable");
-    let binaries = Path::new(env!("CARGO_BIN_EXE_netsplit")).with_file_name("");
+    let binary_folder = Path::new(env!("CARGO_BIN_EXE_netsplit")).with_file_name("");
     let output = Command::new("sh")
         .args(["-c", &format!("exec 2>&1; PATH=\"$0:$PATH\"; {script}")])
-        .arg(binaries)
+        .arg(binary_folder)
         .current_dir(&folder)
         .output()
         .expect("the shell starts");
@@ -37,11 +38,11 @@ fn shell(script: &str) -> String {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_input_is_refused_as_an_output_under_any_name() {
-    for writer in WRITERS {
+    for writer in WRITE_COMMANDS {
         let commands =
             ["in.json", "sub/../in.json", "soft", "hard"].map(|name| format!("{writer} {name}"));
-        let redirected = writer.replace("in.json", "-") + " in.json < in.json";
-        for command in commands.into_iter().chain([redirected]) {
+        let stdin_command = writer.replace("in.json", "-") + " in.json < in.json";
+        for command in commands.into_iter().chain([stdin_command]) {
             let output = shell(&format!(
                 "mkdir sub; ln -s in.json soft; ln in.json hard; {command}; echo $?"
             ));
@@ -60,7 +61,7 @@ fn the_input_is_refused_as_an_output_under_any_name() {
 
 #[test]
 fn a_failed_write_keeps_the_earlier_file_and_prints_the_result() {
-    for writer in WRITERS {
+    for writer in WRITE_COMMANDS {
         let output = shell(&format!(
             "echo earlier > out; trap '' XFSZ; ulimit -f 0; {writer} out; echo $?; cat out; ls -A"
         ));
@@ -100,7 +101,7 @@ fn the_command_that_search_suggests_reproduces_the_failure() {
     for name in ["it's a (new) file", "start", "-x", "what?.json", "a#b=c"] {
         let output = shell(&format!(
             "{}=\"{name}\" | sed -n 's/^Saved: //p' | sh; echo $?",
-            WRITERS[2]
+            WRITE_COMMANDS[2]
         ));
         assert!(
             output.contains("Small") && output.ends_with("\n1\n"),
@@ -118,12 +119,12 @@ fn a_file_that_cannot_be_replaced_is_overwritten_with_a_note() {
     let chmod = |path: &Path, mode| fs::set_permissions(path, PermissionsExt::from_mode(mode));
     let out = folder.path().join("out");
     fs::write(&out, "earlier").unwrap();
-    // Permissions do not bind root, so the command runs as another user, who needs a copy of the binary.
-    let copy = Command::new("cp")
+    // Root ignores permissions, so run the command as another user, with a copy of the binary that this user can access.
+    let copy_status = Command::new("cp")
         .arg(env!("CARGO_BIN_EXE_netsplit"))
         .arg(folder.path())
         .status();
-    assert!(copy.unwrap().success());
+    assert!(copy_status.unwrap().success());
     let mut command = Command::new(folder.path().join("netsplit"));
     if fs::metadata(&out).unwrap().uid() == 0 {
         command.uid(65_534);

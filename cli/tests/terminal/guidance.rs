@@ -1,4 +1,4 @@
-//! `guide`, `new`, and what `lint` says of changes: from a few answers to a scenario that runs.
+//! Tests of the commands that give design advice: `guide`, `new`, `lint` and `report`.
 
 use serde_json::json;
 
@@ -9,29 +9,35 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
     let overview = netsplit(&["guide"]);
     assert_eq!(overview.code, 0, "{}", overview.err);
     assert!(overview.out.contains("data=money"), "{}", overview.out);
-    let money = netsplit(&["guide", "data=money"]).out;
-    assert!(money.contains("Consistency: Strong"), "{money}");
-    assert!(money.contains("netsplit run flash-sale"), "{money}");
+    let money_advice = netsplit(&["guide", "data=money"]).out;
     assert!(
-        money.contains("netsplit new data=money > mine.json"),
-        "{money}"
+        money_advice.contains("Consistency: Strong"),
+        "{money_advice}"
+    );
+    assert!(
+        money_advice.contains("netsplit run flash-sale"),
+        "{money_advice}"
+    );
+    assert!(
+        money_advice.contains("netsplit new data=money > mine.json"),
+        "{money_advice}"
     );
     let json = netsplit(&["guide", "data=money", "--json"]).json();
     assert_eq!(json["answers"]["place"], "one");
     assert_eq!(json["decisions"][0]["decision"], "strong");
-    let wrong = netsplit(&["guide", "data=gold"]);
-    assert_eq!(wrong.code, 2);
+    let invalid_answer = netsplit(&["guide", "data=gold"]);
+    assert_eq!(invalid_answer.code, 2);
     assert!(
-        wrong
+        invalid_answer
             .err
             .starts_with("data: found the unknown answer \"gold\"; "),
         "{}",
-        wrong.err
+        invalid_answer.err
     );
 }
 
 #[test]
-fn a_need_leads_to_its_patterns_and_labs() {
+fn a_design_goal_lists_its_patterns_and_labs() {
     assert!(netsplit(&["guide"]).out.contains("--need fault-tolerance"));
     let output = netsplit(&["guide", "--need", "throughput"]).out;
     assert!(output.contains("netsplit run read-replicas"), "{output}");
@@ -43,34 +49,41 @@ fn a_need_leads_to_its_patterns_and_labs() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn starter_scenarios_have_no_lint_advice() {
-    let places = netsplit(&["new"]).out;
+    let templates = netsplit(&["new"]).out;
     assert!(
-        places
+        templates
             .lines()
             .any(|line| line.trim_start().starts_with("payments ")),
-        "{places}"
+        "{templates}"
     );
     let design = netsplit(&["new", "payments", "load=reads"]);
     let output = with_input(&["lint", "-", "--strict"], design.out.as_bytes());
     assert_eq!(output.code, 0, "{}{}", output.out, output.err);
-    for wrong in [
+    for invalid_args in [
         &["new", "gold"][..],
         &["new", "payments", "orders"],
         &["new", "colour=red"],
     ] {
-        let output = netsplit(wrong);
-        assert_eq!((output.code, output.out.as_str()), (2, ""), "{wrong:?}");
+        let output = netsplit(invalid_args);
+        assert_eq!(
+            (output.code, output.out.as_str()),
+            (2, ""),
+            "{invalid_args:?}"
+        );
     }
 }
 
 #[test]
 fn new_prints_the_stable_keys_for_scripts() {
-    let standard = netsplit(&["new", "payments"]);
-    let stable = netsplit(&["new", "payments", "--json"]).json();
-    assert!(stable["objectives"][0]["want"].is_string(), "{stable}");
-    assert_eq!(stable["objectives"], standard.json()["slos"]);
-    let opened = with_input(&["open", "-"], standard.out.as_bytes());
-    assert_eq!(stable, opened.json());
+    let default_output = netsplit(&["new", "payments"]);
+    let stable_json = netsplit(&["new", "payments", "--json"]).json();
+    assert!(
+        stable_json["objectives"][0]["want"].is_string(),
+        "{stable_json}"
+    );
+    assert_eq!(stable_json["objectives"], default_output.json()["slos"]);
+    let open_output = with_input(&["open", "-"], default_output.out.as_bytes());
+    assert_eq!(stable_json, open_output.json());
     assert!(netsplit(&["new", "--help"]).out.contains("`objectives`"));
     assert_eq!(netsplit(&["new", "--json"]).code, 2);
 }
@@ -78,15 +91,22 @@ fn new_prints_the_stable_keys_for_scripts() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn lint_reports_the_measured_benefit_of_a_fix() {
-    let busy = changed("/workload/users/rate", json!("3000/s"));
-    let output = with_input(&["lint", "-", "--seeds", "3"], busy.as_bytes()).out;
-    let (_, queue) = output
+    let overloaded_design = changed("/workload/users/rate", json!("3000/s"));
+    let output = with_input(&["lint", "-", "--seeds", "3"], overloaded_design.as_bytes()).out;
+    let (_, queue_advice) = output
         .split_once("nodes.app [endless-queue]: ")
         .expect("it is found");
-    assert!(queue.contains("As configured: "), "{output}");
-    assert!(queue.contains("Related lab: backpressure"), "{output}");
-    let without = with_input(&["lint", "-", "--seeds", "0"], busy.as_bytes()).out;
-    assert!(!without.contains("As configured: "), "{without}");
+    assert!(queue_advice.contains("As configured: "), "{output}");
+    assert!(
+        queue_advice.contains("Related lab: backpressure"),
+        "{output}"
+    );
+    let unmeasured_output =
+        with_input(&["lint", "-", "--seeds", "0"], overloaded_design.as_bytes()).out;
+    assert!(
+        !unmeasured_output.contains("As configured: "),
+        "{unmeasured_output}"
+    );
     assert_eq!(with_input(&["lint", "-", "--seeds", "-1"], b"{}").code, 2);
 }
 
@@ -101,16 +121,21 @@ fn report_fails_only_on_the_selected_harm() {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
         "objectives": [{ "want": "p99 <= 1s" }],
     });
-    let code = |scenario: &serde_json::Value, flag| {
+    let exit_code = |scenario: &serde_json::Value, flag| {
         with_input(
             &["report", flag, "-", "--fixes", "0"],
             scenario.to_string().as_bytes(),
         )
         .code
     };
-    let passing = "--fail-on-harm=slow-dependency,bottleneck";
-    let flags = ["--json", "--fail-on-harm", passing, "--fail-on-harm=all"];
-    assert_eq!(flags.map(|flag| code(&scenario, flag)), [0, 1, 0, 2]);
+    let passing_flag = "--fail-on-harm=slow-dependency,bottleneck";
+    let flags = [
+        "--json",
+        "--fail-on-harm",
+        passing_flag,
+        "--fail-on-harm=all",
+    ];
+    assert_eq!(flags.map(|flag| exit_code(&scenario, flag)), [0, 1, 0, 2]);
     scenario["nodes"]["idle"] = json!({ "kind": "service" });
-    assert_eq!(code(&scenario, passing), 3);
+    assert_eq!(exit_code(&scenario, passing_flag), 3);
 }

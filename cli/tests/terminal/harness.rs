@@ -47,7 +47,7 @@ pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> CliOutput {
         .spawn()
         .expect("the binary starts");
     let mut stdin = child.stdin.take().expect("it was asked for");
-    // Input that is refused early is not read to its end.
+    // Ignore write errors: the binary may reject the input before reading all of it.
     let _ = stdin.write_all(input);
     drop(stdin);
     let output = child.wait_with_output().expect("the binary ends");

@@ -5,7 +5,7 @@ use netsplit_core::{presets, products};
 use crate::harness::{netsplit, scenario, with_input};
 
 #[test]
-fn labs_are_listed_with_all_that_a_script_needs() {
+fn the_json_lab_list_has_every_field() {
     let output = netsplit(&["labs", "--json"]);
     assert_eq!(output.code, 0, "{}", output.err);
     let labs = output.json();
@@ -31,16 +31,16 @@ fn listed_control_values_are_accepted() {
         let id = lab["id"].as_str().unwrap();
         let document = presets::find(id).unwrap().document();
         for control in lab["controls"].as_array().unwrap() {
-            let ends = [&control["min"], &control["max"], &control["value"]];
+            let listed_values = [&control["min"], &control["max"], &control["value"]];
             let options = control["options"].as_array().into_iter().flatten();
-            for value in ends
+            for value in listed_values
                 .into_iter()
-                .filter(|end| end.is_string())
+                .filter(|value| value.is_string())
                 .chain(options)
             {
                 let name = control["name"].as_str().unwrap();
                 let setting = [(name.to_owned(), value.as_str().unwrap().to_owned())];
-                // This is how `--set` applies a value. It may contradict other controls, but the control itself accepts it.
+                // Apply the value as `--set` does. It may conflict with other controls, but its own control must accept it.
                 if let Err(issues) = products::apply_settings(&mut document.clone(), &setting) {
                     assert!(
                         issues.0.iter().all(|issue| issue.path != name),
@@ -54,10 +54,13 @@ fn listed_control_values_are_accepted() {
 
 #[test]
 fn labs_are_printed_as_a_table() {
-    let short = netsplit(&["labs"]).out;
-    assert!(short.starts_with("welcome\n  start  "), "{short}");
-    let long = netsplit(&["labs", "--verbose"]).out;
-    assert!(long.len() > short.len() && long.contains("rate="), "{long}");
+    let brief_list = netsplit(&["labs"]).out;
+    assert!(brief_list.starts_with("welcome\n  start  "), "{brief_list}");
+    let verbose_list = netsplit(&["labs", "--verbose"]).out;
+    assert!(
+        verbose_list.len() > brief_list.len() && verbose_list.contains("rate="),
+        "{verbose_list}"
+    );
 }
 
 #[test]
@@ -98,10 +101,10 @@ fn digest_prints_one_matching_line_per_run() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn without_a_lab_the_digests_of_all_are_printed() {
+fn digest_defaults_to_all_labs() {
     let labs = netsplit(&["labs", "--json"]).json();
-    let lines = netsplit(&["digest"]).out.lines().count();
-    assert_eq!(lines, labs.as_array().unwrap().len());
+    let line_count = netsplit(&["digest"]).out.lines().count();
+    assert_eq!(line_count, labs.as_array().unwrap().len());
     let from_stdin = with_input(&["digest", "-"], scenario().to_string().as_bytes());
     assert!(
         from_stdin.out.starts_with("- 1 "),

@@ -9,7 +9,7 @@ fn preset(id: &str) -> Value {
 }
 
 #[test]
-fn the_link_of_a_lab_names_only_what_differs() {
+fn a_lab_link_contains_only_changed_settings() {
     let output = netsplit(&["link", "start", "--set", "rate=300/s", "--seed", "7"]);
     assert_eq!(output.code, 0, "{}", output.err);
     assert!(
@@ -17,11 +17,13 @@ fn the_link_of_a_lab_names_only_what_differs() {
         "{}",
         output.out
     );
-    let based = netsplit(&["link", "start", "--base", "https://example.org/n/"]);
+    let with_base = netsplit(&["link", "start", "--base", "https://example.org/n/"]);
     assert!(
-        based.out.starts_with("https://example.org/n/?lab=start&e="),
+        with_base
+            .out
+            .starts_with("https://example.org/n/?lab=start&e="),
         "{}",
-        based.out
+        with_base.out
     );
 }
 
@@ -84,19 +86,22 @@ fn broken_links_are_refused_with_every_problem() {
 
 #[test]
 fn a_link_that_would_not_open_is_not_printed() {
-    let large = changed("/title", json!("x".repeat(1_100_000)));
-    let output = with_input(&["link", "-"], large.as_bytes());
+    let large_scenario = changed("/title", json!("x".repeat(1_100_000)));
+    let output = with_input(&["link", "-"], large_scenario.as_bytes());
     assert_eq!(
         (output.code, output.out.as_str()),
         (2, ""),
         "{}",
         output.err
     );
-    let wrong = changed("/workload/users/to", json!("nobody"));
-    assert_eq!(with_input(&["link", "-"], wrong.as_bytes()).code, 2);
+    let invalid_scenario = changed("/workload/users/to", json!("nobody"));
+    assert_eq!(
+        with_input(&["link", "-"], invalid_scenario.as_bytes()).code,
+        2
+    );
 }
 
-/// Each command that takes a scenario, with the arguments that keep it short. `LINK` stands for the link.
+/// Commands that take a scenario, with arguments that make them finish quickly. `LINK` stands for the link.
 const COMMANDS: [&str; 15] = [
     "run LINK --json",
     "run LINK --set workload.users.rate=1000/s --set slots=1 --json",
@@ -119,16 +124,16 @@ const COMMANDS: [&str; 15] = [
 #[ignore = "slow: cargo xtask test"]
 fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
     let path = file("older.json", scenario().to_string().as_bytes());
-    let current = netsplit(&["link", &path]).out;
-    let (_, packed) = current.trim().split_once('#').unwrap();
-    let older = format!("?e=1#{packed}");
-    let mut codes = Vec::new();
+    let current_link = netsplit(&["link", &path]).out;
+    let (_, fragment) = current_link.trim().split_once('#').unwrap();
+    let older_link = format!("?e=1#{fragment}");
+    let mut exit_codes = Vec::new();
     for command in COMMANDS {
         let run = |link: &str| {
             let line = command.replace("LINK", link);
             netsplit(&line.split(' ').collect::<Vec<_>>())
         };
-        let (old, new) = (run(&older), run(current.trim()));
+        let (old, new) = (run(&older_link), run(current_link.trim()));
         let (notice, rest) = old.err.split_once('\n').unwrap_or_default();
         assert!(
             notice.contains("made with simulation engine version 1"),
@@ -137,9 +142,13 @@ fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
         );
         assert_eq!((old.code, rest), (new.code, new.err.as_str()), "{command}");
         assert_eq!(old.out.is_empty(), new.out.is_empty(), "{command}");
-        codes.push(old.code);
+        exit_codes.push(old.code);
     }
-    assert_eq!(codes[..2], [0, 1], "the objectives decide the exit code");
+    assert_eq!(
+        exit_codes[..2],
+        [0, 1],
+        "the objectives decide the exit code"
+    );
 }
 
 #[test]
@@ -151,7 +160,7 @@ fn an_older_link_to_a_lab_keeps_its_settings_when_shared_again() {
 }
 
 #[test]
-fn every_command_applies_a_step_and_then_the_settings_beside_it() {
+fn every_command_applies_a_links_step_before_its_settings() {
     for command in [&["open"][..], &["digest"], &["export", "--as", "envoy"]] {
         let output = |link| {
             let output = netsplit(&[command, &[link]].concat());
@@ -163,9 +172,9 @@ fn every_command_applies_a_step_and_then_the_settings_beside_it() {
             output("?lab=start&attempts=2&rate=20/s")
         );
     }
-    let reverted = netsplit(&["link", "?lab=start&step=1", "--set", "attempts=1"]);
+    let reverted_link = netsplit(&["link", "?lab=start&step=1", "--set", "attempts=1"]);
     assert_eq!(
-        netsplit(&["digest", reverted.out.trim()]).out,
+        netsplit(&["digest", reverted_link.out.trim()]).out,
         netsplit(&["digest", "start"]).out
     );
 }

@@ -1,4 +1,4 @@
-//! `lint`: parts of scenarios that can be run but have no effect, or not the intended one.
+//! `lint`: settings that are valid but have no effect, or an unintended effect.
 
 use serde_json::{Value, json};
 
@@ -24,7 +24,7 @@ type NoticeCase = (String, &'static str, &'static str, &'static str);
 
 /// Faults that have no effect.
 fn ineffective_faults() -> Vec<NoticeCase> {
-    let cut = |from: Value, to: Value| json!({ "name": "split", "fault": "cut", "at": "1s", "from": from, "to": to });
+    let partition = |from: Value, to: Value| json!({ "name": "split", "fault": "cut", "at": "1s", "from": from, "to": to });
     let rollout = json!({ "fault": "rollout", "at": "1s", "target": "app", "serve": 2 });
     vec![
         (
@@ -46,13 +46,13 @@ fn ineffective_faults() -> Vec<NoticeCase> {
             "target an existing instance",
         ),
         (
-            scenario_with("faults", json!([cut(json!([]), Value::Null)])),
+            scenario_with("faults", json!([partition(json!([]), Value::Null)])),
             "faults.split",
             "no link connects the two sides",
             "processes that exchange messages",
         ),
         (
-            scenario_with("faults", json!([cut(json!(["app"]), json!(["app"]))])),
+            scenario_with("faults", json!([partition(json!(["app"]), json!(["app"]))])),
             "faults.split",
             "no link connects the two sides",
             "opposite sides",
@@ -108,7 +108,7 @@ fn ineffective_policies() -> Vec<NoticeCase> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn ineffective_settings_are_reported_with_path_reason_and_advice() {
-    for (text, place, reason, advice) in ineffective_faults()
+    for (text, path, reason, advice) in ineffective_faults()
         .into_iter()
         .chain(ineffective_policies())
     {
@@ -118,7 +118,7 @@ fn ineffective_settings_are_reported_with_path_reason_and_advice() {
         let notices = output.out.split("\n\n").next().unwrap_or_default();
         assert_eq!(notices.lines().count(), 1, "{}", output.out);
         assert!(
-            output.out.starts_with(&format!("{place}: ")),
+            output.out.starts_with(&format!("{path}: ")),
             "{}",
             output.out
         );
@@ -132,22 +132,22 @@ fn ineffective_settings_are_reported_with_path_reason_and_advice() {
 
 #[test]
 fn notices_appear_in_run_output_and_json() {
-    let late = scenario_with("faults", json!([crash("4s", "app")]));
-    let run = with_input(&["run", "-", "--json"], late.as_bytes()).json();
+    let late_fault = scenario_with("faults", json!([crash("4s", "app")]));
+    let run = with_input(&["run", "-", "--json"], late_fault.as_bytes()).json();
     let notice = run["notices"][0].as_str().expect("a sentence");
     assert!(
         notice.starts_with("faults.0: the fault starts at 4s"),
         "{notice}"
     );
-    let json = with_input(&["lint", "-", "--json"], late.as_bytes());
+    let json = with_input(&["lint", "-", "--json"], late_fault.as_bytes());
     assert_eq!(
         (json.code, json.json()[0]["path"].as_str()),
         (1, Some("faults.0"))
     );
-    let fine = with_input(&["lint", "-", "--json"], scenario().to_string().as_bytes());
-    let listing = fine.json();
+    let clean_output = with_input(&["lint", "-", "--json"], scenario().to_string().as_bytes());
+    let listing = clean_output.json();
     let findings = listing.as_array().expect("a list");
-    assert_eq!(fine.code, 0);
+    assert_eq!(clean_output.code, 0);
     assert!(
         findings.iter().all(|finding| finding["rule"].is_string()),
         "{listing}"
@@ -164,12 +164,12 @@ fn a_timeout_or_a_deadline_is_enough_for_a_breaker() {
 
 #[test]
 fn a_duplicate_key_is_refused() {
-    let twice =
+    let duplicate_key =
         scenario()
             .to_string()
             .replacen(r#""rate":"50/s""#, r#""rate":"50/s","rate":"5/s""#, 1);
     for command in ["run", "lint", "open", "link"] {
-        let output = with_input(&[command, "-"], twice.as_bytes());
+        let output = with_input(&[command, "-"], duplicate_key.as_bytes());
         assert_eq!((output.code, output.out.as_str()), (2, ""));
         assert!(
             output
@@ -189,7 +189,7 @@ fn a_duplicate_key_is_refused() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_failed_slo_comes_first_with_its_cause_and_cure() {
+fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     let output = netsplit(&["lint", "start", "--seeds", "2"]);
     assert_eq!(output.code, 0, "{}", output.err);
     assert!(
@@ -228,7 +228,7 @@ fn a_failed_slo_comes_first_with_its_cause_and_cure() {
 }
 
 #[test]
-fn without_seeds_nothing_is_called_fine_or_fixed() {
+fn zero_seeds_skips_checks_and_fixes() {
     let text = scenario().to_string();
     let output = with_input(&["lint", "-", "--seeds", "0"], text.as_bytes());
     assert!(
@@ -236,25 +236,27 @@ fn without_seeds_nothing_is_called_fine_or_fixed() {
         "{}",
         output.out
     );
-    let fixed = with_input(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
-    assert_eq!((fixed.code, fixed.json()), (0, scenario()));
+    let fix_output = with_input(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
+    assert_eq!((fix_output.code, fix_output.json()), (0, scenario()));
     assert!(
-        fixed.err.contains("Skipped calls.users->app [no-timeout]"),
+        fix_output
+            .err
+            .contains("Skipped calls.users->app [no-timeout]"),
         "{}",
-        fixed.err
+        fix_output.err
     );
     assert!(
-        fixed.err.contains("Reason: it was not measured."),
+        fix_output.err.contains("Reason: it was not measured."),
         "{}",
-        fixed.err
+        fix_output.err
     );
 }
 
 #[test]
 fn durations_in_advice_are_rounded() {
-    let mut odd = scenario();
-    odd["duration"] = json!("7666666667ns");
-    let output = lint(&odd.to_string()).out;
+    let mut design = scenario();
+    design["duration"] = json!("7666666667ns");
+    let output = lint(&design.to_string()).out;
     assert!(output.contains(" for 1.67 s: "), "{output}");
 }
 
@@ -262,7 +264,7 @@ fn durations_in_advice_are_rounded() {
 #[ignore = "needs the shared data"]
 fn shared_data_field_scenarios_get_the_expected_diagnostics() {
     let folder = crate::shared_data::path("field/scenarios");
-    for (name, code, says) in [
+    for (name, code, message) in [
         (
             "duplicate-keys",
             2,
@@ -289,7 +291,7 @@ fn shared_data_field_scenarios_get_the_expected_diagnostics() {
         let output = netsplit(&["lint", path.to_str().expect("the path is UTF-8")]);
         assert_eq!(output.code, code, "{name}");
         assert!(
-            (output.out.clone() + &output.err).contains(says),
+            (output.out.clone() + &output.err).contains(message),
             "{name}: {}{}",
             output.out,
             output.err
@@ -309,22 +311,22 @@ fn a_rollout_counts_against_the_connection_limit() {
         "calls": { "app->db": { "connections": { "size": 10 } } },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "5/s" } },
     });
-    for (rollout, total) in [
+    for (rollout, connections) in [
         ("{}", None),
         (r#"{"max_surge":"50%"}"#, Some("60")),
         (r#"{"max_surge":3}"#, Some("70")),
         (r#"{"strategy":"blue-green"}"#, Some("80")),
     ] {
-        let set = format!("nodes.app.rollout={rollout}");
+        let setting = format!("nodes.app.rollout={rollout}");
         let output = with_input(
-            &["lint", "-", "--seeds", "0", "--set", &set],
+            &["lint", "-", "--seeds", "0", "--set", &setting],
             text.to_string().as_bytes(),
         );
         let actual = output
             .out
             .split_once("db can get ")
             .map(|(_, rest)| &rest[..2]);
-        assert_eq!((actual, &*output.err), (total, ""), "{rollout}");
+        assert_eq!((actual, &*output.err), (connections, ""), "{rollout}");
     }
 }
 
@@ -335,17 +337,20 @@ fn findings_of_one_rule_are_grouped_and_assumptions_are_not_findings() {
     for name in ["a", "b"] {
         scenario["nodes"][name] = json!({ "kind": "service" });
     }
-    let out = |scenario: &Value, flags: &[&str]| {
+    let lint_output = |scenario: &Value, flags: &[&str]| {
         let arguments = [&["lint", "-", "--seeds", "1"], flags].concat();
         with_input(&arguments, scenario.to_string().as_bytes()).out
     };
-    let counts = [&[][..], &["--all"], &["--json"]]
-        .map(|flags| out(&scenario, flags).matches("has no timeout").count());
+    let counts = [&[][..], &["--all"], &["--json"]].map(|flags| {
+        lint_output(&scenario, flags)
+            .matches("has no timeout")
+            .count()
+    });
     assert_eq!(counts, [1, 3, 3]);
     scenario["provenance"] = json!({ "nodes.users": "measured", "nodes.app": "measured" });
-    let imported = out(&scenario, &[]);
+    let imported_output = lint_output(&scenario, &[]);
     assert!(
-        !imported.contains("has no timeout") && imported.contains("were not checked"),
-        "{imported}"
+        !imported_output.contains("has no timeout") && imported_output.contains("were not checked"),
+        "{imported_output}"
     );
 }

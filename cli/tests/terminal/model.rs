@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{netsplit, with_input};
 
-/// The scenario and the fit report for files of the shared data.
+/// Runs `netsplit model` on files from the shared test data, and returns the scenario and the fit report.
 fn model(files: &[&str]) -> (String, Value) {
     let path = |file: &&str| crate::shared_data::path(&format!("systems/{file}"));
     let paths: Vec<_> = files.iter().map(path).collect();
@@ -22,7 +22,7 @@ fn model(files: &[&str]) -> (String, Value) {
     (output.out, report)
 }
 
-fn sorted(list: &Value) -> Vec<&str> {
+fn sorted_strings(list: &Value) -> Vec<&str> {
     let items = list.as_array().into_iter().flatten();
     let mut items: Vec<_> = items.filter_map(Value::as_str).collect();
     items.sort_unstable();
@@ -36,30 +36,30 @@ fn entries(map: &Value) -> BTreeMap<&str, &Value> {
 
 fn assert_manifest(file: &str, report: &Value, expected: &Value) {
     assert_eq!(
-        sorted(&report["addresses"]),
-        sorted(&expected["edges"]),
+        sorted_strings(&report["addresses"]),
+        sorted_strings(&expected["edges"]),
         "{file}"
     );
     assert_eq!(
-        sorted(&report["unknown_addresses"]),
-        sorted(&expected["edges_to_unknown"]),
+        sorted_strings(&report["unknown_addresses"]),
+        sorted_strings(&expected["edges_to_unknown"]),
         "{file}"
     );
     assert!(
         entries(&report["edges"])
             .into_keys()
-            .eq(sorted(&expected["edges"])),
+            .eq(sorted_strings(&expected["edges"])),
         "{file}"
     );
     if let Some(services) = expected.get("services") {
         assert_eq!(&report["selectors"], services, "{file}");
     }
-    let (actual, wanted) = (
+    let (actual, expected_workloads) = (
         entries(&report["workloads"]),
         entries(&expected["workloads"]),
     );
-    assert!(actual.keys().eq(wanted.keys()), "{file}");
-    for (name, workload) in wanted {
+    assert!(actual.keys().eq(expected_workloads.keys()), "{file}");
+    for (name, workload) in expected_workloads {
         assert_eq!(actual[name]["replicas"], workload["replicas"], "{name}");
         let Some(containers) = workload.get("containers") else {
             continue;
@@ -72,11 +72,11 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
                     .map(|cores| (cores * 1000.0).round() as u64)
             )
         };
-        let is_main = |container: &Value| {
+        let matches_cpu = |container: &Value| {
             container["cpu_request_m"] == millicores("cpu_request")
                 && container["cpu_limit_m"] == millicores("cpu_limit")
         };
-        assert!(entries(containers).into_values().any(is_main), "{name}");
+        assert!(entries(containers).into_values().any(matches_cpu), "{name}");
     }
 }
 
@@ -114,7 +114,7 @@ fn shared_data_manifests_keep_the_fit_to_the_traces() {
             "train-ticket/app.k8s.yaml",
         ],
     ] {
-        let ((_, alone), (scenario, both)) = (model(&files[..1]), model(files));
+        let ((_, traces_only), (scenario, with_manifests)) = (model(&files[..1]), model(files));
         assert!(scenario.contains("declared"), "{files:?}");
         for quantile in 0..2 {
             let latency = |report: &Value| {
@@ -122,7 +122,7 @@ fn shared_data_manifests_keep_the_fit_to_the_traces() {
                     .as_f64()
                     .unwrap()
             };
-            let ratio = latency(&both) / latency(&alone);
+            let ratio = latency(&with_manifests) / latency(&traces_only);
             assert!((0.9..1.1).contains(&ratio), "{files:?}: {ratio}");
         }
     }

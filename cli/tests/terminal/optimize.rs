@@ -4,13 +4,13 @@ use serde_json::{Value, json};
 
 use crate::harness::{CliOutput, file, netsplit, with_input};
 
-/// Runs a command line, whose words contain no spaces, on a scenario.
+/// Runs a command on a scenario. `flags` is split at spaces.
 fn run_on(command: &str, scenario: &Value, flags: &str) -> CliOutput {
-    let words: Vec<_> = [command, "-"].into_iter().chain(flags.split(' ')).collect();
-    with_input(&words, scenario.to_string().as_bytes())
+    let arguments: Vec<_> = [command, "-"].into_iter().chain(flags.split(' ')).collect();
+    with_input(&arguments, scenario.to_string().as_bytes())
 }
 
-/// Single-threaded replicas that are busy for 20 ms per request.
+/// Builds a scenario with single-threaded replicas whose mean service time is 20 ms.
 fn service(rate: u32, objectives: &[&str]) -> Value {
     let objectives: Vec<_> = objectives
         .iter()
@@ -32,8 +32,8 @@ fn service(rate: u32, objectives: &[&str]) -> Value {
 
 /// The mean response time of an M/M/c queue, in service times, by the Erlang C formula.
 fn erlang_response_time(servers: u32, load: f64) -> f64 {
-    let spare = f64::from(servers) - load;
-    if spare <= 0.0 {
+    let idle_servers = f64::from(servers) - load;
+    if idle_servers <= 0.0 {
         return f64::INFINITY;
     }
     let (mut term, mut sum) = (1.0, 0.0);
@@ -41,8 +41,8 @@ fn erlang_response_time(servers: u32, load: f64) -> f64 {
         sum += term;
         term *= load / f64::from(busy);
     }
-    let queued = term * f64::from(servers) / spare;
-    1.0 + queued / (sum + queued) / spare
+    let queueing_term = term * f64::from(servers) / idle_servers;
+    1.0 + queueing_term / (sum + queueing_term) / idle_servers
 }
 
 #[test]
@@ -67,18 +67,18 @@ fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
     let sweep = run_on("sweep", scenario, &flags).out;
     let rows: Result<Vec<Value>, _> = sweep.lines().map(serde_json::from_str).collect();
     let rows = rows.expect("every row is JSON");
-    let passes = |runs: &[Value]| {
+    let all_pass = |runs: &[Value]| {
         runs.iter()
             .all(|run| run["violated"] == false && run["undecided"] == false)
     };
     let cost = |runs: &[Value]| -> f64 {
-        let shared = runs[..20].iter();
-        shared
+        let shared_seed_runs = runs[..20].iter();
+        shared_seed_runs
             .map(|run| run["cost"].as_f64().expect("every run has a cost"))
             .sum()
     };
-    let passing = rows.chunks(40).filter(|runs| passes(runs));
-    let expected = passing
+    let passing_designs = rows.chunks(40).filter(|runs| all_pass(runs));
+    let expected = passing_designs
         .min_by(|a, b| cost(a).total_cmp(&cost(b)))
         .expect("a design passes");
 
@@ -104,13 +104,13 @@ fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
         assert_eq!(expected[0][name], *value, "{name}");
     }
     // An exhaustive search needs only the shared seeds: half of the sweep.
-    let (runs, exhaustive) = (
+    let (runs, exhaustive_runs) = (
         result["runs"]["total"].as_u64().expect("runs are counted"),
         rows.len() as u64 / 2,
     );
-    assert_eq!(result["runs"]["exhaustive"], exhaustive);
-    assert!(runs * 5 <= exhaustive, "{runs} of {exhaustive}");
-    rows.chunks(40).map(passes).collect()
+    assert_eq!(result["runs"]["exhaustive"], exhaustive_runs);
+    assert!(runs * 5 <= exhaustive_runs, "{runs} of {exhaustive_runs}");
+    rows.chunks(40).map(all_pass).collect()
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn two_tiers_with_different_prices_match_exhaustive_search() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_space_in_which_more_is_worse_matches_exhaustive_search() {
+fn a_non_monotonic_space_matches_exhaustive_search() {
     // Too few replicas queue requests. Too many overload the backend, which has no queue.
     let mut scenario = service(80, &["availability >= 99.9%", "mean <= 100ms"]);
     scenario["nodes"]["back"] = scenario["nodes"]["app"].clone();
@@ -159,10 +159,10 @@ fn a_measured_cost_decides_between_autoscalers() {
         result["winner"]["settings"]["nodes.app.autoscale.target"],
         "60%"
     );
-    let costly = &result["designs"][0];
-    assert!(costly["cost"].as_f64() > result["winner"]["cost"].as_f64());
+    let costly_design = &result["designs"][0];
+    assert!(costly_design["cost"].as_f64() > result["winner"]["cost"].as_f64());
     assert_eq!(
-        costly["runs"], 3,
+        costly_design["runs"], 3,
         "it is dropped after the fewest paired runs"
     );
 }
@@ -171,31 +171,33 @@ fn a_measured_cost_decides_between_autoscalers() {
 fn a_failed_confirmation_moves_on_and_widens_the_bound() {
     let scenario = service(100, &["p99 <= 200ms"]);
     let flags = "--over nodes.app.replicas=1..12 --seeds 1 --confirm 30";
-    let [serial, three] = [1, 3].map(|jobs| {
+    let [serial, parallel] = [1, 3].map(|jobs| {
         run_on(
             "optimize",
             &scenario,
             &format!("{flags} --json --jobs {jobs}"),
         )
     });
-    assert_eq!((serial.code, &serial.out), (0, &three.out));
+    assert_eq!((serial.code, &serial.out), (0, &parallel.out));
     let confirmation = &serial.json()["confirmation"];
     let attempts = confirmation["attempts"].as_f64().unwrap();
     assert!(
         attempts > 1.0 && confirmation["first_seed"] == 2,
         "{confirmation}"
     );
-    // The chance of 30 passes at the bound is the error probability of this attempt.
+    // If the true pass rate equals the bound, the probability of 30 passes is this attempt's significance level.
     let bound = confirmation["min_pass_rate"].as_f64().unwrap();
     let alpha: f64 = [bound; 30].iter().product();
     assert!((alpha * attempts * (attempts + 1.0) - 0.05).abs() < 1e-6);
 
-    let lenient = run_on(
+    let lenient_run = run_on(
         "optimize",
         &scenario,
         &format!("{flags} --json --pass-rate 50%"),
     );
-    assert!(lenient.json()["winner"]["cost"].as_f64() < serial.json()["winner"]["cost"].as_f64());
+    assert!(
+        lenient_run.json()["winner"]["cost"].as_f64() < serial.json()["winner"]["cost"].as_f64()
+    );
 }
 
 #[test]
@@ -204,7 +206,7 @@ fn the_printed_command_and_the_link_run_the_winner() {
         "optimize it.json",
         service(100, &["p90 <= 100ms"]).to_string().as_bytes(),
     );
-    let over = [
+    let base_args = [
         "optimize",
         &path,
         "--over",
@@ -213,14 +215,14 @@ fn the_printed_command_and_the_link_run_the_winner() {
         "global.load=1.2",
     ];
     let svg = file("frontier.svg", b"");
-    let text = netsplit(&[&over[..], &["--svg", &svg]].concat()).out;
+    let text = netsplit(&[&base_args[..], &["--svg", &svg]].concat()).out;
     let chart = std::fs::read_to_string(svg).unwrap();
     assert!(chart.contains("Frontier of p90"), "{chart}");
     assert!(
         text.contains("20 of 20 fresh seeds") && text.contains("* winner"),
         "{text}"
     );
-    let result = netsplit(&[&over[..], &["--json"]].concat()).json();
+    let result = netsplit(&[&base_args[..], &["--json"]].concat()).json();
     let command = result["command"].as_str().unwrap();
     assert!(text.contains(command), "{text}");
     let words = shlex::split(command).unwrap();
@@ -230,8 +232,8 @@ fn the_printed_command_and_the_link_run_the_winner() {
         (run.code, &run.json()["summary"]["cost"]),
         (0, &result["winner"]["cost"])
     );
-    let linked = netsplit(&["run", result["link"].as_str().unwrap(), "--json"]);
-    assert_eq!(linked.json()["summary"], run.json()["summary"]);
+    let link_run = netsplit(&["run", result["link"].as_str().unwrap(), "--json"]);
+    assert_eq!(link_run.json()["summary"], run.json()["summary"]);
 }
 
 #[test]
@@ -264,9 +266,9 @@ fn invalid_combinations_are_skipped_and_reported() {
 }
 
 #[test]
-fn a_search_without_an_answer_is_refused() {
+fn invalid_searches_are_refused() {
     let scenario = service(10, &["p99 <= 1s"]);
-    for (flags, part) in [
+    for (flags, message) in [
         ("--set objectives=[]", "at least one SLO"),
         ("--set nodes.app.price=$0", "every design is free"),
         ("--over nodes.app.replica=1..3", "nodes.app.replica"),
@@ -287,13 +289,13 @@ fn a_search_without_an_answer_is_refused() {
             &format!("--over nodes.app.replicas=1..3 {flags}"),
         );
         assert_eq!((output.code, output.out.as_str()), (2, ""), "{flags}");
-        assert!(output.err.contains(part), "{flags}: {}", output.err);
+        assert!(output.err.contains(message), "{flags}: {}", output.err);
     }
 }
 
 #[test]
 fn a_design_cannot_win_by_lacking_the_target_of_a_fault() {
-    // The file has one replica, so its own fault has no target either.
+    // The base scenario has one replica, so the fault on `app/2` has no target there either.
     let mut scenario = service(5, &["availability >= 10%"]);
     scenario["faults"] = json!([{ "fault": "crash", "at": "1s", "target": "app/2" }]);
     let flags = "--over nodes.app.replicas=1,2,2,3 --seeds 2 --confirm 2 --json";
@@ -307,8 +309,8 @@ fn a_design_cannot_win_by_lacking_the_target_of_a_fault() {
             "lower values of this metric are not better",
         ),
     ] {
-        let refused = run_on("optimize", &scenario, flags);
-        assert!(refused.err.contains(problem), "{}", refused.err);
+        let output = run_on("optimize", &scenario, flags);
+        assert!(output.err.contains(problem), "{}", output.err);
     }
 }
 

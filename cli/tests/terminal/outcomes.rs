@@ -5,14 +5,14 @@ use serde_json::json;
 use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
 /// Runs a command on the small scenario, truncated after 100 events.
-fn truncated(command: &str, flags: &[&str]) -> CliOutput {
+fn run_truncated(command: &str, flags: &[&str]) -> CliOutput {
     let arguments = [&[command, "-", "--max-events", "100"], flags].concat();
     with_input(&arguments, scenario().to_string().as_bytes())
 }
 
 #[test]
 fn no_command_passes_a_truncated_run() {
-    for (command, flags, code, says) in [
+    for (command, flags, code, message) in [
         ("run", &[][..], 1, "truncated"),
         ("run", &["--sample", "2"], 1, "truncated"),
         ("claims", &[], 1, "inconclusive on 3"),
@@ -48,10 +48,10 @@ fn no_command_passes_a_truncated_run() {
             "truncated",
         ),
     ] {
-        let output = truncated(command, flags);
-        let printed = output.out + &output.err;
-        assert_eq!(output.code, code, "{command}: {printed}");
-        assert!(printed.contains(says), "{command}: {printed}");
+        let output = run_truncated(command, flags);
+        let all_output = output.out + &output.err;
+        assert_eq!(output.code, code, "{command}: {all_output}");
+        assert!(all_output.contains(message), "{command}: {all_output}");
     }
 }
 
@@ -73,8 +73,8 @@ fn every_command_that_simulates_takes_limits() {
         );
     }
     assert_eq!(netsplit(&["link", "start", "--max-memory", "1GB"]).code, 2);
-    let refused = netsplit(&["run", "start", "--max-memory", "lots"]);
-    assert!(refused.err.contains("expected a size"), "{}", refused.err);
+    let output = netsplit(&["run", "start", "--max-memory", "lots"]);
+    assert!(output.err.contains("expected a size"), "{}", output.err);
 }
 
 #[test]
@@ -99,22 +99,22 @@ fn a_retry_storm_beyond_the_memory_of_a_browser_runs_to_its_end() {
 }
 
 #[test]
-fn junit_has_a_failure_exactly_if_the_exit_code_does() {
+fn junit_failures_agree_with_the_exit_code() {
     let report = file("outcomes.xml", b"");
-    let stale = netsplit(&["open", "read-replicas"]).json();
-    let mut unwanted = stale.clone();
-    unwanted["objectives"] = json!([]);
-    let mut wanted = stale;
-    wanted["objectives"] = json!([{ "want": "linearizable" }]);
+    let stale_reads_lab = netsplit(&["open", "read-replicas"]).json();
+    let mut without_slo = stale_reads_lab.clone();
+    without_slo["objectives"] = json!([]);
+    let mut with_slo = stale_reads_lab;
+    with_slo["objectives"] = json!([{ "want": "linearizable" }]);
     for (input, flags, code, element) in [
         (scenario().to_string(), &[][..], 0, "<testcase"),
         (
-            unwanted.to_string(),
+            without_slo.to_string(),
             &[],
             0,
             "<skipped message=\"Failed, but this verdict is reported as a skipped test because it is not listed in `slos`.",
         ),
-        (wanted.to_string(), &[], 1, "<failure"),
+        (with_slo.to_string(), &[], 1, "<failure"),
         (
             changed("/objectives", json!([{ "want": "recovers" }])),
             &[],

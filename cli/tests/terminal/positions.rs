@@ -34,7 +34,7 @@ fn assert_error(output: &CliOutput, path: &str, ending: &str) {
 
 #[test]
 fn an_error_in_a_file_has_the_position_of_its_key() {
-    for (right, wrong, path, ending) in [
+    for (valid_text, invalid_text, path, ending) in [
         (
             r#""replicas": 2"#,
             r#""replicas": "two""#,
@@ -54,7 +54,7 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
             r#""nowhere"; expected one of app, users (line 10, column 7)"#,
         ),
     ] {
-        let text = SCENARIO.replace(right, wrong);
+        let text = SCENARIO.replace(valid_text, invalid_text);
         let name = file("positions.json", text.as_bytes());
         for command in ["run", "lint"] {
             assert_error(&netsplit(&[command, &name]), path, ending);
@@ -67,7 +67,7 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
 fn an_error_caused_by_set_has_no_position() {
     let name = file("positions-valid.json", SCENARIO.as_bytes());
     assert_eq!(netsplit(&["run", &name]).code, 0);
-    for (path, value, fix) in [
+    for (path, value, hint) in [
         ("nodes.app.replicas", "two", ""),
         (
             "workload.users.to",
@@ -76,7 +76,7 @@ fn an_error_caused_by_set_has_no_position() {
         ),
     ] {
         let output = netsplit(&["run", &name, "--set", &format!("{path}={value}")]);
-        assert_error(&output, path, &format!("\"{value}\"{fix}"));
+        assert_error(&output, path, &format!("\"{value}\"{hint}"));
     }
 }
 
@@ -106,11 +106,14 @@ workload:
 fn every_format_and_encoding_gives_the_same_run() {
     let expected = with_input(&["digest", "-"], SCENARIO.as_bytes());
     assert_eq!(expected.code, 0, "{}", expected.err);
-    let commented = SCENARIO.replace("2 }", "2, }, // two instances");
-    for text in [YAML, &commented] {
-        let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
-        let wide: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        for bytes in [text.as_bytes(), windows.as_bytes(), &wide] {
+    let with_comment = SCENARIO.replace("2 }", "2, }, // two instances");
+    for text in [YAML, &with_comment] {
+        let windows_text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        let utf16: Vec<u8> = windows_text
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect();
+        for bytes in [text.as_bytes(), windows_text.as_bytes(), &utf16] {
             assert_eq!(with_input(&["digest", "-"], bytes).out, expected.out);
         }
     }

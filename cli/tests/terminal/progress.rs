@@ -2,7 +2,7 @@
 
 use crate::harness::{changed, command, file, scenario};
 
-/// Each long command with little work to do, and a text that its progress bar shows. `name` prefixes the input files.
+/// Returns a quick invocation of each long-running command, with text that its progress bar shows. `name` is the prefix of the input file names.
 fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
     let write = |suffix: &str, text: &str| file(&format!("{name}-{suffix}"), text.as_bytes());
     let passing = write("passing.json", &scenario().to_string());
@@ -12,7 +12,7 @@ fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
     let history = write("history.edn", history);
     let latencies = write("latencies.txt", &"10ms\n20ms\n".repeat(50));
     let compose = write("compose.yaml", "services:\n  app:\n    image: shop\n");
-    let word = |word: &str| match word {
+    let expand_argument = |word: &str| match word {
         "PASSING" => passing.clone(),
         "FAILING" => failing.clone(),
         "HISTORY" => history.clone(),
@@ -43,33 +43,34 @@ fn long_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
         ("model COMPOSE", "fitting the model"),
         ("validate --only Commit_by_2_participants", "validating"),
     ];
-    let words = |(line, shown): (&str, _)| (line.split(' ').map(word).collect(), shown);
-    lines.into_iter().map(words).collect()
+    let to_case =
+        |(line, bar_text): (&str, _)| (line.split(' ').map(expand_argument).collect(), bar_text);
+    lines.into_iter().map(to_case).collect()
 }
 
 #[test]
 fn pipes_receive_no_control_characters() {
-    for (words, _) in long_commands("piped") {
+    for (args, _) in long_commands("piped") {
         let mut netsplit = command(&[]);
-        let output = netsplit.args(&words).env("TERM", "xterm").output().unwrap();
-        assert!(!output.stdout.is_empty(), "{words:?}: {output:?}");
+        let output = netsplit.args(&args).env("TERM", "xterm").output().unwrap();
+        assert!(!output.stdout.is_empty(), "{args:?}: {output:?}");
         for stream in [output.stdout, output.stderr] {
             let text = String::from_utf8(stream).unwrap();
             let has_control = text.contains(|letter: char| letter.is_control() && letter != '\n');
-            assert!(!has_control, "{words:?}: {text:?}");
+            assert!(!has_control, "{args:?}: {text:?}");
         }
     }
 }
 
-/// `script` of util-linux provides the pseudo-terminal.
+/// This test gets its pseudo-terminal from the util-linux `script` command.
 #[cfg(target_os = "linux")]
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
     const ERASE_LINE: &str = "\x1b[2K";
-    for (words, shown) in long_commands("terminal") {
-        let words: Vec<_> = words.iter().map(String::as_str).collect();
-        let line = [&[env!("CARGO_BIN_EXE_netsplit")], words.as_slice()].concat();
+    for (args, bar_text) in long_commands("terminal") {
+        let args: Vec<_> = args.iter().map(String::as_str).collect();
+        let line = [&[env!("CARGO_BIN_EXE_netsplit")], args.as_slice()].concat();
         let line = format!("stty cols 300 rows 24; {}", shlex::try_join(line).unwrap());
         let output = std::process::Command::new("script")
             .args(["--quiet", "--command", &line, "/dev/null"])
@@ -78,13 +79,13 @@ fn a_terminal_shows_a_bar_that_is_erased_before_the_result() {
             .output()
             .expect("`script` of util-linux is installed");
         let screen = String::from_utf8_lossy(&output.stdout).replace("\r\n", "\n");
-        let (bars, last) = screen.rsplit_once(ERASE_LINE).unwrap_or_default();
-        assert!(bars.contains(shown), "{words:?}: {screen:?}");
+        let (bars, final_text) = screen.rsplit_once(ERASE_LINE).unwrap_or_default();
+        assert!(bars.contains(bar_text), "{args:?}: {screen:?}");
         // Some commands print results between redraws. Only the unfinished line is erased.
         let parts = bars.split(ERASE_LINE);
-        let kept = parts.filter_map(|part| Some(&part[..=part.rfind('\n')?]));
-        let result: String = kept.chain([last]).collect();
-        let piped = crate::harness::netsplit(&words).out;
-        assert!(result.contains(&piped), "{words:?}: {screen:?}");
+        let complete_lines = parts.filter_map(|part| Some(&part[..=part.rfind('\n')?]));
+        let result: String = complete_lines.chain([final_text]).collect();
+        let piped_output = crate::harness::netsplit(&args).out;
+        assert!(result.contains(&piped_output), "{args:?}: {screen:?}");
     }
 }

@@ -1,11 +1,11 @@
-//! Invalid input of every kind: exit code 2, one sentence, nothing on standard output.
+//! Invalid input gives exit code 2, a one-sentence error, and nothing on standard output.
 
 use netsplit_core::link::pack;
 use serde_json::{Value, json};
 
 use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
-fn assert_refused(output: &CliOutput, part: &str) {
+fn assert_refused(output: &CliOutput, message: &str) {
     assert_eq!(
         (output.code, output.out.as_str()),
         (2, ""),
@@ -13,13 +13,13 @@ fn assert_refused(output: &CliOutput, part: &str) {
         output.err
     );
     assert_eq!(output.err.lines().count(), 1, "{}", output.err);
-    assert!(output.err.contains(part), "{part}: {}", output.err);
+    assert!(output.err.contains(message), "{message}: {}", output.err);
     assert!(!output.err.contains("panicked"), "{}", output.err);
 }
 
 #[test]
 fn invalid_arguments_are_refused() {
-    for (arguments, part) in [
+    for (arguments, message) in [
         (
             &["run", "nowhere"][..],
             "no lab or file with this name exists",
@@ -59,13 +59,13 @@ fn invalid_arguments_are_refused() {
             "without ? or #",
         ),
     ] {
-        assert_refused(&netsplit(arguments), part);
+        assert_refused(&netsplit(arguments), message);
     }
 }
 
 #[test]
 fn invalid_settings_are_refused() {
-    for (setting, part) in [
+    for (setting, message) in [
         ("rate", "NAME=VALUE"),
         ("=5", "NAME=VALUE"),
         (
@@ -87,17 +87,22 @@ fn invalid_settings_are_refused() {
         ("nodes.nobody.concurrency=5", "nodes.nobody.concurrency: "),
         ("..=5", "..: "),
     ] {
-        assert_refused(&netsplit(&["run", "start", "--set", setting]), part);
+        assert_refused(&netsplit(&["run", "start", "--set", setting]), message);
     }
-    let two = netsplit(&["run", "start", "--set", "rate=1ms", "--set", "colour=red"]);
-    assert_eq!((two.code, two.err.lines().count()), (2, 2), "{}", two.err);
+    let output = netsplit(&["run", "start", "--set", "rate=1ms", "--set", "colour=red"]);
+    assert_eq!(
+        (output.code, output.err.lines().count()),
+        (2, 2),
+        "{}",
+        output.err
+    );
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn non_scenario_files_are_refused() {
-    let nested = "[".repeat(100_000);
-    for (name, bytes, part) in [
+    let deep_nesting = "[".repeat(100_000);
+    for (name, bytes, message) in [
         ("empty.json", &b""[..], "found empty input"),
         ("half.json", br#"{"v": 1, "#, "invalid JSON"),
         ("list.json", b"[]", "not an object"),
@@ -107,17 +112,17 @@ fn non_scenario_files_are_refused() {
             b"{\"v\": 1, \x81}",
             "expected UTF-8 or UTF-16 text at line 1, column 10, found the byte 0x81",
         ),
-        ("deep.json", nested.as_bytes(), "invalid JSON"),
+        ("deep.json", deep_nesting.as_bytes(), "invalid JSON"),
     ] {
         let path = file(name, bytes);
         for command in ["run", "lint", "link", "open", "digest", "claims"] {
-            assert_refused(&netsplit(&[command, &path]), part);
+            assert_refused(&netsplit(&[command, &path]), message);
         }
-        assert_refused(&with_input(&["run", "-"], bytes), part);
+        assert_refused(&with_input(&["run", "-"], bytes), message);
     }
 }
 
-/// The small scenario with one more value, under a new name.
+/// Returns the small scenario with the key `name` added to the object at `pointer`.
 fn scenario_with(pointer: &str, name: &str, value: Value) -> String {
     let mut scenario = scenario();
     scenario
@@ -129,14 +134,15 @@ fn scenario_with(pointer: &str, name: &str, value: Value) -> String {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invalid_scenarios_are_refused() {
-    let calls =
+    let caller_of =
         |callee: &str| json!({ "kind": "service", "handlers": { "any": [{ "call": callee }] } });
     let store = json!({ "kind": "store" });
     let quorum = json!({ "kind": "store", "replication": { "mode": "quorum", "replicas": 3, "write": 5, "read": 1 } });
     let many_nodes: serde_json::Map<_, _> = (0..30_000)
         .map(|index| (format!("n{index}"), store.clone()))
         .collect();
-    let cycle = json!({ "users": { "kind": "client" }, "app": calls("b"), "b": calls("app") });
+    let cycle =
+        json!({ "users": { "kind": "client" }, "app": caller_of("b"), "b": caller_of("app") });
     for (text, part) in [
         (
             scenario_with("", "colour", json!("red")),
@@ -163,7 +169,7 @@ fn invalid_scenarios_are_refused() {
             "acyclic call graph, found the cycle app -> b -> app",
         ),
         (
-            changed("/nodes/app", calls("nowhere")),
+            changed("/nodes/app", caller_of("nowhere")),
             "found the unknown node \"nowhere\"",
         ),
         (
@@ -198,11 +204,11 @@ fn invalid_scenarios_are_refused() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn damaged_links_are_refused() {
-    let whole = pack(&scenario());
+    let payload = pack(&scenario());
     let bomb = pack(&json!("a".repeat(20_000_000)));
-    for (link, part) in [
+    for (link, message) in [
         (
-            format!("#s1={}", &whole[..whole.len() / 2]),
+            format!("#s1={}", &payload[..payload.len() / 2]),
             "damaged or truncated",
         ),
         (format!("#s1={bomb}"), "a link that decompresses to at most"),
@@ -218,21 +224,21 @@ fn damaged_links_are_refused() {
             "lab: found the unknown lab \"nowhere\"; expected start, ",
         ),
     ] {
-        assert_refused(&netsplit(&["run", &link]), part);
+        assert_refused(&netsplit(&["run", &link]), message);
     }
 }
 
-/// Unusual but valid input, which runs.
+/// Simultaneous faults, handlers that take no time, and escape sequences in labels are all valid.
 #[test]
 fn unusual_but_valid_input_runs() {
-    let at_once = json!([
+    let simultaneous_faults = json!([
         { "fault": "crash", "at": "1s", "lasts": "300ms", "target": "app" },
         { "fault": "pause", "at": "1s", "lasts": "200ms", "target": "app" },
         { "fault": "cut", "at": "1s", "from": ["app"], "to": ["app"] },
     ]);
     let no_work = json!({ "any": [{ "work": "0s" }] });
     for text in [
-        scenario_with("", "faults", at_once),
+        scenario_with("", "faults", simultaneous_faults),
         changed("/nodes/app/handlers", no_work),
         scenario_with("/nodes/app", "label", json!("<b>\u{1b}[2J")),
     ] {
@@ -246,7 +252,7 @@ fn unusual_but_valid_input_runs() {
     }
 }
 
-/// An endless flood is truncated, marked as such, and none of its objectives hold.
+/// A run that exceeds its memory limit is reported as truncated, and does not pass.
 #[test]
 fn a_run_beyond_its_limits_is_truncated() {
     let flood = changed("/workload/users/rate", json!("1000000/s"));
@@ -254,24 +260,24 @@ fn a_run_beyond_its_limits_is_truncated() {
         &["run", "-", "--json", "--max-memory", "64MB"],
         flood.as_bytes(),
     );
-    let truncated = output.json()["truncated"]
+    let reason = output.json()["truncated"]
         .as_str()
         .expect("it is cut short")
         .to_owned();
-    assert!(truncated.contains("64 MB of memory"), "{truncated}");
+    assert!(reason.contains("64 MB of memory"), "{reason}");
     assert_eq!(output.code, 1);
 }
 
 #[test]
 fn an_oversized_scenario_is_refused_early() {
-    let large = vec![b' '; 3_000_000];
-    let path = file("large.json", &large);
+    let oversized_input = vec![b' '; 3_000_000];
+    let path = file("large.json", &oversized_input);
     assert_refused(
         &netsplit(&["run", &path]),
         "too large: at most 2000000 bytes",
     );
     assert_refused(
-        &with_input(&["run", "-"], &large),
+        &with_input(&["run", "-"], &oversized_input),
         "too large: at most 2000000 bytes",
     );
     if cfg!(target_os = "linux") {

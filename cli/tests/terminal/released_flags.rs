@@ -1,4 +1,4 @@
-//! Every command, flag and keyword value of every release is still accepted. Add a table for each release; never change one.
+//! Every command, flag and keyword value of every release is still accepted. Add a table for each release, and never edit an existing table.
 
 use crate::harness::netsplit;
 
@@ -137,7 +137,7 @@ const RELEASE_CAB91DC: Commands = &[
     ("report start", RUN_LIMITS),
 ];
 
-/// Parses a command line without running it: arguments before `--help` are checked first.
+/// Parses a command line without running it, by appending `--help`. Clap validates the preceding arguments first.
 fn parse(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
     let output = netsplit(&line.split_whitespace().collect::<Vec<_>>());
@@ -148,8 +148,8 @@ fn parse(command: &str, flag: &str) -> Result<(), String> {
     }
 }
 
-/// Each value of a flag, as an argument of its own.
-fn spellings(flag: &str) -> Vec<String> {
+/// Expands `--flag=a|b` into one argument per value.
+fn expand_values(flag: &str) -> Vec<String> {
     match flag.split_once('=') {
         Some((name, values)) => values
             .split('|')
@@ -171,7 +171,7 @@ fn released_commands_and_flags_are_accepted() {
     ]
     .concat()
     {
-        for flag in flags.split(' ').flat_map(spellings) {
+        for flag in flags.split(' ').flat_map(expand_values) {
             assert_eq!(parse(command, &flag), Ok(()), "netsplit {command} {flag}");
         }
     }

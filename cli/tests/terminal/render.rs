@@ -26,8 +26,11 @@ fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
             );
             assert_eq!(svg.contains("@keyframes"), mode == "--animate");
             assert_eq!(svg.matches("<g").count(), svg.matches("</g>").count());
-            for forbidden in ["<a>", "<script", "href", "url("] {
-                assert!(!svg.contains(forbidden), "{subject} {mode}: {forbidden}");
+            for forbidden_text in ["<a>", "<script", "href", "url("] {
+                assert!(
+                    !svg.contains(forbidden_text),
+                    "{subject} {mode}: {forbidden_text}"
+                );
             }
         }
     }
@@ -35,16 +38,16 @@ fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
 
 #[test]
 fn a_link_draws_the_same_picture_as_flags() {
-    let flags = render(&[
+    let svg_from_flags = render(&[
         "start",
         "--set=attempts=2",
         "--figure=diagram",
         "--at=14s",
         "--theme=dark",
     ]);
-    assert!(flags == render(&["?lab=start&attempts=2&view=diagram&t=14s&theme=dark"]));
-    assert!(flags == render(&["?lab=start&step=1&figure=diagram&t=14s&theme=dark"]));
-    assert!(flags != render(&["?lab=start&figure=diagram&t=14s&theme=dark"]));
+    assert!(svg_from_flags == render(&["?lab=start&attempts=2&view=diagram&t=14s&theme=dark"]));
+    assert!(svg_from_flags == render(&["?lab=start&step=1&figure=diagram&t=14s&theme=dark"]));
+    assert!(svg_from_flags != render(&["?lab=start&figure=diagram&t=14s&theme=dark"]));
 }
 
 #[test]
@@ -55,8 +58,8 @@ fn an_animation_covers_its_range_and_has_one_still_frame() {
         let (before, _) = svg
             .split_once(&format!(">{time} s<"))
             .expect("it has this frame");
-        let (_, range) = before.rsplit_once("<g style").expect("the time changes");
-        range.contains(" opacity=\"0\"")
+        let (_, frame_group) = before.rsplit_once("<g style").expect("the time changes");
+        frame_group.contains(" opacity=\"0\"")
     };
     assert_eq!(
         ["1.000", "1.500", "2.000"].map(is_hidden),
@@ -69,7 +72,7 @@ fn an_animation_covers_its_range_and_has_one_still_frame() {
 fn a_file_is_written_only_on_success() {
     let design = file("render-refused.json", scenario().to_string().as_bytes());
     let output = file("render-refused.svg", b"earlier");
-    let written = || std::fs::read_to_string(&output).expect("the file exists");
+    let file_contents = || std::fs::read_to_string(&output).expect("the file exists");
     for (flags, code, message) in [
         ("--figure ring", 2, "expected one of diagram, "),
         ("--chart latncy", 2, "latency"),
@@ -88,9 +91,9 @@ fn a_file_is_written_only_on_success() {
             "{flags}: {}",
             output.err
         );
-        assert_eq!(written(), "earlier");
+        assert_eq!(file_contents(), "earlier");
     }
     assert_eq!(netsplit(&["render", &design, "-o", &design]).code, 2);
     assert_eq!(render(&[&design, "-o", &output]), "");
-    assert!(written() == render(&[&design]));
+    assert!(file_contents() == render(&[&design]));
 }

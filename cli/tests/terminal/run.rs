@@ -7,38 +7,46 @@ use serde_json::{Value, json};
 
 use crate::harness::{changed, command, file, netsplit, scenario, with_input};
 
-fn run(scenario: &str, more: &[&str]) -> crate::harness::CliOutput {
-    with_input(&[&["run", "-"], more].concat(), scenario.as_bytes())
+fn run(scenario: &str, flags: &[&str]) -> crate::harness::CliOutput {
+    with_input(&[&["run", "-"], flags].concat(), scenario.as_bytes())
 }
 
 #[test]
 fn objectives_decide_the_exit_code() {
-    let held = run(&scenario().to_string(), &[]);
-    assert_eq!(held.code, 0, "{}{}", held.out, held.err);
+    let passing_run = run(&scenario().to_string(), &[]);
+    assert_eq!(
+        passing_run.code, 0,
+        "{}{}",
+        passing_run.out, passing_run.err
+    );
     assert!(
-        held.out.contains("passed  availability >= 99%"),
+        passing_run.out.contains("passed  availability >= 99%"),
         "{}",
-        held.out
+        passing_run.out
     );
 
-    let broken = changed("/objectives", json!([{ "want": "p50 <= 1us" }]));
-    let broken = run(&broken, &[]);
-    assert_eq!(broken.code, 1);
-    assert!(broken.out.contains("failed  p50 <= 1us"), "{}", broken.out);
+    let failing_design = changed("/objectives", json!([{ "want": "p50 <= 1us" }]));
+    let failing_run = run(&failing_design, &[]);
+    assert_eq!(failing_run.code, 1);
+    assert!(
+        failing_run.out.contains("failed  p50 <= 1us"),
+        "{}",
+        failing_run.out
+    );
 
-    let none = changed("/objectives", json!([]));
-    assert_eq!(run(&none, &[]).code, 0);
+    let without_slos = changed("/objectives", json!([]));
+    assert_eq!(run(&without_slos, &[]).code, 0);
 }
 
 #[test]
 fn an_inconclusive_slo_does_not_pass() {
-    let mut dead = scenario();
-    dead["faults"] = json!([
+    let mut crashed_design = scenario();
+    crashed_design["faults"] = json!([
         { "fault": "crash", "at": "0s", "target": "app/1" },
         { "fault": "crash", "at": "0s", "target": "app/2" }
     ]);
-    dead["objectives"] = json!([{ "want": "p99_success <= 1s" }]);
-    let output = run(&dead.to_string(), &[]);
+    crashed_design["objectives"] = json!([{ "want": "p99_success <= 1s" }]);
+    let output = run(&crashed_design.to_string(), &[]);
     assert!(
         output.out.contains("inconclusive  p99_success <= 1s"),
         "{}{}",
@@ -137,26 +145,26 @@ fn every_scenario_source_gives_the_same_run() {
         let json = netsplit(&[&["run"], arguments, &["--json"]].concat()).json();
         json["digest"].as_str().unwrap().to_owned()
     };
-    let lab = digest(&["start", "--set", "rate=300/s", "--seed", "7"]);
-    assert_eq!(lab, digest(&["?lab=start&rate=300/s&seed=7"]));
+    let lab_digest = digest(&["start", "--set", "rate=300/s", "--seed", "7"]);
+    assert_eq!(lab_digest, digest(&["?lab=start&rate=300/s&seed=7"]));
     assert_eq!(
-        lab,
+        lab_digest,
         digest(&["https://example.org/a/?lab=start&rate=300/s&seed=7"])
     );
-    let opened = netsplit(&["open", "?lab=start&rate=300/s&seed=7"]);
-    assert!(opened.err.contains("--seed 7"), "{}", opened.err);
-    let path = file("opened.json", opened.out.as_bytes());
-    assert_eq!(lab, digest(&[&path, "--seed", "7"]));
+    let open_output = netsplit(&["open", "?lab=start&rate=300/s&seed=7"]);
+    assert!(open_output.err.contains("--seed 7"), "{}", open_output.err);
+    let path = file("opened.json", open_output.out.as_bytes());
+    assert_eq!(lab_digest, digest(&[&path, "--seed", "7"]));
     assert_ne!(
-        lab,
+        lab_digest,
         digest(&["?lab=start&rate=300/s&seed=7", "--seed", "8"])
     );
 }
 
 #[test]
 fn settings_are_controls_or_paths() {
-    let summary = |more: &[&str]| {
-        let output = run(&scenario().to_string(), &[more, &["--json"]].concat());
+    let summary = |flags: &[&str]| {
+        let output = run(&scenario().to_string(), &[flags, &["--json"]].concat());
         output.json()["summary"].clone()
     };
     let by_path = summary(&[
@@ -180,12 +188,12 @@ fn dependent_settings_apply_in_any_order() {
         &["--set", "slots=5", "--set", "replicas=6", "--json"],
     );
     assert_eq!(output.code, 0, "{}", output.err);
-    let refused = run(&scenario, &["--set", "slots=5"]);
+    let invalid_run = run(&scenario, &["--set", "slots=5"]);
     assert_eq!(
-        (refused.code, refused.err.lines().count()),
+        (invalid_run.code, invalid_run.err.lines().count()),
         (2, 1),
         "{}",
-        refused.err
+        invalid_run.err
     );
 }
 
@@ -209,31 +217,37 @@ fn a_closed_pipe_does_not_panic() {
 }
 
 #[test]
-fn lint_says_whether_a_scenario_is_fine() {
-    let fine = with_input(&["lint", "-"], scenario().to_string().as_bytes());
-    assert_eq!(fine.code, 0, "{}", fine.err);
-    let (first, rest) = fine.out.split_once('\n').unwrap();
+fn lint_reports_whether_a_scenario_is_valid() {
+    let valid_lint = with_input(&["lint", "-"], scenario().to_string().as_bytes());
+    assert_eq!(valid_lint.code, 0, "{}", valid_lint.err);
+    let (headline, advice) = valid_lint.out.split_once('\n').unwrap();
     assert_eq!(
-        first,
+        headline,
         "This scenario is valid and passes its checks: 2 nodes, 1 call, 0 faults."
     );
-    assert!(rest.contains("calls.users->app [no-timeout]: "), "{rest}");
-    let strict = with_input(
+    assert!(
+        advice.contains("calls.users->app [no-timeout]: "),
+        "{advice}"
+    );
+    let strict_lint = with_input(
         &["lint", "-", "--strict"],
         scenario().to_string().as_bytes(),
     );
-    assert_eq!((strict.code, strict.out), (1, fine.out.clone()));
-    let fixed = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
-    let again = with_input(&["lint", "-", "--strict"], fixed.out.as_bytes());
     assert_eq!(
-        (again.code, again.out.as_str()),
-        (0, &*format!("{first}\n"))
+        (strict_lint.code, strict_lint.out),
+        (1, valid_lint.out.clone())
     );
-    let mut wrong = scenario();
-    wrong["nodes"]["app"]["concurrency"] = json!("many");
-    wrong["workload"]["users"]["rate"] = json!("50ms");
-    wrong["colour"] = json!("red");
-    let output = with_input(&["lint", "-"], wrong.to_string().as_bytes());
+    let fix_output = with_input(&["lint", "-", "--fix"], scenario().to_string().as_bytes());
+    let lint_after_fix = with_input(&["lint", "-", "--strict"], fix_output.out.as_bytes());
+    assert_eq!(
+        (lint_after_fix.code, lint_after_fix.out.as_str()),
+        (0, &*format!("{headline}\n"))
+    );
+    let mut invalid_design = scenario();
+    invalid_design["nodes"]["app"]["concurrency"] = json!("many");
+    invalid_design["workload"]["users"]["rate"] = json!("50ms");
+    invalid_design["colour"] = json!("red");
+    let output = with_input(&["lint", "-"], invalid_design.to_string().as_bytes());
     assert_eq!((output.code, output.out.as_str()), (2, ""));
     for path in [
         "nodes.app.concurrency: ",
@@ -246,8 +260,11 @@ fn lint_says_whether_a_scenario_is_fine() {
             output.err
         );
     }
-    let nowhere = changed("/workload/users/to", json!("nobody"));
-    assert_eq!(with_input(&["lint", "-"], nowhere.as_bytes()).code, 2);
+    let unknown_target = changed("/workload/users/to", json!("nobody"));
+    assert_eq!(
+        with_input(&["lint", "-"], unknown_target.as_bytes()).code,
+        2
+    );
 }
 
 #[test]
@@ -255,13 +272,14 @@ fn run_writes_junit_and_markdown_reports() {
     let folder = std::env::temp_dir().join(format!("netsplit-reports-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder");
     let (junit, markdown) = (folder.join("a.xml"), folder.join("a.md"));
-    let mut strict = scenario();
-    strict["title"] = json!("Shop | <b>");
-    strict["objectives"] = json!([{ "want": "availability >= 99%" }, { "want": "p99 <= 1us" }]);
+    let mut failing_design = scenario();
+    failing_design["title"] = json!("Shop | <b>");
+    failing_design["objectives"] =
+        json!([{ "want": "availability >= 99%" }, { "want": "p99 <= 1us" }]);
     let files = [&junit, &markdown].map(|file| file.to_str().expect("a name"));
     let output = with_input(
         &["run", "-", "--junit", files[0], "--markdown", files[1]],
-        strict.to_string().as_bytes(),
+        failing_design.to_string().as_bytes(),
     );
     assert_eq!(output.code, 1, "{}", output.err);
     let read = |file| std::fs::read_to_string(file).expect("it is written");
@@ -277,18 +295,18 @@ fn run_writes_junit_and_markdown_reports() {
     assert!(text.starts_with("## Shop \\| \\<b>\n"), "{text}");
     assert!(text.contains("| **failed** | p99 \\<= 1us |"), "{text}");
     std::fs::remove_dir_all(&folder).expect("it is ours");
-    let nowhere = with_input(
+    let bad_path_run = with_input(
         &["run", "-", "--junit", "/nowhere/a.xml"],
-        strict.to_string().as_bytes(),
+        failing_design.to_string().as_bytes(),
     );
-    assert_eq!(nowhere.code, 2, "{}", nowhere.out);
+    assert_eq!(bad_path_run.code, 2, "{}", bad_path_run.out);
 }
 
 #[test]
 fn measured_latencies_become_a_distribution_of_a_scenario() {
     let output = with_input(&["latency", "-"], b"p50=20ms p90=45ms p99=180ms");
-    let wanted = "quantiles(0%: 10ms, 50%: 20ms, 90%: 45ms, 99%: 180ms, 100%: 315ms)\n";
-    assert_eq!((output.code, output.out.as_str()), (0, wanted));
+    let expected = "quantiles(0%: 10ms, 50%: 20ms, 90%: 45ms, 99%: 180ms, 100%: 315ms)\n";
+    assert_eq!((output.code, output.out.as_str()), (0, expected));
     assert!(
         output
             .err
@@ -296,20 +314,20 @@ fn measured_latencies_become_a_distribution_of_a_scenario() {
         "{}",
         output.err
     );
-    let work = format!("nodes.app.handlers.any.0.work={}", output.out.trim());
+    let work_setting = format!("nodes.app.handlers.any.0.work={}", output.out.trim());
     let run = with_input(
-        &["run", "-", "--set", &work],
+        &["run", "-", "--set", &work_setting],
         scenario().to_string().as_bytes(),
     );
     assert!(run.out.contains("p50"), "{}", run.err);
-    let refused = with_input(&["latency", "-"], b"hello");
-    assert_eq!(refused.code, 2);
+    let bad_input_run = with_input(&["latency", "-"], b"hello");
+    assert_eq!(bad_input_run.code, 2);
 }
 
 #[test]
 fn why_breaks_down_the_latency_of_slow_requests() {
     let text = scenario().to_string();
-    let why = |more: &[&str]| with_input(&[&["why", "-"], more].concat(), text.as_bytes());
+    let why = |flags: &[&str]| with_input(&[&["why", "-"], flags].concat(), text.as_bytes());
     let output = why(&[]);
     assert_eq!(output.code, 0, "{}", output.err);
     for part in [
@@ -325,18 +343,19 @@ fn why_breaks_down_the_latency_of_slow_requests() {
     }
     let overview = why(&["--json"]).json();
     let request = overview["shown"][0]["request"].to_string();
-    let single = why(&["--request", &request, "--json"]).json();
+    let single_trace = why(&["--request", &request, "--json"]).json();
     assert_eq!(
-        single, overview["shown"][0],
+        single_trace, overview["shown"][0],
         "a request is followed the same way alone"
     );
-    let none = why(&["--request", "4000000000"]);
-    assert_eq!(none.code, 2);
+    let unknown_request = why(&["--request", "4000000000"]);
+    assert_eq!(unknown_request.code, 2);
     assert!(
-        none.err
+        unknown_request
+            .err
             .contains("--request: expected a request number from 0 to 140, found 4000000000"),
         "{}",
-        none.err
+        unknown_request.err
     );
 }
 
@@ -346,21 +365,24 @@ fn a_recorded_history_gets_the_same_verdict_as_its_run() {
         "record", "quorum", "--set", "w=1", "--set", "r=1", "--as", "edn",
     ])
     .out;
-    let judged = with_input(&["check", "-"], history.as_bytes());
-    assert_eq!(judged.code, 1);
-    assert!(judged.out.contains("ot linearizable"));
-    let refused = netsplit(&["record", "quorum", "--as", "pdf"]);
-    assert_eq!(refused.code, 2);
+    let check_output = with_input(&["check", "-"], history.as_bytes());
+    assert_eq!(check_output.code, 1);
+    assert!(check_output.out.contains("ot linearizable"));
+    let unknown_format = netsplit(&["record", "quorum", "--as", "pdf"]);
+    assert_eq!(unknown_format.code, 2);
 }
 
 #[test]
 fn the_step_of_a_link_applies_its_settings() {
-    let out = |arguments: &[&str]| netsplit(&[&["run"], arguments].concat()).out;
-    let stepped = out(&["?lab=timeouts-and-deadlines&step=3"]);
+    let run_output = |arguments: &[&str]| netsplit(&[&["run"], arguments].concat()).out;
+    let step_output = run_output(&["?lab=timeouts-and-deadlines&step=3"]);
     let setting = "timeouts=shorter, with a fallback";
-    assert_eq!(stepped, out(&["timeouts-and-deadlines", "--set", setting]));
+    assert_eq!(
+        step_output,
+        run_output(&["timeouts-and-deadlines", "--set", setting])
+    );
     assert!(
-        stepped.contains("Fallbacks count as successes"),
-        "{stepped}"
+        step_output.contains("Fallbacks count as successes"),
+        "{step_output}"
     );
 }

@@ -4,18 +4,18 @@ use serde_json::json;
 
 use crate::harness::{changed, file, netsplit, scenario, with_input};
 
-/// The small scenario with one server, which a crash takes down.
-fn fragile() -> String {
+/// The small scenario with a single replica, so that any crash causes an outage.
+fn fragile_scenario() -> String {
     changed("/nodes/app/replicas", json!(1))
 }
 
 #[test]
 fn a_failure_is_found_explained_and_saved() {
-    let saved = file("found.json", b"");
+    let path = file("found.json", b"");
     let arguments = [
-        "search", "-", "--runs", "200", "--faults", "1..2", "--save", &saved,
+        "search", "-", "--runs", "200", "--faults", "1..2", "--save", &path,
     ];
-    let output = with_input(&arguments, fragile().as_bytes());
+    let output = with_input(&arguments, fragile_scenario().as_bytes());
     assert_eq!(output.code, 1, "{}{}", output.out, output.err);
     for part in [
         "Small\n",
@@ -35,7 +35,7 @@ fn a_failure_is_found_explained_and_saved() {
         .next()
         .unwrap();
     assert_eq!(
-        netsplit(&["run", &saved, "--seed", seed]).code,
+        netsplit(&["run", &path, "--seed", seed]).code,
         1,
         "it fails again"
     );
@@ -45,11 +45,11 @@ fn a_failure_is_found_explained_and_saved() {
 fn the_number_of_jobs_changes_nothing() {
     let search = |jobs| {
         let arguments = ["search", "-", "--runs", "200", "--json", "--jobs", jobs];
-        with_input(&arguments, fragile().as_bytes()).json()
+        with_input(&arguments, fragile_scenario().as_bytes()).json()
     };
-    let alone = search("1");
-    assert_eq!(alone["found"]["violated"], "availability >= 99%");
-    assert_eq!(alone, search("5"));
+    let serial_result = search("1");
+    assert_eq!(serial_result["found"]["violated"], "availability >= 99%");
+    assert_eq!(serial_result, search("5"));
 }
 
 #[test]
@@ -68,9 +68,9 @@ fn a_clean_search_bounds_the_failure_probability() {
 
 #[test]
 fn a_failure_by_design_was_inevitable_from_the_start() {
-    let slow = changed("/nodes/app/handlers/any/0/work", json!("5s"));
+    let slow_design = changed("/nodes/app/handlers/any/0/work", json!("5s"));
     let arguments = ["inevitable", "-", "--lucks", "10"];
-    let output = with_input(&arguments, slow.as_bytes());
+    let output = with_input(&arguments, slow_design.as_bytes());
     assert_eq!(output.code, 0, "{}", output.err);
     assert!(
         output.out.contains("10 of 10")
@@ -82,7 +82,7 @@ fn a_failure_by_design_was_inevitable_from_the_start() {
 
 #[test]
 fn invalid_searches_are_refused() {
-    for (arguments, part) in [
+    for (arguments, message) in [
         (["search", "--faults", "3..1"], "an ascending range"),
         (
             ["search", "--for", "happiness"],
@@ -98,16 +98,16 @@ fn invalid_searches_are_refused() {
         let [command, option, value] = arguments;
         let output = netsplit(&[command, "start", option, value]);
         assert_eq!(output.code, 2, "{}", output.out);
-        assert!(output.err.contains(part), "{}", output.err);
+        assert!(output.err.contains(message), "{}", output.err);
     }
 }
 
 #[test]
-fn the_bound_comes_with_the_space_that_it_covers() {
-    let search = |more: &[&str]| {
+fn a_clean_search_lists_the_faults_tested() {
+    let search = |flags: &[&str]| {
         let arguments = [
             &["search", "-", "--runs", "8", "--for", "conservation"],
-            more,
+            flags,
         ]
         .concat();
         with_input(&arguments, scenario().to_string().as_bytes())
@@ -130,8 +130,8 @@ fn the_bound_comes_with_the_space_that_it_covers() {
 
 #[test]
 fn an_undecided_objective_is_inconclusive() {
-    let undecided = changed("/objectives/0/want", json!("event_p99 <= 1s"));
-    let run = |arguments: &[&str]| with_input(arguments, undecided.as_bytes());
+    let design = changed("/objectives/0/want", json!("event_p99 <= 1s"));
+    let run = |arguments: &[&str]| with_input(arguments, design.as_bytes());
     let output = run(&["search", "-", "--runs", "4"]);
     assert_eq!(output.code, 3, "{}{}", output.out, output.err);
     assert!(
@@ -164,8 +164,8 @@ fn an_undecided_objective_is_inconclusive() {
 
 #[test]
 fn an_objective_that_fails_without_faults_fails_the_search() {
-    let impossible = changed("/objectives/0/want", json!("p99 <= 1us"));
-    let output = with_input(&["search", "-", "--runs", "2"], impossible.as_bytes());
+    let impossible_slo = changed("/objectives/0/want", json!("p99 <= 1us"));
+    let output = with_input(&["search", "-", "--runs", "2"], impossible_slo.as_bytes());
     assert_eq!(output.code, 1, "{}{}", output.out, output.err);
     assert!(
         !output.out.contains("No failure was found"),
@@ -176,16 +176,16 @@ fn an_objective_that_fails_without_faults_fails_the_search() {
 
 #[test]
 fn why_explains_failed_requests_and_late_events() {
-    let failing = changed(
+    let failing_design = changed(
         "/nodes/app/handlers/any/0",
         json!({ "fail": { "503": "50%" } }),
     );
-    let text = with_input(&["why", "-"], failing.as_bytes()).out;
+    let text = with_input(&["why", "-"], failing_design.as_bytes()).out;
     assert!(
         text.contains("Main cause: service unavailable at app."),
         "{text}"
     );
-    let json = with_input(&["why", "-", "--json"], failing.as_bytes()).json();
+    let json = with_input(&["why", "-", "--json"], failing_design.as_bytes()).json();
     assert_eq!(
         (&json["failures"]["causes"][0]["at"], &json["events"]),
         (&json!("app"), &json!(null))

@@ -70,8 +70,13 @@ fn a_sweep_reports_the_tipping_point_of_an_slo() {
         "--seeds",
         "2",
     ]);
-    let tips = "On average, availability >= 99% passes at 5ms but fails at 2s.";
-    assert!(output.out.contains(tips), "{}{}", output.out, output.err);
+    let tipping_point = "On average, availability >= 99% passes at 5ms but fails at 2s.";
+    assert!(
+        output.out.contains(tipping_point),
+        "{}{}",
+        output.out,
+        output.err
+    );
 }
 
 #[test]
@@ -92,9 +97,9 @@ fn shard_outputs_combine_into_the_full_sweep() {
         let lines = run_on_scenario(&arguments).out;
         lines.lines().map(str::to_owned).collect::<BTreeSet<_>>()
     };
-    let parts = [run("1/2"), run("2/2")];
-    assert_eq!(parts.each_ref().map(BTreeSet::len), [3, 3]);
-    assert_eq!(&parts[0] | &parts[1], run("1/1"));
+    let shards = [run("1/2"), run("2/2")];
+    assert_eq!(shards.each_ref().map(BTreeSet::len), [3, 3]);
+    assert_eq!(&shards[0] | &shards[1], run("1/1"));
 }
 
 #[test]
@@ -103,49 +108,51 @@ fn a_sweep_of_two_parameters_runs_every_combination() {
         let line = format!("sweep - --seeds 2 --metric p99 {flags}");
         run_on_scenario(&line.split(' ').collect::<Vec<_>>()).out
     };
-    let both = "--over replicas=4,5 --over slots=1..3";
-    let csv = sweep(&format!("{both} --output csv"));
+    let both_axes = "--over replicas=4,5 --over slots=1..3";
+    let csv = sweep(&format!("{both_axes} --output csv"));
     let rows: Vec<_> = csv.lines().collect();
     assert_eq!(rows[0], "replicas,slots,seed,p99,violated,undecided");
-    let single = sweep("--set replicas=5 --over slots=1..3 --output csv");
-    let single: Vec<_> = single.lines().map(|row| format!("5,{row}")).collect();
-    assert_eq!(rows[7..], single[1..]);
+    let one_axis_csv = sweep("--set replicas=5 --over slots=1..3 --output csv");
+    let one_axis_rows: Vec<_> = one_axis_csv.lines().map(|row| format!("5,{row}")).collect();
+    assert_eq!(rows[7..], one_axis_rows[1..]);
     let shard = |part: &str| {
-        let lines = sweep(&format!("{both} --output json --shard {part}"));
+        let lines = sweep(&format!("{both_axes} --output json --shard {part}"));
         lines.lines().map(str::to_owned).collect::<BTreeSet<_>>()
     };
     assert_eq!(shard("1/1").len(), 12);
     assert_eq!(&shard("1/2") | &shard("2/2"), shard("1/1"));
-    let text = sweep(&format!("{both} --metric availability"));
+    let text = sweep(&format!("{both_axes} --metric availability"));
     assert!(text.contains("replicas=5: On average"), "{text}");
 }
 
 #[test]
 fn the_interval_of_a_ratio_ends_at_100_percent() {
-    let errors = "global.errors=2%";
-    let sweep = run_on_scenario(&["sweep", "-", "--over", errors, "--seeds", "2"]).out;
+    let error_rate = "global.errors=2%";
+    let sweep = run_on_scenario(&["sweep", "-", "--over", error_rate, "--seeds", "2"]).out;
     assert!(sweep.contains(" to 100 %)"), "{sweep}");
-    let rows =
-        run_on_scenario(&["compare", "-", "--with", errors, "--seeds", "2", "--json"]).json();
+    let rows = run_on_scenario(&[
+        "compare", "-", "--with", error_rate, "--seeds", "2", "--json",
+    ])
+    .json();
     assert_eq!(rows[0]["metric"], "availability");
     assert_eq!(rows[0]["b"]["interval"][1], 1.0);
 }
 
 #[test]
 fn invalid_sweeps_are_refused() {
-    for (arguments, part) in [
+    for (arguments, message) in [
         (["--over", "nope=1..3"], "nope"),
         (["--over", "slots=3..1"], "an ascending range"),
         (["--over", "slots=0..3"], "slots"),
     ] {
         let output = netsplit(&[&["sweep", "start"], &arguments[..]].concat());
         assert_eq!(output.code, 2, "{}", output.out);
-        assert!(output.err.contains(part), "{}", output.err);
+        assert!(output.err.contains(message), "{}", output.err);
     }
-    let metric = run_on_scenario(&["sweep", "-", "--over", "slots=1", "--metric", "nope"]);
+    let unknown_metric = run_on_scenario(&["sweep", "-", "--over", "slots=1", "--metric", "nope"]);
     assert!(
-        metric.code == 2 && metric.err.contains("availability"),
+        unknown_metric.code == 2 && unknown_metric.err.contains("availability"),
         "{}",
-        metric.err
+        unknown_metric.err
     );
 }

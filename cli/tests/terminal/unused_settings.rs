@@ -4,10 +4,10 @@ use serde_json::{Value, json};
 
 use crate::harness::{CliOutput, scenario, with_input};
 
-/// Runs a command line, whose words contain no spaces, on a scenario.
+/// Runs a command line on a scenario. `line` is split at spaces.
 fn run_on(line: &str, scenario: &Value) -> CliOutput {
-    let words: Vec<_> = line.split(' ').collect();
-    with_input(&words, scenario.to_string().as_bytes())
+    let arguments: Vec<_> = line.split(' ').collect();
+    with_input(&arguments, scenario.to_string().as_bytes())
 }
 
 fn with_crash(target: &str) -> Value {
@@ -18,21 +18,21 @@ fn with_crash(target: &str) -> Value {
     scenario
 }
 
-const QUICK: &str = "--seeds 2 --confirm 2";
+const FEW_SEEDS: &str = "--seeds 2 --confirm 2";
 
 #[test]
-fn a_design_does_not_win_because_its_autoscaler_never_created_the_target_of_a_fault() {
+fn a_design_cannot_win_if_its_fault_target_never_started() {
     let mut scenario = with_crash("app/3");
     scenario["nodes"]["app"]["autoscale"] = json!({ "min": 2, "max": 4 });
-    let missed = "no target of the fault existed";
-    assert!(run_on("run -", &scenario).out.contains(missed));
+    let no_target_notice = "no target of the fault existed";
+    assert!(run_on("run -", &scenario).out.contains(no_target_notice));
     assert!(
         !run_on("run - --set replicas=3", &scenario)
             .out
-            .contains(missed)
+            .contains(no_target_notice)
     );
 
-    let line = format!("optimize - --over replicas=2,3 {QUICK} --json");
+    let line = format!("optimize - --over replicas=2,3 {FEW_SEEDS} --json");
     let result = run_on(&line, &scenario);
     assert_eq!(result.code, 3, "{}", result.err);
     let result = result.json();
@@ -56,7 +56,7 @@ fn a_design_does_not_win_because_its_autoscaler_never_created_the_target_of_a_fa
 fn a_design_that_leaves_the_failing_zone_empty_is_skipped() {
     let mut scenario = with_crash("zone:eu/b");
     scenario["nodes"]["app"]["zones"] = json!(["eu/a", "eu/b"]);
-    let line = format!("optimize - --over replicas=1,2 {QUICK} --json");
+    let line = format!("optimize - --over replicas=1,2 {FEW_SEEDS} --json");
     let result = run_on(&line, &scenario).json();
     assert_eq!(result["designs"][0]["status"], "invalid");
     assert_eq!(result["winner"]["passed"], 4);
@@ -91,8 +91,8 @@ fn an_unused_seed_is_reported() {
     for line in ["sweep - --over replicas=2", "compare - --with replicas=3"] {
         let err = run_on(&format!("{line} --seeds 2 --seed 7"), &scenario()).err;
         assert!(err.contains("Seed 7 is ignored"), "{line}: {err}");
-        let priced = format!("{line} --seeds 2 --set nodes.app.price=$70");
-        assert_eq!(run_on(&priced, &scenario()).err, "");
+        let command_with_price = format!("{line} --seeds 2 --set nodes.app.price=$70");
+        assert_eq!(run_on(&command_with_price, &scenario()).err, "");
     }
 }
 

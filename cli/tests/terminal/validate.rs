@@ -26,7 +26,7 @@ fn json_output_is_an_array_of_rows() {
     let rows = output.json();
     let row = rows[0].as_object().expect("a row is an object");
     let names: Vec<_> = row.keys().map(String::as_str).collect();
-    let wanted = [
+    let fields = [
         "name",
         "source",
         "expected",
@@ -37,7 +37,7 @@ fn json_output_is_an_array_of_rows() {
         "holds",
     ];
     assert!(
-        names.len() == wanted.len() && wanted.iter().all(|name| row.contains_key(*name)),
+        names.len() == fields.len() && fields.iter().all(|name| row.contains_key(*name)),
         "{row:?}"
     );
     assert_eq!(

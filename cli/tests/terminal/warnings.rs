@@ -1,4 +1,4 @@
-//! Warnings on a pass and the cost of an incident, in every output format.
+//! Every output format shows the warnings on passed SLOs and the cost of incidents.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::doc_pages::pages;
 use crate::harness::{CliOutput, changed, file, netsplit, scenario, with_input};
 
-const TOO_SMALL: &str = "The sample is too small to confirm this SLO.";
+const SAMPLE_WARNING: &str = "The sample is too small to confirm this SLO.";
 
 /// Runs a command on the small scenario, whose 100 requests cannot confirm 99 %.
 fn run_small_sample(arguments: &[&str]) -> CliOutput {
@@ -15,26 +15,31 @@ fn run_small_sample(arguments: &[&str]) -> CliOutput {
 }
 
 #[test]
-fn a_warning_stands_beside_its_slo_and_keeps_the_exit_code() {
+fn a_warning_follows_its_slo_and_does_not_change_the_exit_code() {
     let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| file(name, b""));
     let text = run_small_sample(&["run", "-", "--junit", &junit, "--markdown", &markdown]);
     assert_eq!(text.code, 0, "{}", text.err);
     let mut lines = text.out.lines();
     lines.find(|line| line.contains("passed  availability >= 99%"));
-    let below = lines.next().expect("a line follows").trim_start();
+    let next_line = lines.next().expect("a line follows").trim_start();
     assert!(
-        below.starts_with(&format!("warning: {TOO_SMALL}")),
+        next_line.starts_with(&format!("warning: {SAMPLE_WARNING}")),
         "{}",
         text.out
     );
 
     let slo = &run_small_sample(&["run", "-", "--json"]).json()["objectives"][0];
     assert_eq!(slo["holds"], "yes");
-    assert!(slo["warnings"][0].as_str().unwrap().starts_with(TOO_SMALL));
+    assert!(
+        slo["warnings"][0]
+            .as_str()
+            .unwrap()
+            .starts_with(SAMPLE_WARNING)
+    );
 
     let junit = fs::read_to_string(junit).unwrap();
     assert!(
-        junit.contains(&format!("<system-out>Warning: {TOO_SMALL}")),
+        junit.contains(&format!("<system-out>Warning: {SAMPLE_WARNING}")),
         "{junit}"
     );
     assert!(!junit.contains("<failure") && !junit.contains("<error"));

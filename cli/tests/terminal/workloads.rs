@@ -2,7 +2,7 @@
 
 use crate::harness::with_input;
 
-const SKEW: &str = r#"
+const WRITE_SKEW: &str = r#"
 {"process": 0, "type": "invoke", "f": "txn", "value": [["r", "x", null], ["append", "y", 1]]}
 {"process": 1, "type": "invoke", "f": "txn", "value": [["r", "y", null], ["append", "x", 2]]}
 {"process": 0, "type": "ok", "f": "txn", "value": [["r", "x", []], ["append", "y", 1]]}
@@ -22,7 +22,7 @@ fn transactions_are_checked_at_the_requested_isolation_level() {
             "--consistency",
             level,
         ];
-        with_input(&arguments, SKEW.as_bytes())
+        with_input(&arguments, WRITE_SKEW.as_bytes())
     };
     let output = check("serializable");
     assert_eq!(output.code, 1, "{}", output.err);
@@ -39,7 +39,7 @@ fn transactions_are_checked_at_the_requested_isolation_level() {
 
 #[test]
 fn a_history_of_another_workload_is_refused_with_its_line() {
-    let output = with_input(&["check", "-", "--model", "bank"], SKEW.as_bytes());
+    let output = with_input(&["check", "-", "--model", "bank"], WRITE_SKEW.as_bytes());
     assert_eq!(output.code, 2, "{}", output.out);
     assert!(
         output
@@ -63,11 +63,11 @@ const CAUSAL_VIOLATION: &str = r#"
 
 #[test]
 fn weaker_consistency_models_can_be_selected() {
-    let asked = |word: &str| {
-        let arguments = ["check", "-", "--consistency", word];
+    let check = |model: &str| {
+        let arguments = ["check", "-", "--consistency", model];
         with_input(&arguments, CAUSAL_VIOLATION.as_bytes())
     };
-    let causal = asked("causal");
+    let causal = check("causal");
     assert_eq!(causal.code, 1, "{}", causal.err);
     for part in [
         "--consistency causal",
@@ -77,37 +77,40 @@ fn weaker_consistency_models_can_be_selected() {
     ] {
         assert!(causal.out.contains(part), "{part}: {}", causal.out);
     }
-    assert_eq!(asked("monotonic-writes").code, 1);
-    assert_eq!(asked("monotonic-reads").code, 0);
-    let refused = asked("serializable");
-    assert_eq!(refused.code, 2);
+    assert_eq!(check("monotonic-writes").code, 1);
+    assert_eq!(check("monotonic-reads").code, 0);
+    let wrong_model = check("serializable");
+    assert_eq!(wrong_model.code, 2);
     assert!(
-        refused
+        wrong_model
             .err
             .contains("expected a consistency model that applies to the key-value operations"),
         "{}",
-        refused.err
+        wrong_model.err
     );
 }
 
 #[test]
 fn json_names_the_level_and_the_anomalies() {
     let level = "strong-session-snapshot-isolation";
-    let passed = with_input(
+    let passing_check = with_input(
         &["check", "-", "--json", "--consistency", level],
-        SKEW.as_bytes(),
+        WRITE_SKEW.as_bytes(),
     );
-    assert_eq!(passed.code, 0, "{}", passed.err);
-    assert_eq!(passed.json()["consistency"], level);
+    assert_eq!(passing_check.code, 0, "{}", passing_check.err);
+    assert_eq!(passing_check.json()["consistency"], level);
     let arguments = ["check", "-", "--json", "--consistency", "repeatable-read"];
-    let failed = with_input(&arguments, SKEW.as_bytes()).json();
-    assert_eq!(failed["holds"], false);
-    assert_eq!(failed["says"], "3 transactions: not repeatable-read.");
-    assert_eq!(failed["anomalies"], serde_json::json!(["G2-item"]));
+    let failing_check = with_input(&arguments, WRITE_SKEW.as_bytes()).json();
+    assert_eq!(failing_check["holds"], false);
+    assert_eq!(
+        failing_check["says"],
+        "3 transactions: not repeatable-read."
+    );
+    assert_eq!(failing_check["anomalies"], serde_json::json!(["G2-item"]));
 }
 
-/// The read sees one key of each writer, which only a search of version orders shows.
-const FRACTURED: &str = "
+/// The read sees one key from each writer. The checker detects this anomaly only by searching version orders.
+const FRACTURED_READ: &str = "
 {:type :invoke, :value [[:w 1 10] [:w 2 10]]} {:type :ok, :value [[:w 1 10] [:w 2 10]]}
 {:type :invoke, :value [[:w 1 20] [:w 2 20]]} {:type :ok, :value [[:w 1 20] [:w 2 20]]}
 {:type :invoke, :value [[:r 1 nil] [:r 2 nil]]} {:type :ok, :value [[:r 1 20] [:r 2 10]]}";
@@ -116,17 +119,17 @@ const FRACTURED: &str = "
 fn an_exhausted_search_budget_exits_with_3() {
     let check = |steps| {
         let arguments = ["check", "-", "--model", "rw-register", "--max-steps", steps];
-        with_input(&arguments, FRACTURED.as_bytes())
+        with_input(&arguments, FRACTURED_READ.as_bytes())
     };
-    let exhausted = check("1");
-    assert_eq!(exhausted.code, 3, "{}", exhausted.err);
-    assert!(exhausted.out.contains("inconclusive"), "{}", exhausted.out);
+    let output = check("1");
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.out.contains("inconclusive"), "{}", output.out);
     assert_eq!(check("10000").code, 1);
 }
 
 #[test]
 fn an_option_that_does_not_apply_is_refused() {
-    let output = with_input(&["check", "-", "--initial", "0"], SKEW.as_bytes());
+    let output = with_input(&["check", "-", "--initial", "0"], WRITE_SKEW.as_bytes());
     assert_eq!(output.code, 2, "{}", output.out);
     let message =
         "expected nil or [] (the initial state is empty) for model list-append, found --initial 0";

@@ -22,8 +22,8 @@ struct Row {
 }
 
 impl Contents {
-    pub(super) fn parse(front: &str, repository: &Path) -> Self {
-        let parts = front.split("\n## ").skip(1).map(|section| {
+    pub(super) fn parse(front_page: &str, repository: &Path) -> Self {
+        let parts = front_page.split("\n## ").skip(1).map(|section| {
             let mut lines = section.lines();
             Part {
                 title: lines.next().unwrap_or_default().to_owned(),
@@ -43,15 +43,17 @@ impl Contents {
         Some(rows.find(|row| row.page == page)?.summary.clone())
     }
 
-    /// The sidebar of the page `current`. Only its part is open, or else the first.
+    /// Renders the sidebar for the page `current`. Only the part that lists this page is expanded, or the first part if none does.
     pub(super) fn sidebar(&self, current: &str) -> String {
         let has_current = |part: &Part| part.rows.iter().any(|row| row.page == current);
         let open_index = self.parts.iter().position(has_current).unwrap_or(0);
         let mut html = vec![link(FRONT, "Contents", current)];
         for (index, part) in self.parts.iter().enumerate() {
-            let open = if index == open_index { " open" } else { "" };
+            let open_attribute = if index == open_index { " open" } else { "" };
             let title = escaped(&part.title);
-            html.push(format!("<details{open}><summary>{title}</summary><ul>"));
+            html.push(format!(
+                "<details{open_attribute}><summary>{title}</summary><ul>"
+            ));
             for row in &part.rows {
                 html.push(format!("<li>{}</li>", link(&row.page, &row.label, current)));
             }
@@ -78,11 +80,11 @@ impl Row {
 }
 
 fn link(page: &str, label: &str, current: &str) -> String {
-    let mark = if page == current {
+    let aria_current = if page == current {
         " aria-current=\"page\""
     } else {
         ""
     };
     let (root, folder, label) = (root(current), escaped(&folder(page)), escaped(label));
-    format!("<a href=\"{root}docs/{folder}\"{mark}>{label}</a>")
+    format!("<a href=\"{root}docs/{folder}\"{aria_current}>{label}</a>")
 }

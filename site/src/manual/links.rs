@@ -1,4 +1,4 @@
-//! Resolves the manual's links, which are written to work in the repository, to addresses on the site.
+//! Converts the manual's repository-relative links to URLs on the site.
 
 use std::path::Path;
 
@@ -37,7 +37,7 @@ impl Target {
         if path.is_empty() {
             return to_page(page);
         }
-        let Some(path) = from_root(path) else {
+        let Some(path) = repository_path(path) else {
             return Self::Outside;
         };
         if path == "CHANGELOG.md" {
@@ -57,7 +57,7 @@ impl Target {
         lab.map_or(Self::Source(path), |lab| Self::Lab(lab.id))
     }
 
-    /// The address as seen from the page named `page`, if the site serves the target.
+    /// The target's URL relative to the page named `page`, if the site serves the target.
     pub(super) fn address(&self, page: &str) -> Option<String> {
         let root = root(page);
         match self {
@@ -72,7 +72,7 @@ impl Target {
         }
     }
 
-    /// What a broken link should have pointed to; `None` if the target exists.
+    /// For a broken link, describes the expected target. Returns `None` if the target exists.
     pub(super) fn missing(&self, pages: &[Page], repository: &Path) -> Option<String> {
         match self {
             Self::Page { name, anchor } => match pages.iter().find(|page| page.name == *name) {
@@ -88,7 +88,7 @@ impl Target {
 }
 
 /// Turns a path relative to `docs/` into one relative to the repository root.
-fn from_root(path: &str) -> Option<String> {
+fn repository_path(path: &str) -> Option<String> {
     if path.starts_with('/') {
         return None;
     }

@@ -61,8 +61,9 @@ impl Manual {
             .iter()
             .map(|(name, text)| Page::new(name, text, repository));
         let pages: Vec<Page> = pages.collect();
-        let front = sources.iter().find(|(name, _)| name == FRONT);
-        let (_, front) = front.ok_or("docs/README.md, the front page of the manual, is missing")?;
+        let front_page = sources.iter().find(|(name, _)| name == FRONT);
+        let (_, front_page) =
+            front_page.ok_or("docs/README.md, the front page of the manual, is missing")?;
         let mut problems = Vec::new();
         for page in &pages {
             for (link, target) in &page.links {
@@ -75,7 +76,7 @@ impl Manual {
             }
         }
         if problems.is_empty() {
-            let contents = Contents::parse(front, repository);
+            let contents = Contents::parse(front_page, repository);
             Ok(Self { pages, contents })
         } else {
             Err(problems.join("\n"))
@@ -98,7 +99,8 @@ impl Manual {
         })
     }
 
-    /// The search index: an entry for each section. The table of contents has none: its rows are the keywords of their pages.
+    /// Builds the search index, with one entry per section. The table of contents is not indexed; instead, each of its summaries becomes a keyword of
+    /// the page that it describes.
     pub(crate) fn index(&self) -> Vec<Entry> {
         let mut entries = Vec::new();
         // The changelog mentions every topic, and would crowd out the pages that explain them.
@@ -132,13 +134,16 @@ impl Manual {
              <nav aria-label=\"Manual\">{sidebar}</nav>\n  </div>\n",
             page.html
         );
-        let opening = page.sections.first().map_or("", |first| first.text.trim());
-        let about = PageInfo {
+        let opening_text = page
+            .sections
+            .first()
+            .map_or("", |section| section.text.trim());
+        let page_info = PageInfo {
             folder: &format!("docs/{}", folder(&page.name)),
             title: page.title(),
-            says: first_sentence(opening),
+            says: first_sentence(opening_text),
         };
-        document(&about, &body)
+        document(&page_info, &body)
     }
 }
 
@@ -160,9 +165,9 @@ fn root(name: &str) -> &'static str {
 mod tests {
     use super::*;
 
-    fn manual(front: &str) -> Result<Manual, String> {
+    fn manual(front_page: &str) -> Result<Manual, String> {
         let sources = [
-            ("README", front),
+            ("README", front_page),
             (
                 "c",
                 "# C\n\n## Use `--set`\n\nSome *text*.\n\n## Use `--set`\n\n[up](README.md)\n\n|x|\n|-:|\n|1|\n",
@@ -180,9 +185,10 @@ mod tests {
             "# Manual\n## Start\n| [B](b.md) | |\n## Tasks\n| [See](c.md) | |\n| [A](a.md) | |\n";
         let sidebar = manual(front).unwrap().contents.sidebar("c");
         assert!(sidebar.contains("<details><summary>Start</summary>"));
-        let (_, open) = sidebar.split_once("<details open><summary>Tasks").unwrap();
+        let (_, open_part) = sidebar.split_once("<details open><summary>Tasks").unwrap();
         assert!(
-            open.contains("aria-current=\"page\">See</a></li><li><a href=\"../../docs/a/\">A<")
+            open_part
+                .contains("aria-current=\"page\">See</a></li><li><a href=\"../../docs/a/\">A<")
         );
     }
 
@@ -221,15 +227,15 @@ mod tests {
             pages[1].contains("<td>1</td>"),
             "the page's policy forbids inline styles"
         );
-        let found = &manual.index()[1];
+        let entry = &manual.index()[1];
         assert_eq!(
-            (&*found.url, &*found.text),
+            (&*entry.url, &*entry.text),
             ("./c/#use---set", "Some text.")
         );
     }
 
     #[test]
-    fn a_block_becomes_an_element_and_its_text_stays_text() {
+    fn a_block_becomes_an_element_with_escaped_source() {
         let front = "# Manual\n```netsplit\ntitle: \"<b>\"\n```\nAfter.\n````markdown\n```netsplit\nlab: start\n```\n````";
         let manual = manual(front).unwrap();
         let pages: Vec<_> = manual.pages().map(|(_, html)| html).collect();

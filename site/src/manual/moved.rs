@@ -3,19 +3,20 @@
 use super::links::Target;
 use super::{FRONT, repository, root};
 
-/// A line for each released section: a link to it as written in `docs/`, then its new link if it has moved.
-const RELEASED: &str = include_str!("../../released-sections.txt");
+/// One line per released section: its original link relative to `docs/`, followed by its new link if it has moved.
+const RELEASED_SECTIONS: &str = include_str!("../../released-sections.txt");
 
 /// The former anchors of a page, each with its new link.
 pub(super) fn sections(page: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
-    RELEASED.lines().filter_map(move |line| {
+    RELEASED_SECTIONS.lines().filter_map(move |line| {
         line.strip_prefix(page)?
             .strip_prefix(".md#")?
             .split_once(' ')
     })
 }
 
-/// A link at each former anchor of a page. The style sheet shows only the targeted one, and `moved.js` follows it.
+/// Renders a redirect link at each former anchor of a page. The style sheet shows only the link that the URL fragment targets, and `moved.js` follows
+/// it.
 pub(super) fn redirects(page: &str) -> String {
     let links = sections(page).filter_map(|(anchor, link)| {
         let address = Target::of(link, FRONT, &repository()).address(page)?;
@@ -42,10 +43,11 @@ mod tests {
     fn every_released_section_exists_or_redirects_to_one_that_does() {
         let repository = repository();
         let manual = Manual::read(&repository).unwrap();
-        for link in RELEASED.split_whitespace() {
-            let missing = Target::of(link, FRONT, &repository).missing(&manual.pages, &repository);
+        for link in RELEASED_SECTIONS.split_whitespace() {
+            let missing_target =
+                Target::of(link, FRONT, &repository).missing(&manual.pages, &repository);
             assert_eq!(
-                missing, None,
+                missing_target, None,
                 "give {link} a new address in site/released-sections.txt"
             );
         }

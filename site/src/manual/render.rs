@@ -32,48 +32,48 @@ impl Page {
         let events = with_live_blocks(Parser::new_ext(markdown, options), root(name));
         let sections = sections(&events);
         let mut anchors = sections.iter().map(|section| section.anchor.as_str());
-        let (mut anchor, mut closing) = ("", "</a>");
+        let (mut anchor, mut closing_tag) = ("", "</a>");
         let (mut links, mut out) = (Vec::new(), Vec::new());
-        let raw = |text: String| Event::InlineHtml(text.into());
+        let raw_html = |text: String| Event::InlineHtml(text.into());
         for mut event in events {
-            let mut after = None;
+            let mut trailing_html = None;
             match &mut event {
                 Event::Start(Tag::Heading { id, .. }) => {
                     anchor = anchors.next().unwrap_or_default();
                     *id = Some(anchor.into());
                 }
-                Event::End(TagEnd::Heading(_)) => out.push(raw(format!(
+                Event::End(TagEnd::Heading(_)) => out.push(raw_html(format!(
                     "<a class=\"anchor\" href=\"#{anchor}\" aria-hidden=\"true\" tabindex=\"-1\">#</a>"
                 ))),
                 Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
                     let target = Target::of(dest_url, name, repository);
-                    let written = dest_url.to_string();
+                    let original_url = dest_url.to_string();
                     if let Some(address) = target.address(name) {
                         *dest_url = address.into();
                     } else if let (Target::Source(path), Event::Start(Tag::Link { .. })) = (&target, &event) {
-                        event = raw(format!("<span title=\"In the repository: {}\">", escaped(path)));
-                        closing = "</span>";
+                        event = raw_html(format!("<span title=\"In the repository: {}\">", escaped(path)));
+                        closing_tag = "</span>";
                     }
-                    links.push((written, target));
+                    links.push((original_url, target));
                 }
                 Event::End(TagEnd::Link) => {
-                    event = raw(std::mem::replace(&mut closing, "</a>").to_owned());
+                    event = raw_html(std::mem::replace(&mut closing_tag, "</a>").to_owned());
                 }
                 Event::Code(folder) if SITE_PAGES.contains(&&**folder) => {
-                    out.push(raw(format!("<a href=\"{}{folder}\">", root(name))));
-                    after = Some(raw("</a>".to_owned()));
+                    out.push(raw_html(format!("<a href=\"{}{folder}\">", root(name))));
+                    trailing_html = Some(raw_html("</a>".to_owned()));
                 }
                 // Alignment would become an inline style, which the page's content security policy forbids.
                 Event::Start(Tag::Table(columns)) => {
                     columns.fill(Alignment::None);
-                    out.push(raw(SCROLLER.to_owned()));
+                    out.push(raw_html(SCROLL_BOX.to_owned()));
                 }
-                Event::Start(Tag::CodeBlock(_)) => out.push(raw(SCROLLER.to_owned())),
-                Event::End(TagEnd::Table | TagEnd::CodeBlock) => after = Some(raw("</div>".to_owned())),
+                Event::Start(Tag::CodeBlock(_)) => out.push(raw_html(SCROLL_BOX.to_owned())),
+                Event::End(TagEnd::Table | TagEnd::CodeBlock) => trailing_html = Some(raw_html("</div>".to_owned())),
                 _ => {}
             }
             out.push(event);
-            out.extend(after);
+            out.extend(trailing_html);
         }
         let mut text = String::new();
         html::push_html(&mut text, out.into_iter());
@@ -89,22 +89,22 @@ impl Page {
     pub(super) fn title(&self) -> &str {
         self.sections
             .first()
-            .map_or(&self.name, |first| &first.title)
+            .map_or(&self.name, |section| &section.title)
     }
 
     pub(super) fn has_anchor(&self, anchor: &str) -> bool {
         self.sections.iter().any(|section| section.anchor == anchor)
-            || moved::sections(&self.name).any(|(former, _)| former == anchor)
+            || moved::sections(&self.name).any(|(old_anchor, _)| old_anchor == anchor)
     }
 }
 
-/// Pages that only the site has. Markdown cannot link to them, so a code span that names one becomes a link.
+/// Pages that exist only on the site. Markdown in the repository cannot link to them, so code spans that name them become links.
 const SITE_PAGES: [&str; 4] = ["api/", "check/", "reference/", "validate/"];
 
-/// Opens a box that scrolls sideways, also by keyboard.
-const SCROLLER: &str = "<div class=\"scroller\" tabindex=\"0\">";
+/// The opening tag of a horizontally scrolling box that can take keyboard focus.
+const SCROLL_BOX: &str = "<div class=\"scroller\" tabindex=\"0\">";
 
-/// Replaces each `netsplit` block with its element and its collapsed source, and adds the element's script if there is a block.
+/// Replaces each `netsplit` block with a `<netsplit-lab>` element and its collapsed source. Adds the embed script if the page has any block.
 fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
     let (mut events, mut script) = (Vec::new(), None);
     while let Some(event) = parser.next() {
@@ -120,7 +120,7 @@ fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
         }
         let html = format!(
             "<netsplit-lab source=\"{source}\"></netsplit-lab>\n\
-             <details><summary>Source of this figure</summary>{SCROLLER}<pre><code>{source}</code></pre></div></details>\n"
+             <details><summary>Source of this figure</summary>{SCROLL_BOX}<pre><code>{source}</code></pre></div></details>\n"
         );
         events.push(Event::Html(html.into()));
         script = Some(format!("<script async src=\"{root}embed.js\"></script>\n"));
@@ -168,7 +168,7 @@ fn sections(events: &[Event<'_>]) -> Vec<Section> {
     sections
 }
 
-/// The anchor that GitHub gives a heading, so that a link works in both places.
+/// The anchor that GitHub generates for a heading, so that links work both on GitHub and on the site.
 fn slug(title: &str) -> String {
     let mut slug = title.to_lowercase().replace(' ', "-");
     slug.retain(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_'));

@@ -5,15 +5,15 @@ use serde_json::{Value, json};
 use super::Architecture;
 
 impl Architecture {
-    /// Gives some calls pools of connections, and some services a startup probe. Returns rolling updates of these.
+    /// Randomly adds connection pools, connection limits and startup probes. Returns a rollout for each service that got a startup probe.
     pub(super) fn connections(&mut self) -> Vec<Value> {
         let names: Vec<_> = self.nodes.keys().cloned().collect();
         let mut rollouts = Vec::new();
         for name in names {
             let kind = self.nodes[&name]["kind"].clone();
             if (kind == "service" || kind == "store") && self.dice.chance(0.5) {
-                let accepts = json!({ "most": self.dice.between(1, 30), "work": self.time() });
-                self.nodes[&name]["connections"] = accepts;
+                let limit = json!({ "most": self.dice.between(1, 30), "work": self.time() });
+                self.nodes[&name]["connections"] = limit;
             }
             if kind == "service" && self.dice.chance(0.4) {
                 self.nodes[&name]["startup"] = self.startup();
@@ -46,11 +46,11 @@ impl Architecture {
         let names: Vec<_> = self.calls.keys().cloned().collect();
         for name in names {
             let (_, callee) = name.split_once("->").expect("a call");
-            let is_alike = self.nodes[callee]["kind"] == "service";
+            let is_service = self.nodes[callee]["kind"] == "service";
             let link = self.links.get(&name);
             let is_stream = link.is_none_or(|link| link["transport"] == "stream");
             let has_bulkhead = self.calls[&name]["bulkhead"].is_object();
-            if is_alike && is_stream && !has_bulkhead && self.dice.chance(0.5) {
+            if is_service && is_stream && !has_bulkhead && self.dice.chance(0.5) {
                 let size = self.dice.between(1, 6);
                 self.calls[&name]["connections"] = json!({
                     "size": size,

@@ -31,14 +31,14 @@ impl Architecture {
         self.publish(&publisher);
         let news = self.topic(&[&subscriber, "stock"]);
         let answers = self.topic(&[&subscriber]);
-        // Some subscribers publish a transactional reply. Derived without a random draw, so that later draws are unaffected.
+        // Some subscribers publish a transactional reply. This is decided without a random draw, so that later draws are unaffected.
         if news["parallel"]
             .as_u64()
             .is_some_and(|parallel| parallel % 2 == 0)
         {
-            let answer = json!({ "publish": "answers", "to": BROKER, "transactional": true });
+            let reply_step = json!({ "publish": "answers", "to": BROKER, "transactional": true });
             let steps = self.nodes[&subscriber]["handlers"]["news"].as_array_mut();
-            steps.expect("a list").push(answer);
+            steps.expect("a list").push(reply_step);
         }
         let stock = self.stock();
         self.nodes.insert("stock".to_owned(), stock);
@@ -52,11 +52,11 @@ impl Architecture {
                 "fsync": self.time(),
                 "zone": self.dice.pick(&ZONES),
         });
-        vary(&mut broker);
+        add_broker_features(&mut broker);
         self.nodes.insert(BROKER.to_owned(), broker);
         let crash = |dice: &mut Dice, target: &str| {
-            let (at, lasts) = (dice.between(0, 1500), dice.between(1, 600));
-            json!({ "fault": "crash", "at": format!("{at}ms"), "lasts": format!("{lasts}ms"), "target": target })
+            let (start, duration) = (dice.between(0, 1500), dice.between(1, 600));
+            json!({ "fault": "crash", "at": format!("{start}ms"), "lasts": format!("{duration}ms"), "target": target })
         };
         let targets = [BROKER, "stock", &subscriber];
         let count = self.dice.between(0, 3) as usize;
@@ -68,11 +68,11 @@ impl Architecture {
 
     /// Makes a service's handlers publish events, directly or through an outbox.
     fn publish(&mut self, service: &str) {
-        let news = json!({ "publish": "news", "to": BROKER });
+        let publish_step = json!({ "publish": "news", "to": BROKER });
         let step = if self.dice.chance(0.5) {
             let table = json!({
                 "kind": "table",
-                "outbox": news,
+                "outbox": publish_step,
                 "concurrency": self.dice.between(1, 8),
                 "queue": self.queue(),
                 "write": self.time(),
@@ -81,7 +81,7 @@ impl Architecture {
             self.nodes.insert("rows".to_owned(), table);
             json!({ "call": "rows" })
         } else {
-            news
+            publish_step
         };
         let handlers = self.nodes[service]["handlers"].as_object_mut();
         for (operation, steps) in handlers.into_iter().flatten() {
@@ -91,9 +91,9 @@ impl Architecture {
         }
     }
 
-    fn topic(&mut self, to: &[&str]) -> Value {
+    fn topic(&mut self, subscribers: &[&str]) -> Value {
         json!({
-            "to": to,
+            "to": subscribers,
             "delivery": self.dice.pick(&["log", "queue"]),
             "parallel": self.dice.between(1, 9),
             "acknowledge": self.dice.pick(&["before", "after"]),
@@ -116,7 +116,7 @@ impl Architecture {
 }
 
 /// Gives some brokers deduplication, retention or replication, without a random draw.
-fn vary(broker: &mut Value) {
+fn add_broker_features(broker: &mut Value) {
     let concurrency = broker["concurrency"].as_u64().unwrap_or_default();
     broker["idempotent"] = json!(concurrency.is_multiple_of(2));
     if concurrency % 3 == 1 {

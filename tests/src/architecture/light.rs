@@ -4,13 +4,13 @@
 //! clients -> one to three tiers of services -> a store, a database, a broker or a last service; perhaps behind a cache
 //! ```
 //!
-//! Replicated nodes have equally many processes in each of three zones. Clients and single-process nodes are in a fourth.
+//! Replicated nodes have the same number of processes in each of three zones. Clients and single-process nodes are in a fourth zone.
 
 use serde_json::{Value, json};
 
 use crate::dice::Dice;
 
-const POLICIES: [&str; 5] = [
+const BALANCE_POLICIES: [&str; 5] = [
     "round-robin",
     "least-outstanding",
     "nearest",
@@ -19,7 +19,7 @@ const POLICIES: [&str; 5] = [
 ];
 
 /// The zone of clients and single-process nodes.
-const OUTSIDE: &str = "eu/d";
+const CLIENT_ZONE: &str = "eu/d";
 
 /// A random design.
 #[derive(Clone, Copy, Debug)]
@@ -30,7 +30,7 @@ pub struct LightDesign {
 }
 
 impl LightDesign {
-    /// The design of a seed.
+    /// Creates the design for a seed.
     pub fn new(seed: u64) -> Self {
         Self {
             seed,
@@ -61,7 +61,7 @@ impl LightDesign {
         }
     }
 
-    /// The scenario.
+    /// Generates the design's scenario as JSON.
     pub fn scenario(&self) -> Value {
         let mut dice = Dice::new(self.seed);
         let mut scenario =
@@ -69,23 +69,23 @@ impl LightDesign {
         let tiers = dice.between(1, 3);
         for client in 7..7 + dice.between(1, 3) {
             let (name, to) = (self.name(client), self.name(0));
-            scenario["nodes"][&name] = json!({ "kind": "client", "zone": OUTSIDE });
+            scenario["nodes"][&name] = json!({ "kind": "client", "zone": CLIENT_ZONE });
             scenario["workload"][&name] =
                 json!({ "loop": "open", "to": to, "rate": "40/s", "mix": { "keys": 1000 } });
             scenario["calls"][format!("{name}->{to}")] = call(&mut dice);
         }
         for tier in 0..tiers {
-            let (name, next) = (self.name(tier), self.name(tier + 1));
+            let (name, callee) = (self.name(tier), self.name(tier + 1));
             let step = if tier + 1 < tiers {
-                json!({ "call": next })
+                json!({ "call": callee })
             } else {
-                self.add_backend(&mut scenario, &next, &mut dice)
+                self.add_backend(&mut scenario, &callee, &mut dice)
             };
             scenario["nodes"][&name] = json!({
                 "kind": "service", "replicas": 3 * dice.between(1, 8), "zones": self.zones, "concurrency": 64,
                 "handlers": { "any": [{ "work": "exp(2ms)" }, step] }
             });
-            scenario["calls"][format!("{name}->{next}")] = call(&mut dice);
+            scenario["calls"][format!("{name}->{callee}")] = call(&mut dice);
         }
         scenario
     }
@@ -103,33 +103,33 @@ impl LightDesign {
             ),
             3 => {
                 step = json!({ "transaction": "look", "at": name });
-                json!({ "kind": "database", "zone": OUTSIDE, "values": { "n": 0 }, "transactions": { "look": [{ "read": ["n"] }] } })
+                json!({ "kind": "database", "zone": CLIENT_ZONE, "values": { "n": 0 }, "transactions": { "look": [{ "read": ["n"] }] } })
             }
             4 => {
                 step = json!({ "publish": "jobs", "to": name });
                 scenario["nodes"][self.name(5)] =
                     json!({ "kind": "service", "replicas": 3, "zones": zones });
-                let replicated = json!({ "zones": zones, "lag": "1s", "timeout": "1s" });
-                json!({ "kind": "broker", "replicated": replicated, "topics": { "jobs": { "to": [self.name(5)] } } })
+                let replication = json!({ "zones": zones, "lag": "1s", "timeout": "1s" });
+                json!({ "kind": "broker", "replicated": replication, "topics": { "jobs": { "to": [self.name(5)] } } })
             }
-            // Few slots and a short queue: callers in lockstep overflow it.
+            // Each replica has one thread and a short queue, which overflows if callers pick replicas in lockstep.
             _ => {
                 json!({ "kind": "service", "replicas": 24, "zones": zones, "concurrency": 1, "queue": 6, "handlers": { "any": [{ "work": "30ms" }] } })
             }
         };
         scenario["nodes"][name] = backend;
         if dice.chance(0.3) {
-            scenario["nodes"][self.name(6)] = json!({ "kind": "cache", "zone": OUTSIDE });
+            scenario["nodes"][self.name(6)] = json!({ "kind": "cache", "zone": CLIENT_ZONE });
             step = json!({ "cached": self.name(6), "load": [step] });
         }
         step
     }
 }
 
-/// Call policies that get past a process that refuses connections.
+/// Call policies that route around a process that refuses connections.
 fn call(dice: &mut Dice) -> Value {
     json!({
-        "balance": dice.pick(&POLICIES), "timeout": "1s",
+        "balance": dice.pick(&BALANCE_POLICIES), "timeout": "1s",
         "retry": { "attempts": 4, "on": ["refused"] },
         "eject": { "failures": 2, "most": "50%" }
     })

@@ -1,4 +1,4 @@
-//! Links, and the kinds of messages on them.
+//! Random network links, and the message kinds that they carry.
 
 use serde_json::{Map, Value, json};
 
@@ -23,7 +23,7 @@ pub(super) const RAFT: [&str; 5] = [
 pub(super) const LEADER_FOLLOWER: [&str; 4] =
     ["heartbeat", "entries", "acknowledgement", "mismatch"];
 
-/// Kinds of messages between replicas that all take writes.
+/// Kinds of messages between multi-leader replicas.
 pub(super) const MULTI_LEADER: [&str; 2] = ["entries", "digest"];
 
 /// Kinds of messages between proposers and acceptors.
@@ -54,15 +54,15 @@ pub(super) const QUORUM: [&str; 4] = ["write", "acknowledgement", "read", "value
 /// Kinds of messages between orchestrators and participants.
 pub(super) const SAGA: [&str; 3] = ["act", "acted", "compensate"];
 
-/// Kinds of messages between an event store, its projections and others.
+/// Kinds of messages that an event store exchanges with other nodes, such as its projections.
 pub(super) const JOURNAL: [&str; 2] = ["entries", "digest"];
 
 impl Architecture {
-    /// A link for messages of these kinds, some of which may take longer.
+    /// Generates a random link, on which up to two of the message `kinds` have their own latency.
     pub(super) fn link(&mut self, kinds: &[&str]) -> Value {
-        let mut slower = Map::new();
+        let mut kind_latencies = Map::new();
         for _ in 0..self.dice.between(0, 2) {
-            slower.insert(self.dice.pick(kinds).to_owned(), json!(self.time()));
+            kind_latencies.insert(self.dice.pick(kinds).to_owned(), json!(self.time()));
         }
         let latency = if self.dice.chance(0.5) {
             json!(self.time())
@@ -71,7 +71,7 @@ impl Architecture {
         };
         json!({
             "latency": latency,
-            "kinds": slower,
+            "kinds": kind_latencies,
             "loss": self.dice.pick(&[Value::Null, json!("0%"), json!("20%"), json!("100%")]),
             "bandwidth": self.dice.pick(&[Value::Null, json!("100KB"), json!("10MB")]),
             "transport": self.dice.pick(&["stream", "datagram"]),

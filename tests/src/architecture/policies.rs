@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{Architecture, LIMITER};
 
 /// The algorithms of a rate limiter node.
-const LIMITS: [&str; 5] = [
+const RATE_LIMITERS: [&str; 5] = [
     "token-bucket",
     "leaky-bucket",
     "fixed-window",
@@ -13,42 +13,42 @@ const LIMITS: [&str; 5] = [
     "sliding-window",
 ];
 
-/// The adaptive algorithms, which only a caller supports.
+/// The adaptive limit algorithms, which are available only as call policies.
 const ADAPTIVE_LIMITS: [&str; 3] = ["aimd", "gradient", "throttle"];
 
 impl Architecture {
     /// Adds the shared rate limiter.
     pub(super) fn limiter(&mut self) {
-        let by = self.dice.pick(&LIMITS);
+        let algorithm = self.dice.pick(&RATE_LIMITERS);
         let limiter = json!({
             "kind": "limiter",
-            "limit": self.limit_by(by),
+            "limit": self.limit_by(algorithm),
             "per_key": self.dice.chance(0.5),
             "queueing": self.queueing(),
         });
         self.nodes.insert(LIMITER.to_owned(), limiter);
     }
 
-    /// A limit of a call, or none.
+    /// Generates a random `limit` policy for a call, or `null`.
     fn limit(&mut self) -> Value {
         if self.dice.chance(0.7) {
             return Value::Null;
         }
-        let algorithms = [&LIMITS[..], &ADAPTIVE_LIMITS].concat();
-        let by = self.dice.pick(&algorithms);
-        self.limit_by(by)
+        let algorithms = [&RATE_LIMITERS[..], &ADAPTIVE_LIMITS].concat();
+        let algorithm = self.dice.pick(&algorithms);
+        self.limit_by(algorithm)
     }
 
-    fn limit_by(&mut self, by: &str) -> Value {
-        let few = self.dice.between(1, 20);
-        match by {
+    fn limit_by(&mut self, algorithm: &str) -> Value {
+        let size = self.dice.between(1, 20);
+        match algorithm {
             "token-bucket" => {
-                json!({ "by": by, "rate": "100/s", "burst": few, "wait": self.dice.pick(&["0s", "30ms"]) })
+                json!({ "by": algorithm, "rate": "100/s", "burst": size, "wait": self.dice.pick(&["0s", "30ms"]) })
             }
-            "leaky-bucket" => json!({ "by": by, "rate": "100/s", "queue": few }),
-            "aimd" | "gradient" => json!({ "by": by, "initial": few, "slow": "20ms" }),
-            "throttle" => json!({ "by": by, "window": "500ms" }),
-            _ => json!({ "by": by, "limit": few, "window": "100ms" }),
+            "leaky-bucket" => json!({ "by": algorithm, "rate": "100/s", "queue": size }),
+            "aimd" | "gradient" => json!({ "by": algorithm, "initial": size, "slow": "20ms" }),
+            "throttle" => json!({ "by": algorithm, "window": "500ms" }),
+            _ => json!({ "by": algorithm, "limit": size, "window": "100ms" }),
         }
     }
 
@@ -63,7 +63,7 @@ impl Architecture {
         })
     }
 
-    /// Draws the order of a queue, and the rule by which it drops requests.
+    /// Generates a random queue discipline and drop policy.
     pub(super) fn queueing(&mut self) -> Value {
         json!({
             "order": self.dice.pick(&["fifo", "fifo", "lifo", "adaptive-lifo", "priority", "shares"]),
@@ -79,12 +79,12 @@ impl Architecture {
             .dice
             .pick(&[Value::Null, Value::Null, json!("20ms"), json!("400ms")]);
         // The planner rejects a fallback for a write to a stateful callee.
-        let falls_back = callee.starts_with("service") && self.dice.chance(0.3);
+        let has_fallback = callee.starts_with("service") && self.dice.chance(0.3);
         json!({
             "timeout": timeout,
             "deadline": deadline,
             "propagate": self.dice.chance(0.5),
-            "fallback": if falls_back { "static" } else { "none" },
+            "fallback": if has_fallback { "static" } else { "none" },
             "retry": self.retry(),
             "cancel": self.dice.chance(0.3),
             "hedge": self.hedge(),

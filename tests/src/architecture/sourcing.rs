@@ -1,4 +1,4 @@
-//! An event store with a projection, behind a service that writes to the one and reads from the other.
+//! An event store and its projection, behind a service that writes to the store and reads from the projection.
 
 use serde_json::{Value, json};
 
@@ -6,12 +6,12 @@ use super::links::JOURNAL;
 use super::{Architecture, ZONES};
 
 /// The event store, and the projection that follows it.
-const NAMES: [&str; 2] = ["journal", "view"];
+const NODE_NAMES: [&str; 2] = ["journal", "view"];
 
 impl Architecture {
     /// Adds an event store, a projection and their client. Returns the faults to inject into them.
     pub(super) fn sourcing(&mut self) -> Vec<Value> {
-        let [journal, view] = NAMES;
+        let [journal, view] = NODE_NAMES;
         let snapshots = self.dice.pick(&[Value::Null, json!(1), json!(10)]);
         let store = json!({
             "kind": "event-store",
@@ -51,13 +51,18 @@ impl Architecture {
 
     /// Adds users that may require read-your-writes, and the service that they call.
     fn writers(&mut self) {
-        let [journal, view] = NAMES;
-        let expects =
+        let [journal, view] = NODE_NAMES;
+        let conditional_write =
             json!([{ "read": journal }, { "work": self.time() }, { "compare_and_set": journal }]);
-        let write = self.dice.pick(&[expects, json!([{ "call": journal }])]);
-        let either = json!([{ "try": [{ "call": view }], "else": [{ "read": journal }] }]);
-        let read = self.dice.pick(&[either, json!([{ "call": view }])]);
-        for callee in NAMES {
+        let write = self
+            .dice
+            .pick(&[conditional_write, json!([{ "call": journal }])]);
+        let read_with_fallback =
+            json!([{ "try": [{ "call": view }], "else": [{ "read": journal }] }]);
+        let read = self
+            .dice
+            .pick(&[read_with_fallback, json!([{ "call": view }])]);
+        for callee in NODE_NAMES {
             self.call("writer", callee);
         }
         let writer = json!({ "kind": "service", "handlers": { "read": read, "write": write } });
@@ -70,22 +75,22 @@ impl Architecture {
         self.workload.insert("client-writer".to_owned(), load);
     }
 
-    /// Crashes, a projection rebuild, and a buggy projection version.
+    /// Picks a random subset of these faults: crashes, a projection rebuild, and a buggy code version.
     fn sourcing_faults(&mut self) -> Vec<Value> {
-        let [journal, view] = NAMES;
+        let [journal, view] = NODE_NAMES;
         let faults = [
             json!({ "fault": "crash", "lasts": "100ms", "target": journal }),
             json!({ "fault": "crash", "lasts": "100ms", "target": view }),
             json!({ "fault": "flush", "target": view }),
             json!({ "fault": "set", "path": "nodes.journal.bug", "value": "50%" }),
         ];
-        let mut injected = Vec::new();
+        let mut chosen_faults = Vec::new();
         for mut fault in faults {
             if self.dice.chance(0.4) {
                 fault["at"] = json!(format!("{}ms", self.dice.between(0, 1500)));
-                injected.push(fault);
+                chosen_faults.push(fault);
             }
         }
-        injected
+        chosen_faults
     }
 }

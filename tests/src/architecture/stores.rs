@@ -12,7 +12,7 @@ impl Architecture {
             .collect();
         for name in &names {
             let replication = self.replication();
-            // The processes of a store communicate over links of their own.
+            // A store's replicas communicate over a separate link, whose message kinds depend on the replication mode.
             let kinds: &[&str] = match replication["mode"].as_str() {
                 Some("raft") => &RAFT,
                 Some("paxos") => &PAXOS,
@@ -41,15 +41,15 @@ impl Architecture {
         names
     }
 
-    /// Adds a shard router over all stores, with its client. Returns a mid-run resharding.
+    /// Adds a shard router over all stores, with its client. May return a fault that reshards in the middle of the run.
     pub(super) fn partitions(&mut self) -> Option<Value> {
         let stores = self.nodes.keys().filter(|name| name.starts_with("store"));
         let stores: Vec<_> = stores.cloned().collect();
-        let by = self.dice.pick(&["modulo", "ring", "range"]);
+        let scheme = self.dice.pick(&["modulo", "ring", "range"]);
         let router = json!({
             "kind": "router",
             "shards": stores,
-            "by": by,
+            "by": scheme,
             "active": self.dice.between(1, stores.len() as u32),
             "points": self.dice.pick(&[1, 20]),
             "bound": self.dice.pick(&[Value::Null, json!(1.1)]),
@@ -71,9 +71,9 @@ impl Architecture {
             "client-owner".to_owned(),
             json!({ "loop": "open", "to": "router", "rate": "100/s", "mix": mix }),
         );
-        let active = self.dice.between(1, stores.len() as u32);
+        let active_shards = self.dice.between(1, stores.len() as u32);
         self.dice.chance(0.7).then(|| {
-            json!({ "fault": "set", "at": "700ms", "path": "nodes.router.active", "value": active })
+            json!({ "fault": "set", "at": "700ms", "path": "nodes.router.active", "value": active_shards })
         })
     }
 
@@ -88,8 +88,8 @@ impl Architecture {
             let cache = self.cache(&json!(store));
             self.nodes.insert(name.clone(), cache);
         }
-        let aside = self.cache(&Value::Null);
-        self.nodes.insert(ASIDE.to_owned(), aside);
+        let aside_cache = self.cache(&Value::Null);
+        self.nodes.insert(ASIDE.to_owned(), aside_cache);
         names
     }
 
@@ -112,12 +112,12 @@ impl Architecture {
         })
     }
 
-    /// Settings of replication: a single process, or a group.
+    /// Generates random replication settings, for either a single process or a replica group.
     pub(super) fn replication(&mut self) -> Value {
         let replicas = self.dice.between(0, 5);
         if replicas < 2 {
-            let keys = (replicas == 0).then(|| json!({ "lasts": "200ms" }));
-            return json!({ "mode": "single", "durability": self.dice.pick(&["fsync", "memory"]), "idempotency": keys });
+            let idempotency = (replicas == 0).then(|| json!({ "lasts": "200ms" }));
+            return json!({ "mode": "single", "durability": self.dice.pick(&["fsync", "memory"]), "idempotency": idempotency });
         }
         match self.dice.between(0, 5) {
             0 => return self.quorum(replicas),

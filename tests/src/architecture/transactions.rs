@@ -13,7 +13,7 @@ const LOCKS: &str = "locks";
 impl Architecture {
     /// Adds the shared database and lock service.
     pub(super) fn ledger(&mut self) {
-        let read =
+        let look_statements =
             json!([{ "read": ["a", "b"] }, { "work": self.time() }, { "write": { "a": "b + 1" } }]);
         let ledger = json!({
             "kind": "database",
@@ -21,7 +21,7 @@ impl Architecture {
             "rows": self.dice.between(1, 5),
             "values": { "a": 3, "b": self.dice.between(0, 9) },
             "fencing": self.dice.chance(0.5),
-            "transactions": { "move": [{ "require": "a + b >= 0" }, { "write": { "a": "a - 1", "b": "b + 1" } }], "look": read },
+            "transactions": { "move": [{ "require": "a + b >= 0" }, { "write": { "a": "a - 1", "b": "b + 1" } }], "look": look_statements },
             "statement": self.time(),
             "fsync": self.time(),
             "concurrency": self.dice.between(1, 20),
@@ -38,10 +38,11 @@ impl Architecture {
         self.nodes.insert(LOCKS.to_owned(), locks);
     }
 
-    /// May give a 2PC participant a store and a service. Returns crashes that make it recover its log from a faulty store.
+    /// Randomly gives a 2PC participant a log store and a downstream service. Returns crashes that force the participant to recover its log from a
+    /// failing store.
     pub(super) fn participant_backends(&mut self) -> Vec<Value> {
-        let first = self.nodes.get("saga-0");
-        if first.is_none_or(|node| node["protocol"] == "saga") || self.dice.chance(0.3) {
+        let orchestrator = self.nodes.get("saga-0");
+        if orchestrator.is_none_or(|node| node["protocol"] == "saga") || self.dice.chance(0.3) {
             return Vec::new();
         }
         let store =
@@ -61,7 +62,7 @@ impl Architecture {
         ["log", "bank-0"].map(crash).to_vec()
     }
 
-    /// A transaction, perhaps under a lock.
+    /// Generates a transaction step, which is sometimes wrapped in a lock.
     pub(super) fn transaction(&mut self, name: &str) -> Value {
         self.call(name, LEDGER);
         let step = json!({ "transaction": self.dice.pick(&["move", "look"]), "at": LEDGER });

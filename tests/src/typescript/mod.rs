@@ -1,4 +1,4 @@
-//! Types for TypeScript, made from the declarations of the core, so that the two cannot drift apart.
+//! Generates TypeScript types from the core's Rust declarations, so that the two stay in sync.
 
 mod rust;
 mod schema;
@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 pub use rust::interfaces;
 pub use schema::alias;
 
-/// A comment before a declaration, indented by `level` levels; none without text.
+/// Formats a doc comment, indented by `level` levels. Returns an empty string if `text` is blank.
 fn comment(text: &str, level: usize) -> String {
     let text = text.trim().replace("*/", "* /");
     if text.is_empty() {
@@ -28,9 +28,11 @@ fn list(item: &str) -> String {
     }
 }
 
-/// True if a type has a `|` outside all brackets. Comments stand on lines of their own.
-fn is_union(kind: &str) -> bool {
-    let code = kind.lines().filter(|line| !line.trim().starts_with("/**"));
+/// True if a type has a `|` outside all brackets. Comment lines are ignored.
+fn is_union(ts_type: &str) -> bool {
+    let code = ts_type
+        .lines()
+        .filter(|line| !line.trim().starts_with("/**"));
     let mut depth = 0;
     code.flat_map(str::chars).any(|letter| {
         match letter {

@@ -1,4 +1,4 @@
-//! Interfaces for structs and enums of the core, as serde writes them.
+//! Generates TypeScript types that match how serde serializes the core's structs and enums.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -10,8 +10,8 @@ use syn::{
 
 use super::{comment, list};
 
-/// Fields that serde skips because they are transferred separately, and that the JavaScript API restores: struct, name,
-/// description and type.
+/// Fields that serde skips because they are transferred separately, but that the JavaScript API restores. Each entry is (struct, field, description,
+/// type).
 const RESTORED_FIELDS: [(&str, &str, &str, &str); 1] = [(
     "Line",
     "values",
@@ -19,54 +19,55 @@ const RESTORED_FIELDS: [(&str, &str, &str, &str); 1] = [(
     "(number | null)[]",
 )];
 
-/// Interfaces of these types and of all types in them, from the sources that define them.
+/// Generates TypeScript declarations for `roots` and every type that they refer to, from the Rust code in `sources`.
 ///
 /// # Panics
 /// If the sources are not Rust, a type is not defined in them, or one uses a feature that is not supported here.
 pub fn interfaces(sources: &[&str], roots: &[&str]) -> String {
-    let defined: BTreeMap<String, Item> = sources.iter().flat_map(|source| items(source)).collect();
-    let mut wanted: Vec<String> = roots.iter().map(|root| (*root).to_owned()).collect();
+    let definitions: BTreeMap<String, Item> =
+        sources.iter().flat_map(|source| items(source)).collect();
+    let mut type_queue: Vec<String> = roots.iter().map(|root| (*root).to_owned()).collect();
     let mut text = String::new();
-    let mut next = 0;
-    while let Some(name) = wanted.get(next).cloned() {
-        let item = defined
+    let mut next_index = 0;
+    while let Some(name) = type_queue.get(next_index).cloned() {
+        let item = definitions
             .get(&name)
             .unwrap_or_else(|| panic!("no source defines {name}"));
-        let (declared, named) = match item {
+        let (declaration, used_types) = match item {
             Item::Struct(item) => interface(item),
             Item::Enum(item) => (union(item), Vec::new()),
             _ => panic!("{name} is neither a struct nor an enum"),
         };
-        text += &declared;
-        let new: Vec<_> = named
+        text += &declaration;
+        let new_types: Vec<_> = used_types
             .into_iter()
-            .filter(|name| !wanted.contains(name))
+            .filter(|name| !type_queue.contains(name))
             .collect();
-        wanted.extend(new);
-        next += 1;
+        type_queue.extend(new_types);
+        next_index += 1;
     }
     text
 }
 
 fn items(source: &str) -> Vec<(String, Item)> {
     let file = syn::parse_file(source).expect("the source is Rust");
-    let named = |item: Item| match &item {
+    let with_name = |item: Item| match &item {
         Item::Struct(declaration) => Some((declaration.ident.to_string(), item)),
         Item::Enum(declaration) => Some((declaration.ident.to_string(), item)),
         _ => None,
     };
-    file.items.into_iter().filter_map(named).collect()
+    file.items.into_iter().filter_map(with_name).collect()
 }
 
-/// An interface, and the types that its fields name.
+/// Converts a struct to an interface. Also returns the names of the types that its fields use.
 fn interface(item: &ItemStruct) -> (String, Vec<String>) {
     let Fields::Named(fields) = &item.fields else {
         panic!("{} has fields without names", item.ident)
     };
-    let owner = item.ident.to_string();
-    let mut named = Vec::new();
+    let struct_name = item.ident.to_string();
+    let mut used_types = Vec::new();
     let mut text = format!(
-        "\n{}export interface {owner} {{\n",
+        "\n{}export interface {struct_name} {{\n",
         comment(&doc_text(&item.attrs), 0)
     );
     for field in &fields.named {
@@ -75,19 +76,22 @@ fn interface(item: &ItemStruct) -> (String, Vec<String>) {
             .as_ref()
             .map(ToString::to_string)
             .unwrap_or_default();
-        let put_back = RESTORED_FIELDS
+        let restored_field = RESTORED_FIELDS
             .iter()
-            .find(|(parent, field, _, _)| *parent == owner && *field == name);
-        let (help, kind) = match (put_back, serde(&field.attrs).as_deref()) {
+            .find(|(parent, field, _, _)| *parent == struct_name && *field == name);
+        let (help, ts_type) = match (restored_field, serde(&field.attrs).as_deref()) {
             (Some((_, _, help, kind)), Some("skip")) => ((*help).to_owned(), (*kind).to_owned()),
-            (None, None) => (doc_text(&field.attrs), to_typescript(&field.ty, &mut named)),
-            (_, other) => panic!("{owner}.{name}: serde's {other:?} is not known here"),
+            (None, None) => (
+                doc_text(&field.attrs),
+                to_typescript(&field.ty, &mut used_types),
+            ),
+            (_, other) => panic!("{struct_name}.{name}: serde's {other:?} is not known here"),
         };
         text += &comment(&help, 1);
-        let _ = writeln!(text, "  {name}: {kind};");
+        let _ = writeln!(text, "  {name}: {ts_type};");
     }
     text += "}\n";
-    (text, named)
+    (text, used_types)
 }
 
 /// A union of string literals for a fieldless enum.
@@ -103,14 +107,14 @@ fn union(item: &ItemEnum) -> String {
         comment(&doc_text(&item.attrs), 0),
         item.ident
     );
-    let last = item.variants.len() - 1;
+    let last_index = item.variants.len() - 1;
     for (index, variant) in item.variants.iter().enumerate() {
         assert_eq!(variant.fields, Fields::Unit, "{} holds values", item.ident);
         text += &comment(&doc_text(&variant.attrs), 1);
-        let end = if index == last { ";" } else { "" };
+        let terminator = if index == last_index { ";" } else { "" };
         let _ = writeln!(
             text,
-            "  | \"{}\"{end}",
+            "  | \"{}\"{terminator}",
             snake_case(&variant.ident.to_string())
         );
     }
@@ -128,21 +132,21 @@ fn snake_case(name: &str) -> String {
     snake
 }
 
-/// A type as serde writes its values; collects the types of the core that it names.
-fn to_typescript(kind: &Type, named: &mut Vec<String>) -> String {
-    match kind {
-        Type::Array(array) => list(&to_typescript(&array.elem, named)),
+/// Converts a Rust type to the TypeScript type of its serialized form. Adds any referenced core types to `used_types`.
+fn to_typescript(rust_type: &Type, used_types: &mut Vec<String>) -> String {
+    match rust_type {
+        Type::Array(array) => list(&to_typescript(&array.elem, used_types)),
         Type::Tuple(tuple) => {
             let parts: Vec<_> = tuple
                 .elems
                 .iter()
-                .map(|part| to_typescript(part, named))
+                .map(|part| to_typescript(part, used_types))
                 .collect();
             format!("[{}]", parts.join(", "))
         }
         Type::Path(path) => {
-            let last = path.path.segments.last().expect("a path has segments");
-            let inner = match &last.arguments {
+            let last_segment = path.path.segments.last().expect("a path has segments");
+            let inner = match &last_segment.arguments {
                 PathArguments::AngleBracketed(generics) => {
                     generics.args.iter().find_map(|argument| match argument {
                         GenericArgument::Type(inner) => Some(inner),
@@ -151,14 +155,14 @@ fn to_typescript(kind: &Type, named: &mut Vec<String>) -> String {
                 }
                 _ => None,
             };
-            let inner = inner.map(|inner| to_typescript(inner, named));
-            of_name(&last.ident.to_string(), inner, named)
+            let inner = inner.map(|inner| to_typescript(inner, used_types));
+            named_type(&last_segment.ident.to_string(), inner, used_types)
         }
         _ => panic!("a type is neither named nor a list nor a tuple"),
     }
 }
 
-fn of_name(name: &str, inner: Option<String>, named: &mut Vec<String>) -> String {
+fn named_type(name: &str, inner: Option<String>, used_types: &mut Vec<String>) -> String {
     match (name, inner) {
         ("f64" | "u8" | "u16" | "u32" | "u64" | "i32" | "i64", None) => "number".to_owned(),
         ("bool", None) => "boolean".to_owned(),
@@ -167,7 +171,7 @@ fn of_name(name: &str, inner: Option<String>, named: &mut Vec<String>) -> String
         ("Option", Some(inner)) => format!("{inner} | null"),
         ("Box", Some(inner)) => inner,
         (name, None) => {
-            named.push(name.to_owned());
+            used_types.push(name.to_owned());
             name.to_owned()
         }
         (name, Some(inner)) => panic!("{name}<{inner}> is not known here"),

@@ -1,4 +1,4 @@
-//! A JSON Schema as a type, for the keywords that the schema of scenarios uses.
+//! Converts a JSON Schema to a TypeScript type. Supports only the keywords that the scenario schema uses.
 
 use std::fmt::Write as _;
 
@@ -6,9 +6,10 @@ use serde_json::{Map, Value};
 
 use super::{comment, list};
 
-/// A schema as a type with this name.
+/// Declares a TypeScript type alias called `name` for a schema.
 ///
-/// The keyword `tsType` overrides the type of a subschema. A type with shorthands needs the parameter `Short`, which switches them on.
+/// The keyword `tsType` overrides the type of a subschema. If the schema has shorthand forms, the alias needs the type parameter `Short`, which
+/// enables them.
 ///
 /// # Panics
 /// If the schema uses a keyword in a way that is not supported here.
@@ -46,10 +47,10 @@ fn to_typescript(schema: &Value, level: usize) -> String {
     match kind.as_array().map(Vec::as_slice) {
         Some([long, short]) => format!(
             "{} | Shorthand<Short, {}>",
-            of_type(long, schema, level),
+            convert_type(long, schema, level),
             shorthand(short, schema, level)
         ),
-        _ => of_type(kind, schema, level),
+        _ => convert_type(kind, schema, level),
     }
 }
 
@@ -61,11 +62,11 @@ fn shorthand(kind: &Value, schema: &Map<String, Value>, level: usize) -> String 
     } else if schema.get("maximum").is_some_and(|maximum| maximum == 0) {
         "0".to_owned()
     } else {
-        of_type(kind, schema, level)
+        convert_type(kind, schema, level)
     }
 }
 
-fn of_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
+fn convert_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> String {
     match kind.as_str() {
         Some("string") => "string".to_owned(),
         Some("integer" | "number") => "number".to_owned(),
@@ -92,33 +93,37 @@ fn union(alternatives: impl Iterator<Item = String>) -> String {
 
 fn object(schema: &Map<String, Value>, level: usize) -> String {
     let Some(Value::Object(properties)) = schema.get("properties") else {
-        let others = schema
+        let value_schema = schema
             .get("additionalProperties")
             .unwrap_or(&Value::Bool(true));
-        return format!("Record<string, {}>", to_typescript(others, level));
+        return format!("Record<string, {}>", to_typescript(value_schema, level));
     };
     let required = schema.get("required").and_then(Value::as_array);
     let mut text = "{\n".to_owned();
     for (name, property) in properties {
         let is_required = required.is_some_and(|names| names.contains(&Value::from(name.as_str())));
-        let sign = if is_required { "" } else { "?" };
+        let optional_mark = if is_required { "" } else { "?" };
         text += &comment(&help(property), level + 1);
-        let kind = to_typescript(property, level + 1);
-        let _ = writeln!(text, "{}{name}{sign}: {kind};", "  ".repeat(level + 1));
+        let ts_type = to_typescript(property, level + 1);
+        let _ = writeln!(
+            text,
+            "{}{name}{optional_mark}: {ts_type};",
+            "  ".repeat(level + 1)
+        );
     }
     text + &"  ".repeat(level) + "}"
 }
 
 /// Description of a property, with its default.
 fn help(property: &Value) -> String {
-    let about = property
+    let description = property
         .get("description")
         .and_then(Value::as_str)
         .unwrap_or_default();
     match property.get("default") {
         Some(default) if !default.is_object() && !default.is_array() => {
-            format!("{about} Default: `{default}`.")
+            format!("{description} Default: `{default}`.")
         }
-        _ => about.to_owned(),
+        _ => description.to_owned(),
     }
 }

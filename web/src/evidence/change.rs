@@ -9,10 +9,10 @@ use crate::store::{Handle, State, finding};
 use crate::ui::fitted::Fitted;
 use crate::workers::session::SessionClient;
 
-/// Milliseconds for which a dragged slider must rest before its run is explained.
-const REST_MS: u32 = 120;
+/// The debounce delay, in milliseconds, before a run is explained while a slider is being dragged.
+const DEBOUNCE_MS: u32 = 120;
 
-/// Asks the worker for the finding. In a race, the worker of one design computes it.
+/// Requests the run's explanation from the worker. When designs run side by side (a race), one design's own worker computes it instead.
 #[hook]
 pub(crate) fn use_explanation(state: &Handle, client: &SessionClient) {
     use_memo(
@@ -20,7 +20,7 @@ pub(crate) fn use_explanation(state: &Handle, client: &SessionClient) {
         |key| {
             let (request, client) = (finding::request(state, key.clone()?), client.clone());
             let delay = if state.settings.is_dragging() {
-                REST_MS
+                DEBOUNCE_MS
             } else {
                 0
             };
@@ -29,28 +29,28 @@ pub(crate) fn use_explanation(state: &Handle, client: &SessionClient) {
     );
 }
 
-/// The explanation of the last change, and whether that is an improvement; `None` while it is computed.
+/// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
 fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
     let is_final = state.runs.is_current() && !state.edits.is_busy() && !state.runs.is_preview();
-    let before = finding::compared(state).filter(|_| is_final)?;
-    if let Some(says) = finding::incomparable(state) {
-        return Some((says, None));
+    let baseline = finding::compared(state).filter(|_| is_final)?;
+    if let Some(reason) = finding::incomparable(state) {
+        return Some((reason, None));
     }
-    let found = state
+    let result = state
         .findings
-        .of(Some(before.run), state.runs.shown(), &state.settings)?;
-    Some((&found.says, found.is_better))
+        .of(Some(baseline.run), state.runs.shown(), &state.settings)?;
+    Some((&result.says, result.is_better))
 }
 
-/// The explanation, or `otherwise` while there is nothing to compare with. It never describes an earlier run.
-pub(crate) fn draw(state: &State, otherwise: Html) -> Html {
+/// Renders the explanation of the current run, or `fallback` if there is no run to compare it with. A stale explanation is never shown.
+pub(crate) fn draw(state: &State, fallback: Html) -> Html {
     let has_change = state
         .comparison
         .reference()
-        .is_some_and(|before| before.run != state.runs.newest())
+        .is_some_and(|baseline| baseline.run != state.runs.newest())
         || state.edits.queued_value().is_some();
     let change = explanation(state);
-    let passes = || {
+    let all_checks_pass = || {
         state
             .runs
             .summary()
@@ -58,7 +58,7 @@ pub(crate) fn draw(state: &State, otherwise: Html) -> Html {
             .all(|summary| checks(summary).iter().all(Check::is_plain_pass))
     };
     let tone = match change.map(|(_, is_better)| is_better) {
-        Some(Some(true)) if passes() => "is-better",
+        Some(Some(true)) if all_checks_pass() => "is-better",
         Some(Some(false)) => "is-worse",
         Some(_) => "is-explained",
         None if has_change => "is-pending",
@@ -69,7 +69,7 @@ pub(crate) fn draw(state: &State, otherwise: Html) -> Html {
             if let Some((says, _)) = change {
                 if state.comparison.baseline().is_some() { { "Compared with A: " } }{ says }
             } else if !has_change {
-                { otherwise }
+                { fallback }
             }
         </Fitted>
     }

@@ -33,7 +33,7 @@ pub(crate) struct ChartsProps {
 /// Height of a chart in pixels.
 const HEIGHT: f64 = 168.0;
 
-/// Further rows are available only in the CSV export.
+/// The maximum number of table rows shown. The CSV export has all rows.
 const MAX_TABLE_ROWS: usize = 120;
 
 /// The state timelines, followed by every chart that has data.
@@ -117,9 +117,10 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
     let deferred = use_deferred(&node_ref, props.clone());
     use_effect_with((node_ref.clone(), props.wanted), |(node_ref, wanted)| {
         let chart = node_ref.cast::<Element>().filter(|_| *wanted);
-        // The page can scroll only after the shell is removed.
-        let later = chart.map(|chart| Timeout::new(0, move || browser::scroll_into_view(&chart)));
-        move || drop(later)
+        // Defer scrolling, because the page cannot scroll until the pre-rendered shell is removed.
+        let scroll_timer =
+            chart.map(|chart| Timeout::new(0, move || browser::scroll_into_view(&chart)));
+        move || drop(scroll_timer)
     });
     let Some(chart) = props.summary.charts.get(props.index) else {
         return Html::default();
@@ -132,7 +133,7 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
             settings.set(next);
         })
     };
-    let csv = {
+    let download_csv = {
         let (summary, index) = (props.summary.clone(), props.index);
         Callback::from(move |_: MouseEvent| {
             if let Some(series_chart) = summary.charts.get(index) {
@@ -144,13 +145,13 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
             }
         })
     };
-    let why = {
+    let explain_latency = {
         let (dispatch, at) = (props.dispatch.clone(), props.cursor);
         Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::TraceRequests(WantedRequests::At(at)));
         })
     };
-    let link = {
+    let chart_link = {
         let id = chart.id.clone();
         Callback::from(move |()| address::current_with("chart", &id))
     };
@@ -163,14 +164,14 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
                 <span class="gap" />
                 <span class="actions">
                     if chart.id == "latency" {
-                        <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the selected time?", chart.title)} onclick={why}>{ "why?" }</button>
+                        <button type="button" class="tiny" aria-label={format!("{}: why were requests slow at the selected time?", chart.title)} onclick={explain_latency}>{ "why?" }</button>
                     }
                     <button type="button" class="tiny" aria-pressed={settings.log.to_string()} aria-label={format!("{}: log axis", chart.title)}
                         onclick={toggle(|settings| settings.log = !settings.log)}>{ "log" }</button>
                     <button type="button" class="tiny" aria-pressed={settings.table.to_string()} aria-label={format!("{}: as a table", chart.title)}
                         onclick={toggle(|settings| settings.table = !settings.table)}>{ "table" }</button>
-                    <button type="button" class="tiny" aria-label={format!("{}: download CSV", chart.title)} onclick={csv}>{ "csv" }</button>
-                    <Copy label="link" name={format!("{}: copy link", chart.title)} text={link} class="tiny" />
+                    <button type="button" class="tiny" aria-label={format!("{}: download CSV", chart.title)} onclick={download_csv}>{ "csv" }</button>
+                    <Copy label="link" name={format!("{}: copy link", chart.title)} text={chart_link} class="tiny" />
                 </span>
             </figcaption>
             <Lines {series} settings={(*settings).clone()} {drawn} />
@@ -225,17 +226,17 @@ fn seek_to(event: &PointerEvent, duration: f64, dispatch: &Dispatch) {
     }
 }
 
-/// The lines with their values at the cursor; each can be hidden.
+/// Renders the legend, with a button per line that shows its value at the cursor and toggles its visibility.
 fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Html {
     let values = chart::values_at(chart, cursor);
     let entry = |index: usize| {
         let value = values.get(index).copied().flatten();
         let value = value.map_or_else(|| "\u{2013}".to_owned(), |value| chart.unit.print(value));
-        let shown = !hidden.contains(&index);
+        let is_visible = !hidden.contains(&index);
         let hidden = hidden.clone();
         let toggle = move |_: MouseEvent| {
             let mut next = (*hidden).clone();
-            if shown {
+            if is_visible {
                 next.push(index);
             } else {
                 next.retain(|hidden_index| *hidden_index != index);
@@ -243,7 +244,7 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
             hidden.set(next);
         };
         html! {
-            <button key={index} type="button" class="entry" aria-pressed={shown.to_string()} onclick={toggle}>
+            <button key={index} type="button" class="entry" aria-pressed={is_visible.to_string()} onclick={toggle}>
                 <i class={format!("swatch s{}", chart::color(chart, index))} />{ &chart.lines[index].name }{ " " }<b>{ value }</b>
             </button>
         }
@@ -253,8 +254,8 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
 
 fn plot(props: &TimeSeriesProps, chart: &Chart, width: f64, hidden: &[usize], log: bool) -> Html {
     let summary = &props.summary;
-    let other = props.baseline.as_ref();
-    let other = other.and_then(|other| {
+    let baseline = props.baseline.as_ref();
+    let baseline_chart = baseline.and_then(|other| {
         other
             .summary
             .charts
@@ -270,7 +271,7 @@ fn plot(props: &TimeSeriesProps, chart: &Chart, width: f64, hidden: &[usize], lo
         faults: &summary.faults,
         hidden,
         log,
-        baseline: other,
+        baseline: baseline_chart,
         ..ChartOptions::default()
     };
     scene::draw(&chart::draw(chart, &options), Vec::new())
@@ -281,7 +282,7 @@ fn as_table(chart: &Chart) -> Html {
     let Some((head, rows)) = rows.split_first() else {
         return Html::default();
     };
-    let left = rows.len().saturating_sub(MAX_TABLE_ROWS);
+    let omitted_rows = rows.len().saturating_sub(MAX_TABLE_ROWS);
     html! {
         <div class="numbers" tabindex="0" role="region" aria-label={format!("{} as a table", chart.title)}>
             <table>
@@ -290,8 +291,8 @@ fn as_table(chart: &Chart) -> Html {
                     <tr>{ for row.iter().map(|value| html! { <td>{ value }</td> }) }</tr>
                 }) }</tbody>
             </table>
-            if left > 0 {
-                <p>{ format!("Rows not shown: {left}. Download the CSV to see all rows.") }</p>
+            if omitted_rows > 0 {
+                <p>{ format!("Rows not shown: {omitted_rows}. Download the CSV to see all rows.") }</p>
             }
         </div>
     }
@@ -318,10 +319,10 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
     let marks: Vec<_> = quantiles
         .filter_map(|metric| Some((metric.id.clone(), metric.value?)))
         .collect();
-    let other = props.baseline.as_ref();
-    let other = other.map(|baseline| &baseline.summary.latencies);
-    let half = ((width - 24.0) / 2.0).max(width.min(300.0));
-    let follow = {
+    let baseline_run = props.baseline.as_ref();
+    let baseline_data = baseline_run.map(|baseline| &baseline.summary.latencies);
+    let chart_width = ((width - 24.0) / 2.0).max(width.min(300.0));
+    let trace_column = {
         let (summary, dispatch) = (summary.clone(), props.dispatch.clone());
         move |event: &Event| {
             if let Some(requests) = column(event, &summary.latencies) {
@@ -330,13 +331,13 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
         }
     };
     let onclick = {
-        let follow = follow.clone();
-        Callback::from(move |event: MouseEvent| follow(&event))
+        let trace_column = trace_column.clone();
+        Callback::from(move |event: MouseEvent| trace_column(&event))
     };
     let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
         "Enter" | " " => {
             event.prevent_default();
-            follow(&event);
+            trace_column(&event);
         }
         _ => move_focus(&event, "[data-column]"),
     });
@@ -345,11 +346,11 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
             if width > 0.0 && summary.latencies.counts.iter().any(|count| *count > 0) {
                 <figure class="chart" {onclick} {onkeydown}>
                     <figcaption><h3>{ "Latency histogram" }</h3></figcaption>
-                    { scene::draw(&chart::histogram(&summary.latencies, other, half, HEIGHT, &marks), Vec::new()) }
+                    { scene::draw(&chart::histogram(&summary.latencies, baseline_data, chart_width, HEIGHT, &marks), Vec::new()) }
                 </figure>
                 <figure class="chart">
                     <figcaption><h3>{ "Cumulative latency distribution (CDF)" }</h3></figcaption>
-                    { scene::draw(&chart::cdf(&summary.latencies, other, half, HEIGHT, &marks), Vec::new()) }
+                    { scene::draw(&chart::cdf(&summary.latencies, baseline_data, chart_width, HEIGHT, &marks), Vec::new()) }
                 </figure>
             } else {
                 <p class="nothing">{ "No requests were sent during the measurement window." }</p>
@@ -358,7 +359,7 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
     }
 }
 
-/// The requests of the column that an event targets.
+/// Selects the requests in the histogram column that a DOM event targets.
 fn column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
     let column = pointer::part(event, "[data-column]")?;
     let index: usize = column.get_attribute("data-column")?.parse().ok()?;

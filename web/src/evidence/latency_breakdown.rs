@@ -26,13 +26,13 @@ pub(crate) struct LatencyBreakdownProps {
 #[component]
 pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let chosen = use_state(|| 0);
+    let selected_index = use_state(|| 0);
     {
-        let chosen = chosen.clone();
+        let selected_index = selected_index.clone();
         let node_ref = node_ref.clone();
         use_effect_with(props.wanted, move |wanted| {
-            chosen.set(0);
-            // The selection may come from further down the page or from another tab.
+            selected_index.set(0);
+            // Scroll into view, because the requests may have been selected further down the page or in another tab.
             if let Some(view) = node_ref
                 .cast::<Element>()
                 .filter(|_| *wanted != WantedRequests::Slowest)
@@ -41,7 +41,7 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
             }
         });
     }
-    let known = props
+    let breakdown = props
         .why
         .as_ref()
         .map(|why| &why.latency)
@@ -49,11 +49,11 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
     html! {
         <div class="view why" ref={node_ref}>
             <h3>{ "Latency breakdown of slow requests" }</h3>
-            if let Some(why) = known.filter(|_| width > 0.0) {
+            if let Some(why) = breakdown.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
                 { scene::draw(&why::bars(why, width), Vec::new()) }
-                { requests(why, &chosen, props.wanted, &props.dispatch) }
-                if let Some(request) = why.shown.get(*chosen).or(why.shown.first()) {
+                { requests(why, &selected_index, props.wanted, &props.dispatch) }
+                if let Some(request) = why.shown.get(*selected_index).or(why.shown.first()) {
                     <p class="hint">{ &request.says }{ " " }{ inevitability_button(why, request, &props.dispatch) }</p>
                     { scene::draw(&why::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
@@ -96,11 +96,11 @@ fn failures(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// The parts of the delay of events.
+/// Renders the breakdown of event delay by stage.
 fn events(events: &views::EventDelays) -> Html {
     let row = |part: &views::EventPart| {
-        let [slow, usual] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
-        html! { <tr><th scope="row">{ &part.says }</th><td>{ slow }</td><td>{ usual }</td></tr> }
+        let [slow, typical] = [part.slow, part.usual].map(|seconds| Unit::Seconds.print(seconds));
+        html! { <tr><th scope="row">{ &part.says }</th><td>{ slow }</td><td>{ typical }</td></tr> }
     };
     let rows = events.parts.iter().map(row).collect();
     section(
@@ -112,11 +112,11 @@ fn events(events: &views::EventDelays) -> Html {
 }
 
 /// A heading, a summary and a table.
-fn section(heading: &str, says: &str, columns: [&str; 3], rows: Vec<Html>) -> Html {
+fn section(heading: &str, summary: &str, columns: [&str; 3], rows: Vec<Html>) -> Html {
     html! {
         <>
         <h3>{ heading }</h3>
-        <p>{ says }</p>
+        <p>{ summary }</p>
         if !rows.is_empty() {
             <table class="causes" aria-label={heading.to_owned()}>
                 <thead><tr>{ for columns.into_iter().map(|column| html! { <th scope="col">{ column }</th> }) }</tr></thead>
@@ -129,37 +129,40 @@ fn section(heading: &str, says: &str, columns: [&str; 3], rows: Vec<Html>) -> Ht
 
 /// The request selector. Selecting a request shows its waterfall and seeks to its start.
 fn requests(
-    why: &views::Why,
-    chosen: &UseStateHandle<usize>,
-    wanted: WantedRequests,
+    breakdown: &views::Why,
+    selected_index: &UseStateHandle<usize>,
+    selection: WantedRequests,
     dispatch: &Dispatch,
 ) -> Html {
     let button = |(index, request): (usize, &Waterfall)| {
-        let (chosen, dispatch, from) = (chosen.clone(), dispatch.clone(), request.from);
-        let on = *chosen == index;
+        let (selected_index, dispatch, from) =
+            (selected_index.clone(), dispatch.clone(), request.from);
+        let is_selected = *selected_index == index;
         let choose = move |_: MouseEvent| {
-            chosen.set(index);
+            selected_index.set(index);
             dispatch.dispatch(Action::Seek(from));
         };
-        let lasts = Unit::Seconds.print(request.since(request.to));
+        let latency = Unit::Seconds.print(request.since(request.to));
         html! {
-            <button key={request.request} type="button" class="tiny" aria-pressed={on.to_string()} onclick={choose}>
-                { format!("{lasts} at {}", moment(from)) }
+            <button key={request.request} type="button" class="tiny" aria-pressed={is_selected.to_string()} onclick={choose}>
+                { format!("{latency} at {}", moment(from)) }
             </button>
         }
     };
-    let back = dispatch.clone();
-    let back = move |_: MouseEvent| back.dispatch(Action::TraceRequests(WantedRequests::Slowest));
+    let reset_dispatch = dispatch.clone();
+    let show_slowest = move |_: MouseEvent| {
+        reset_dispatch.dispatch(Action::TraceRequests(WantedRequests::Slowest))
+    };
     html! {
         <>
         <div class="row">
-            <h4 id="shown">{ &why.shows }</h4>
-            if wanted != WantedRequests::Slowest {
-                <button type="button" class="tiny" onclick={back}>{ "Show the slowest requests" }</button>
+            <h4 id="shown">{ &breakdown.shows }</h4>
+            if selection != WantedRequests::Slowest {
+                <button type="button" class="tiny" onclick={show_slowest}>{ "Show the slowest requests" }</button>
             }
         </div>
         <div class="buttons" role="group" aria-labelledby="shown">
-            { for why.shown.iter().enumerate().map(button) }
+            { for breakdown.shown.iter().enumerate().map(button) }
         </div>
         </>
     }
@@ -167,14 +170,14 @@ fn requests(
 
 /// A button that finds when a request's failure or slowness became inevitable. The latency threshold is midway between
 /// its latency and the typical mean.
-fn inevitability_button(why: &views::Why, traced: &Waterfall, dispatch: &Dispatch) -> Html {
-    let latency = traced.to - traced.from;
-    if !traced.failed && latency < 2.0 * why.usual.mean {
+fn inevitability_button(why: &views::Why, trace: &Waterfall, dispatch: &Dispatch) -> Html {
+    let latency = trace.to - trace.from;
+    if !trace.failed && latency < 2.0 * why.usual.mean {
         return Html::default();
     }
-    let micros = (latency.midpoint(why.usual.mean) * 1e6) as u64;
-    let within = (!traced.failed).then_some(Span(micros * 1_000));
-    let (request, dispatch) = (traced.request, dispatch.clone());
+    let threshold_micros = (latency.midpoint(why.usual.mean) * 1e6) as u64;
+    let within = (!trace.failed).then_some(Span(threshold_micros * 1_000));
+    let (request, dispatch) = (trace.request, dispatch.clone());
     let onclick = move |_: MouseEvent| {
         let topic = Topic::Inevitable(RequestGoal { request, within }.text());
         dispatch.dispatch(Action::Study(Some(topic)));

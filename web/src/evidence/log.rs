@@ -37,7 +37,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
         .lines
         .iter()
         .rposition(|line| line.at <= props.cursor + 1e-9);
-    let says = if props.sought == Sought::default() {
+    let empty_message = if props.sought == Sought::default() {
         "No events occurred near the current time on the timeline."
     } else {
         "No log lines match the filter."
@@ -47,7 +47,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
         { run_summary(props) }
         { search(props) }
         if props.lines.is_empty() {
-            <p class="nothing" role="status">{ says }</p>
+            <p class="nothing" role="status">{ empty_message }</p>
         }
         <div class="log" tabindex="0" role="region" aria-label="Log around the current time" ref={list_ref}>
             <table>
@@ -63,10 +63,10 @@ pub(crate) fn Log(props: &LogProps) -> Html {
 
 /// A summary of the run, with a seek button on each line.
 fn run_summary(props: &LogProps) -> Html {
-    let line = |(index, (at, says)): (usize, (f64, String))| {
+    let line = |(index, (at, text)): (usize, (f64, String))| {
         let dispatch = props.dispatch.clone();
         let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
-        html! { <li key={index}><button type="button" class="link" onclick={seek}>{ moment(at) }</button>{ " " }{ says }</li> }
+        html! { <li key={index}><button type="button" class="link" onclick={seek}>{ moment(at) }</button>{ " " }{ text }</li> }
     };
     let summary_lines = account(&props.summary);
     html! {
@@ -80,44 +80,44 @@ fn run_summary(props: &LogProps) -> Html {
 /// The filter controls: text, node and event kind.
 fn search(props: &LogProps) -> Html {
     let update_filter = |change: fn(&mut Sought, &str)| {
-        let (dispatch, sought) = (props.dispatch.clone(), props.sought.clone());
+        let (dispatch, filter) = (props.dispatch.clone(), props.sought.clone());
         move |text: String| {
-            let mut sought = sought.clone();
-            change(&mut sought, &text);
-            dispatch.dispatch(Action::FilterLog(sought));
+            let mut filter = filter.clone();
+            change(&mut filter, &text);
+            dispatch.dispatch(Action::FilterLog(filter));
         }
     };
-    let find = update_filter(|sought, text| text.clone_into(&mut sought.text));
-    let at = update_filter(|sought, index| sought.node = index.parse().ok());
-    let of = update_filter(|sought, index| {
+    let set_text = update_filter(|filter, text| text.clone_into(&mut filter.text));
+    let set_node = update_filter(|filter, index| filter.node = index.parse().ok());
+    let set_kind = update_filter(|filter, index| {
         let kind = index
             .parse()
             .ok()
             .and_then(|index: usize| EventKind::ALL.get(index));
-        sought.kind = kind.map_or(EventKind::All, |(kind, _)| *kind);
+        filter.kind = kind.map_or(EventKind::All, |(kind, _)| *kind);
     });
     let nodes = props.summary.topology.nodes.iter().zip(0..);
     let node = |(node, index): (&NodeShape, u32)| {
         let selected = props.sought.node == Some(index);
         html! { <option key={index} value={index.to_string()} {selected}>{ &node.label }</option> }
     };
-    let kind = |(index, (kind, says)): (usize, &(EventKind, &'static str))| {
+    let kind = |(index, (kind, title)): (usize, &(EventKind, &'static str))| {
         let selected = props.sought.kind == *kind;
-        html! { <option key={index} value={index.to_string()} {selected}>{ says }</option> }
+        html! { <option key={index} value={index.to_string()} {selected}>{ title }</option> }
     };
     html! {
         <div class="row sought">
-            <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| find(typed(&event))} /></label>
-            <label>{ "Node " }<select onchange={move |event: Event| at(chosen(&event))}>
+            <label class="search">{ "Find " }<input type="search" value={props.sought.text.clone()} oninput={move |event: InputEvent| set_text(typed(&event))} /></label>
+            <label>{ "Node " }<select onchange={move |event: Event| set_node(chosen(&event))}>
                 <option value="" selected={props.sought.node.is_none()}>{ "all nodes" }</option>
                 { for nodes.map(node) }
             </select></label>
-            <label>{ "Show " }<select onchange={move |event: Event| of(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
+            <label>{ "Show " }<select onchange={move |event: Event| set_kind(chosen(&event))}>{ for EventKind::ALL.iter().enumerate().map(kind) }</select></label>
         </div>
     }
 }
 
-/// Keeps the line at the cursor in the middle.
+/// Scrolls the log to centre the line at the cursor.
 fn scroll_to_current(list_ref: &NodeRef) {
     if let Some(log) = list_ref.cast::<HtmlElement>()
         && let Ok(Some(row)) = log.query_selector(".here")
@@ -130,7 +130,7 @@ fn scroll_to_current(list_ref: &NodeRef) {
 fn draw(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
     let (at, dispatch) = (line.at, props.dispatch.clone());
     let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
-    let follow = |request: u32| {
+    let trace_request = |request: u32| {
         let dispatch = props.dispatch.clone();
         move |_: MouseEvent| dispatch.dispatch(Action::TraceRequests(WantedRequests::One(request)))
     };
@@ -142,7 +142,7 @@ fn draw(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
                 { &line.says }
                 if let Some(request) = line.request {
                     { " " }<button type="button" class="tiny" aria-label={format!("Latency breakdown of request {request}")}
-                        onclick={follow(request)}>{ "breakdown" }</button>
+                        onclick={trace_request(request)}>{ "breakdown" }</button>
                 }
             </td>
         </tr>

@@ -9,7 +9,7 @@ use crate::store::{State, finding};
 
 pub(crate) const STALE_RESULTS_NOTICE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
 
-/// Further notices are collapsed.
+/// The number of notices shown before the rest are collapsed.
 const VISIBLE_NOTICES: usize = 3;
 
 /// The placeholder or error shown until a run has completed.
@@ -25,7 +25,7 @@ pub(crate) fn first_run_placeholder(state: &State) -> Html {
     refused(state, "This scenario is invalid.")
 }
 
-/// A validation error with its path in standard terms.
+/// Formats a validation error, using the standard key names in its path.
 pub(crate) fn issue_text(issue: &Issue) -> String {
     Issue {
         path: standard_path(&issue.path),
@@ -35,20 +35,20 @@ pub(crate) fn issue_text(issue: &Issue) -> String {
 }
 
 /// Lists the validation errors, if any.
-pub(crate) fn refused(state: &State, what: &str) -> Html {
+pub(crate) fn refused(state: &State, heading: &str) -> Html {
     if !state.is_stale() {
         return Html::default();
     }
     let text = state.issues().0.iter().map(issue_text);
     html! {
         <div class="refused" role="alert">
-            <b>{ what }</b>
+            <b>{ heading }</b>
             <ul>{ for text.map(|text| html! { <li key={text.clone()}>{ text }</li> }) }</ul>
         </div>
     }
 }
 
-/// Says that the run is shortened during a drag.
+/// Renders a notice that the results come from a shortened preview run while a slider is being dragged.
 pub(crate) fn preview_notice(state: &State) -> Html {
     html! {
         if state.runs.is_preview() {
@@ -63,24 +63,24 @@ pub(crate) fn notices(state: &State) -> Html {
         return Html::default();
     };
     let caveats = [finding::caveats(state), run_notices(summary)].concat();
-    let text: Vec<_> = summary
+    let messages: Vec<_> = summary
         .truncated
         .iter()
         .cloned()
         .chain(caveats.into_iter().map(|caveat| caveat.text))
         .collect();
-    if text.is_empty() {
+    if messages.is_empty() {
         return Html::default();
     }
-    let (first, more) = text.split_at(text.len().min(VISIBLE_NOTICES));
+    let (visible, collapsed) = messages.split_at(messages.len().min(VISIBLE_NOTICES));
     let list = |text: &[String]| {
         html! { <ul>{ for text.iter().map(|text| html! { <li key={text.clone()}>{ crate::ui::notice(text) }</li> }) }</ul> }
     };
     html! {
         <div class="notices" role="status">
-            { list(first) }
-            if !more.is_empty() {
-                <details><summary>{ format!("Show {} more", more.len()) }</summary>{ list(more) }</details>
+            { list(visible) }
+            if !collapsed.is_empty() {
+                <details><summary>{ format!("Show {} more", collapsed.len()) }</summary>{ list(collapsed) }</details>
             }
         </div>
     }

@@ -47,10 +47,10 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
         )
     };
     let choose = {
-        let (dispatch, chosen) = (props.dispatch.clone(), props.evidence_view.request);
+        let (dispatch, selection) = (props.dispatch.clone(), props.evidence_view.request);
         Callback::from(move |request: u32| {
-            let next = (chosen != Some(request)).then_some(request);
-            dispatch.dispatch(Action::Evidence(EvidenceAction::Request(next)));
+            let new_selection = (selection != Some(request)).then_some(request);
+            dispatch.dispatch(Action::Evidence(EvidenceAction::Request(new_selection)));
         })
     };
     html! {
@@ -98,9 +98,9 @@ fn sources(props: &ViewProps) -> Html {
     };
     let button = |source: &Source| {
         let (store, dispatch) = (source.store, props.dispatch.clone());
-        let on = data.store == store;
+        let is_selected = data.store == store;
         html! {
-            <button key={source.label.clone()} type="button" aria-pressed={on.to_string()}
+            <button key={source.label.clone()} type="button" aria-pressed={is_selected.to_string()}
                 onclick={move |_: MouseEvent| dispatch.dispatch(Action::Evidence(EvidenceAction::Store(store)))}>{ &source.label }</button>
         }
     };
@@ -110,13 +110,13 @@ fn sources(props: &ViewProps) -> Html {
 }
 
 /// The bar of the selected request, or else of the first request in the evidence.
-fn marked<'a>(data: &'a Seen, evidence_view: &EvidenceView) -> Option<&'a Bar> {
-    let first = evidence_view
+fn highlighted_bar<'a>(data: &'a Seen, evidence_view: &EvidenceView) -> Option<&'a Bar> {
+    let first_in_evidence = evidence_view
         .evidence()
         .and_then(|evidence| evidence.requests.first().copied());
-    let wanted = evidence_view.request.or(first)?;
+    let request = evidence_view.request.or(first_in_evidence)?;
     let mut bars = data.lanes.iter().flat_map(|lane| &lane.bars);
-    bars.find(|bar| bar.request == wanted)
+    bars.find(|bar| bar.request == request)
 }
 
 /// Toggles filtering by the selected operation's key.
@@ -124,35 +124,37 @@ fn key_button(props: &ViewProps) -> Html {
     let Some(data) = &props.evidence_view.operations else {
         return Html::default();
     };
-    let marked = marked(data, &props.evidence_view).map(|bar| bar.key);
-    let Some(key) = data.key.or(marked) else {
+    let selected_key = highlighted_bar(data, &props.evidence_view).map(|bar| bar.key);
+    let Some(key) = data.key.or(selected_key) else {
         return Html::default();
     };
-    let on = data.key.is_some();
+    let is_filtered = data.key.is_some();
     let dispatch = props.dispatch.clone();
     let toggle = move |_: MouseEvent| {
-        dispatch.dispatch(Action::Evidence(EvidenceAction::Key((!on).then_some(key))));
+        dispatch.dispatch(Action::Evidence(EvidenceAction::Key(
+            (!is_filtered).then_some(key),
+        )));
     };
     html! {
-        <button type="button" class="none" aria-pressed={on.to_string()} onclick={toggle}>{ format!("Only key {key}") }</button>
+        <button type="button" class="none" aria-pressed={is_filtered.to_string()} onclick={toggle}>{ format!("Only key {key}") }</button>
     }
 }
 
 /// Describes the selection and any omitted data.
 fn details(props: &ViewProps) -> Html {
     let data = props.evidence_view.operations.as_ref();
-    let chosen = props
+    let selected_bar = props
         .evidence_view
         .request
         .and(data)
-        .and_then(|data| marked(data, &props.evidence_view));
+        .and_then(|data| highlighted_bar(data, &props.evidence_view));
     let note = data.and_then(|data| data.note.clone());
-    let empty = data.is_some_and(|data| data.total == 0);
+    let is_empty = data.is_some_and(|data| data.total == 0);
     html! {
         <div class="details" aria-live="polite">
-            if let Some(bar) = chosen {
+            if let Some(bar) = selected_bar {
                 <p><b>{ &bar.says }</b>{ " Press Esc to deselect." }</p>
-            } else if empty {
+            } else if is_empty {
                 <p>{ "There are no operations in this time range." }</p>
             } else {
                 <p class="hint">{ "Each bar is one operation, from invocation to completion (r: read, w: write, k: key). Select a bar for details." }</p>

@@ -59,51 +59,51 @@ const TABS: [(Tab, &str, &str); 5] = [
 #[component]
 pub(crate) fn Panel(props: &PanelProps) -> Html {
     let node_ref = use_node_ref();
-    let proof = props
+    let open_badge = props
         .evidence_view
         .proof
         .as_ref()
         .map(|proof| proof.badge.clone());
-    let drawn = props.evidence_view.evidence().is_some() && props.stretch.is_some();
-    use_scroll_to_evidence(&node_ref, proof, drawn);
+    let is_drawn = props.evidence_view.evidence().is_some() && props.stretch.is_some();
+    use_scroll_to_evidence(&node_ref, open_badge, is_drawn);
     let body_ref = use_node_ref();
-    let charted = use_charted(&body_ref, props);
-    let chosen = TABS.iter().find(|(tab, ..)| *tab == props.tab);
-    let id = chosen.map_or("", |(_, _, id)| *id);
+    let chart_summary = use_chart_summary(&body_ref, props);
+    let active_tab = TABS.iter().find(|(tab, ..)| *tab == props.tab);
+    let id = active_tab.map_or("", |(_, _, id)| *id);
     html! {
         <section class="card panel" aria-label="Charts and log" ref={node_ref}>
             <h2 class="unseen">{ "Charts and log" }</h2>
             <div class="tabs" role="tablist" aria-label="Charts and log" onkeydown={arrow_key_handler(props)}>
                 { for TABS.iter().map(|(tab, name, id)| tab_button(props, *tab, name, id)) }
             </div>
-            <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id} ref={body_ref}>{ body(props, charted) }</div>
+            <div class="tab-body" role="tabpanel" id="tab-body" aria-labelledby={id} ref={body_ref}>{ body(props, chart_summary) }</div>
         </section>
     }
 }
 
-/// The results that the charts show. Off screen, they keep their results until a drag ends.
+/// Returns the summary that the charts show. While the charts are off screen, it is not updated until the slider drag ends.
 #[hook]
-fn use_charted(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
+fn use_chart_summary(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
     let is_in_viewport = use_visibility(body);
-    let charted = use_mut_ref(|| props.summary.clone());
+    let chart_summary = use_mut_ref(|| props.summary.clone());
     if is_in_viewport || !props.is_sliding {
-        charted.replace(props.summary.clone());
+        chart_summary.replace(props.summary.clone());
     }
-    charted.borrow().clone()
+    chart_summary.borrow().clone()
 }
 
-fn body(props: &PanelProps, charted: Shared<Summary>) -> Html {
+fn body(props: &PanelProps, chart_summary: Shared<Summary>) -> Html {
     let (summary, dispatch) = (props.summary.clone(), props.dispatch.clone());
     let (evidence_view, stretch, cursor) =
         (props.evidence_view.clone(), props.stretch, props.cursor);
     match props.tab {
         Tab::Charts => {
-            let cursor = quantize_cursor(cursor, charted.duration);
-            html! { <Charts summary={charted} baseline={props.baseline.clone()} {cursor} wanted={props.chart.clone()} {dispatch} /> }
+            let cursor = quantize_cursor(cursor, chart_summary.duration);
+            html! { <Charts summary={chart_summary} baseline={props.baseline.clone()} {cursor} wanted={props.chart.clone()} {dispatch} /> }
         }
         Tab::Latencies => {
             let why = props.why.clone();
-            html! { <><LatencyBreakdown {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies summary={charted} baseline={props.baseline.clone()} {dispatch} /></> }
+            html! { <><LatencyBreakdown {why} wanted={props.requests} dispatch={dispatch.clone()} /><Latencies summary={chart_summary} baseline={props.baseline.clone()} {dispatch} /></> }
         }
         Tab::Operations => {
             html! { <Operations {summary} {evidence_view} {stretch} {cursor} {dispatch} /> }
@@ -117,28 +117,28 @@ fn body(props: &PanelProps, charted: Shared<Summary>) -> Html {
     }
 }
 
-/// Evidence that was opened is scrolled into view once it is drawn.
+/// Scrolls the panel into view once a newly opened verdict's evidence has been drawn.
 #[hook]
-fn use_scroll_to_evidence(node_ref: &NodeRef, proof: Option<String>, drawn: bool) {
+fn use_scroll_to_evidence(node_ref: &NodeRef, open_badge: Option<String>, is_drawn: bool) {
     let node_ref = node_ref.clone();
-    use_effect_with((proof, drawn), move |(proof, drawn)| {
+    use_effect_with((open_badge, is_drawn), move |(open_badge, is_drawn)| {
         let panel = node_ref.cast::<Element>();
-        if let (Some(panel), Some(_), true) = (panel, proof, drawn) {
+        if let (Some(panel), Some(_), true) = (panel, open_badge, is_drawn) {
             browser::scroll_into_view(&panel);
         }
     });
 }
 
 fn tab_button(props: &PanelProps, tab: Tab, name: &'static str, id: &'static str) -> Html {
-    let on = tab == props.tab;
+    let is_active = tab == props.tab;
     let dispatch = props.dispatch.clone();
     html! {
-        <button key={id} type="button" role="tab" {id} aria-selected={on.to_string()} aria-controls="tab-body"
-            tabindex={if on { "0" } else { "-1" }} onclick={move |_| dispatch.dispatch(Action::Tab(tab))}>{ name }</button>
+        <button key={id} type="button" role="tab" {id} aria-selected={is_active.to_string()} aria-controls="tab-body"
+            tabindex={if is_active { "0" } else { "-1" }} onclick={move |_| dispatch.dispatch(Action::Tab(tab))}>{ name }</button>
     }
 }
 
-/// Left and Right go from tab to tab.
+/// Handles the Left and Right arrow keys, which switch between tabs.
 fn arrow_key_handler(props: &PanelProps) -> Callback<KeyboardEvent> {
     let (dispatch, tab) = (props.dispatch.clone(), props.tab);
     Callback::from(move |event: KeyboardEvent| {
@@ -146,18 +146,18 @@ fn arrow_key_handler(props: &PanelProps) -> Callback<KeyboardEvent> {
             .iter()
             .position(|(candidate, ..)| *candidate == tab)
             .unwrap_or(0);
-        let next = match event.key().as_str() {
+        let next_index = match event.key().as_str() {
             "ArrowRight" => (current_index + 1) % TABS.len(),
             "ArrowLeft" => (current_index + TABS.len() - 1) % TABS.len(),
             _ => return,
         };
         event.prevent_default();
-        dispatch.dispatch(Action::Tab(TABS[next].0));
-        let button = browser::document().get_element_by_id(TABS[next].2);
+        dispatch.dispatch(Action::Tab(TABS[next_index].0));
+        let button = browser::document().get_element_by_id(TABS[next_index].2);
         if let Some(button) =
             button.and_then(|button| button.dyn_into::<web_sys::HtmlElement>().ok())
         {
-            // Cannot fail for a visible element.
+            // Focusing a visible element cannot fail.
             let _ = button.focus();
         }
     })

@@ -1,4 +1,4 @@
-//! Marks results that belong to earlier settings.
+//! Marks results as out of date after the settings change.
 
 use std::cell::Cell;
 
@@ -7,23 +7,24 @@ use yew::prelude::*;
 
 use crate::store::Handle;
 
-/// Milliseconds before pending results are marked. Cached results arrive sooner, so a drag over them does not flicker.
+/// The delay, in milliseconds, before results are marked as out of date. Cached results arrive sooner, so dragging a slider over cached values does
+/// not flicker.
 const GRACE_MS: u32 = 100;
 
-/// True if the results must be marked: at once beside a newer picture, and otherwise after a short wait.
+/// True if the results should be marked as out of date. That happens immediately if the picture is already newer, and otherwise after `GRACE_MS`.
 #[hook]
 pub(crate) fn use_outdated(state: &Handle) -> bool {
-    let pending = state.is_pending().then_some(state.runs.shown());
-    // Each wait has its own flag, which its timer sets.
-    let wait = use_memo(pending, |_| Cell::new(false));
+    let outdated_run = state.is_pending().then_some(state.runs.shown());
+    // Each pending update gets a new flag, which its timer sets when the grace period ends.
+    let overdue_flag = use_memo(outdated_run, |_| Cell::new(false));
     let update = use_force_update();
-    let is_overdue = wait.get();
-    use_effect_with(pending, move |pending| {
+    let is_overdue = overdue_flag.get();
+    use_effect_with(outdated_run, move |outdated_run| {
         let expire = move || {
-            wait.set(true);
+            overdue_flag.set(true);
             update.force_update();
         };
-        let timer = pending.map(|_| Timeout::new(GRACE_MS, expire));
+        let timer = outdated_run.map(|_| Timeout::new(GRACE_MS, expire));
         move || drop(timer)
     });
     is_overdue || state.stage().has_early_frame()

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::store::{Handle, Tab};
 use crate::workers::session::SessionClient;
 
-/// Lines of the log, before and after the cursor.
+/// The number of log lines to request around the cursor.
 const LOG_LINES: u32 = 60;
 
 /// Requests the log around the cursor while its tab is open.
@@ -14,13 +14,13 @@ const LOG_LINES: u32 = 60;
 pub(crate) fn use_log(state: &Handle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
     let is_visible = state.panel.tab() == Tab::Log && state.runs.shown() > 0;
-    let sought = state.panel.log_filter().clone();
+    let filter = state.panel.log_filter().clone();
     use_effect_with(
         (
             is_visible,
             state.playback.cursor(),
             state.runs.shown(),
-            sought,
+            filter,
         ),
         move |_| {
             if is_visible {
@@ -39,22 +39,22 @@ pub(crate) fn use_log(state: &Handle, client: &SessionClient) {
 #[hook]
 pub(crate) fn use_time_range(state: &Handle, client: &SessionClient) {
     let run = state.runs.shown();
-    let is_visible = |tab| (state.panel.tab() == tab && run > 0).then_some(run);
+    let run_if_open = |tab| (state.panel.tab() == tab && run > 0).then_some(run);
     {
         let (state, client) = (state.clone(), client.clone());
-        let wanted = is_visible(Tab::Operations)
+        let query = run_if_open(Tab::Operations)
             .map(|run| (run, state.panel.evidence().wanted_operations()));
-        use_effect_with(wanted, move |wanted| {
-            if let Some((run, wanted)) = wanted.clone() {
+        use_effect_with(query, move |query| {
+            if let Some((run, wanted)) = query.clone() {
                 client.request(Request::Operations { run, wanted });
             }
         });
     }
     let (state, client) = (state.clone(), client.clone());
-    let wanted =
-        is_visible(Tab::SpaceTime).map(|run| (run, state.panel.evidence().wanted_space_time()));
-    use_effect_with(wanted, move |wanted| {
-        if let Some((run, wanted)) = wanted.clone() {
+    let query =
+        run_if_open(Tab::SpaceTime).map(|run| (run, state.panel.evidence().wanted_space_time()));
+    use_effect_with(query, move |query| {
+        if let Some((run, wanted)) = query.clone() {
             client.request(Request::SpaceTime { run, wanted });
         }
     });
@@ -82,7 +82,7 @@ pub(crate) fn use_state_tables(state: &Handle, client: &SessionClient) {
     );
 }
 
-/// Requests the latency breakdown while its tab is open. This repeats the run, so it waits for the end of a drag.
+/// Requests the latency breakdown while its tab is open. The breakdown reruns the simulation, so it is not requested during a slider drag.
 #[hook]
 pub(crate) fn use_latency_breakdown(state: &Handle, client: &SessionClient) {
     let client = client.clone();

@@ -44,10 +44,10 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
         )
     };
     let choose = {
-        let (dispatch, chosen) = (props.dispatch.clone(), props.evidence_view.event);
+        let (dispatch, selection) = (props.dispatch.clone(), props.evidence_view.event);
         Callback::from(move |event: u32| {
-            let next = (chosen != Some(event)).then_some(event);
-            dispatch.dispatch(Action::Evidence(EvidenceAction::Event(next)));
+            let new_selection = (selection != Some(event)).then_some(event);
+            dispatch.dispatch(Action::Evidence(EvidenceAction::Event(new_selection)));
         })
     };
     let data = props.evidence_view.space_time.as_ref();
@@ -69,15 +69,15 @@ fn details(props: &ViewProps) -> Html {
     let Some(data) = &props.evidence_view.space_time else {
         return Html::default();
     };
-    let chosen = data
+    let selection = data
         .chosen
         .as_ref()
         .filter(|_| props.evidence_view.event.is_some());
     html! {
         <div class="details" aria-live="polite">
-            if let Some(chosen) = chosen {
-                <p><b>{ &chosen.says }</b></p>
-                <p>{ &chosen.ties }{ " Press Esc to deselect." }</p>
+            if let Some(selection) = selection {
+                <p><b>{ &selection.says }</b></p>
+                <p>{ &selection.ties }{ " Press Esc to deselect." }</p>
             } else {
                 <p class="hint">{ "Each line is a process and each arrow is a message. Select a message or event to highlight its causes and effects." }</p>
             }

@@ -17,7 +17,7 @@ pub(crate) struct StateTimelinesProps {
     pub cursor: f64,
 }
 
-/// The state timelines to draw. The narration is left to the playback timeline.
+/// The state timelines to draw. Excludes the narration, which the playback timeline shows.
 pub(super) fn drawn(summary: &Summary) -> impl Iterator<Item = &StateTimeline> {
     let timelines = summary.state_timelines.iter();
     timelines.filter(|timeline| timeline.id != narration::ID)

@@ -41,24 +41,24 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
     let shows_all = use_state(|| false);
     let metrics = &props.summary.metrics;
     let order = order(metrics, &props.featured, &props.highlighted);
-    let more = metrics.len() - order.len();
-    let mut seen = order;
+    let hidden_count = metrics.len() - order.len();
+    let mut visible_indices = order;
     if *shows_all {
-        let rest: Vec<_> = (0..metrics.len())
-            .filter(|index| !seen.contains(index))
+        let other_indices: Vec<_> = (0..metrics.len())
+            .filter(|index| !visible_indices.contains(index))
             .collect();
-        seen.extend(rest);
+        visible_indices.extend(other_indices);
     }
-    let columns = format!("--tiles:{}", seen.len().max(1));
-    let seen = seen.into_iter().map(|index| &metrics[index]);
+    let columns = format!("--tiles:{}", visible_indices.len().max(1));
+    let visible_metrics = visible_indices.into_iter().map(|index| &metrics[index]);
     let toggle = {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
     html! {
         <section class={classes!("tiles", shows_all.then_some("all"))} style={columns} aria-label="Metrics">
-            { for seen.map(|metric| tile(metric, props)) }
-            if more > 0 {
+            { for visible_metrics.map(|metric| tile(metric, props)) }
+            if hidden_count > 0 {
                 <button type="button" class="more" aria-expanded={shows_all.to_string()} onclick={toggle}
                     aria-label={if *shows_all { "fewer metrics" } else { "more metrics" }}>
                     { if *shows_all { "fewer" } else { "more" } }
@@ -68,19 +68,19 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
     }
 }
 
-/// Indices of the tiles that are shown at first: the story's or the default ones, and those that a try points at.
+/// Returns the indices of the initially visible tiles: the story's metrics (or the defaults), plus the metrics that the current step highlights.
 fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec<usize> {
     let index_of = |id: &String| metrics.iter().position(|metric| metric.id == *id);
     let mut candidates: Vec<_> = featured.iter().filter_map(index_of).collect();
     if candidates.is_empty() {
-        // Requests succeed while consumers fall behind, so no other tile would show that.
-        let lag = metrics.iter().position(|metric| metric.id == "backlog");
-        let lag = lag.filter(|index| *index >= DEFAULT_TILES);
+        // Always include consumer lag. Requests still succeed while consumers fall behind, so no other tile would reveal it.
+        let lag_index = metrics.iter().position(|metric| metric.id == "backlog");
+        let lag_index = lag_index.filter(|index| *index >= DEFAULT_TILES);
         candidates.extend(
             (0..metrics
                 .len()
-                .min(DEFAULT_TILES - usize::from(lag.is_some())))
-                .chain(lag),
+                .min(DEFAULT_TILES - usize::from(lag_index.is_some())))
+                .chain(lag_index),
         );
     }
     candidates.extend(highlighted.iter().filter_map(index_of));
@@ -91,10 +91,10 @@ fn order(metrics: &[Metric], featured: &[String], highlighted: &[String]) -> Vec
         }
     }
     while order.len() > DEFAULT_TILES {
-        let spare = order
+        let last_unhighlighted = order
             .iter()
             .rposition(|index| !highlighted.contains(&metrics[*index].id));
-        order.remove(spare.unwrap_or(DEFAULT_TILES));
+        order.remove(last_unhighlighted.unwrap_or(DEFAULT_TILES));
     }
     order
 }
@@ -128,7 +128,7 @@ fn Tile(props: &TileProps) -> Html {
         <div class={classes!("tile", props.highlighted.then_some("pointed"))} data-metric={metric.id.clone()}>
             <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
             <p class="value">{ old_and_new(metric, props.earlier.as_deref(), metric.value) }</p>
-            <div class="trend"><div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>{ why(props) }</div>
+            <div class="trend"><div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>{ breakdown_link(props) }</div>
             { difference(props) }
             <div class="tip" role="tooltip" {id}>
                 <b>{ &metric.name }</b>
@@ -139,7 +139,7 @@ fn Tile(props: &TileProps) -> Html {
     }
 }
 
-/// A metric's value `now`, after its value in the earlier run if there is one: `92.9 → 100 %`.
+/// Renders a metric's value `now`, preceded by its value in the earlier run if there is one: `92.9 → 100 %`.
 pub(crate) fn old_and_new(metric: &Metric, before: Option<&Summary>, now: Option<f64>) -> Html {
     let unit = metric.unit;
     let before = before.map(|run| run.metric(&metric.id).and_then(|earlier| earlier.value));
@@ -163,13 +163,13 @@ pub(crate) fn old_and_new(metric: &Metric, before: Option<&Summary>, now: Option
 }
 
 /// The link from the p99 tile to the latency breakdown.
-fn why(props: &TileProps) -> Html {
+fn breakdown_link(props: &TileProps) -> Html {
     let line = props.metric.line.as_ref();
-    let is_slow = line.is_some_and(|(chart, line)| chart == "latency" && line == "p99");
-    let Some(dispatch) = props.dispatch.clone().filter(|_| is_slow) else {
+    let is_p99 = line.is_some_and(|(chart, line)| chart == "latency" && line == "p99");
+    let Some(dispatch) = props.dispatch.clone().filter(|_| is_p99) else {
         return Html::default();
     };
-    let open = move |_: MouseEvent| {
+    let open_breakdown = move |_: MouseEvent| {
         dispatch.dispatch(Action::Tab(Tab::Latencies));
         if let Some(panel) = browser::document().get_element_by_id("tab-body") {
             panel.scroll_into_view();
@@ -177,29 +177,29 @@ fn why(props: &TileProps) -> Html {
     };
     html! {
         <button type="button" class="link" aria-controls="tab-body" aria-label={format!("{}: why?", props.metric.name)}
-            onclick={open}>{ "why?" }</button>
+            onclick={open_breakdown}>{ "why?" }</button>
     }
 }
 
-/// The sparkline, where the metric has a line over time.
+/// Draws the sparkline, if the metric has a time series.
 fn draw_sparkline(props: &TileProps, width: f64) -> Html {
     let summary = &props.summary;
     let line = summary.line_of(&props.metric).map(|(_, line)| line);
     let Some(line) = line.filter(|line| width > 0.0 && !line.values.is_empty()) else {
         return Html::default();
     };
-    let share = |seconds: f64| seconds / summary.duration;
+    let run_fraction = |seconds: f64| seconds / summary.duration;
     let faults: Vec<_> = summary
         .faults
         .iter()
         .filter(|fault| fault.is_ever_active())
-        .map(|fault| (share(fault.from), share(fault.to)))
+        .map(|fault| (run_fraction(fault.from), run_fraction(fault.to)))
         .collect();
     let scene = sparkline::draw(
         &line.values,
         width,
         SPARKLINE_HEIGHT,
-        Some(share(props.cursor)),
+        Some(run_fraction(props.cursor)),
         &faults,
     );
     scene::draw(&scene, vec![("aria-hidden", "true".to_owned())])
@@ -208,11 +208,11 @@ fn draw_sparkline(props: &TileProps, width: f64) -> Html {
 /// The difference from the baseline. It is not coloured, because one seed cannot show significance.
 fn difference(props: &TileProps) -> Html {
     let metric = &props.metric;
-    let other = props
+    let baseline_result = props
         .baseline
         .as_ref()
         .and_then(|baseline| baseline.summary.metric(&metric.id)?.value);
-    let (Some(now), Some(baseline_value)) = (metric.value, other) else {
+    let (Some(now), Some(baseline_value)) = (metric.value, baseline_result) else {
         return Html::default();
     };
     let change = now - baseline_value;
@@ -243,7 +243,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_story_chooses_the_tiles_and_a_try_adds_to_them() {
+    fn the_story_chooses_the_tiles_and_a_step_adds_its_highlights() {
         let run = experiment::run(&presets::first().document(), 1).unwrap();
         let metrics = run.summary.metrics;
         let ids = |indices: &[usize]| -> Vec<_> {

@@ -49,7 +49,7 @@ pub(crate) struct TimeRangeViewProps {
     pub summary: Shared<Summary>,
     /// The picture, without the cursor.
     pub picture: Shared<Scene>,
-    /// The time range that it shows, in seconds.
+    /// The visible time range, in seconds.
     pub stretch: (f64, f64),
     /// Height of the legend below the axis, in pixels.
     #[prop_or_default]
@@ -61,7 +61,7 @@ pub(crate) struct TimeRangeViewProps {
     pub dispatch: Dispatch,
 }
 
-/// Pointers that are down.
+/// The state of a drag or pinch gesture.
 #[derive(Default)]
 struct Drag {
     /// The id, anchor time and x position of each active pointer.
@@ -111,7 +111,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         Axis { width, from, to }
     };
     use_wheel(&node_ref, axis, &props.dispatch);
-    let down = {
+    let on_down = {
         let drag_state = Rc::clone(&drag_state);
         Callback::from(move |event: PointerEvent| {
             if event.button() == 0 {
@@ -119,24 +119,27 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
             }
         })
     };
-    let moved = {
+    let on_move = {
         let (drag_state, dispatch) = (Rc::clone(&drag_state), props.dispatch.clone());
         Callback::from(move |event: PointerEvent| drag(&drag_state, &event, axis, &dispatch))
     };
-    let up = {
+    let on_up = {
         let drag_state = Rc::clone(&drag_state);
         Callback::from(move |event: PointerEvent| {
             let id = event.pointer_id();
-            drag_state.borrow_mut().pointers.retain(|held| held.0 != id);
+            drag_state
+                .borrow_mut()
+                .pointers
+                .retain(|entry| entry.0 != id);
         })
     };
-    let click = {
+    let on_click = {
         let (dispatch, choose) = (props.dispatch.clone(), props.choose.clone());
         let duration = props.summary.duration;
         Callback::from(move |event: MouseEvent| {
-            let dragged = std::mem::take(&mut drag_state.borrow_mut().dragged);
+            let was_dragged = std::mem::take(&mut drag_state.borrow_mut().dragged);
             match part(event.target()) {
-                _ if dragged => {}
+                _ if was_dragged => {}
                 Some(number) => choose.emit(number),
                 None => {
                     let at = axis.moment(&event);
@@ -145,7 +148,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
             }
         })
     };
-    let press = {
+    let on_key = {
         let choose = props.choose.clone();
         Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
             "Enter" | " " => {
@@ -159,7 +162,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
     };
     html! {
         <div class="stretch" data-stretch="" data-from={format!("{:.6}", axis.from)} data-to={format!("{:.6}", axis.to)} ref={node_ref}
-            onpointerdown={down} onpointermove={moved} onpointerup={up.clone()} onpointercancel={up} onclick={click} onkeydown={press}>
+            onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up} onclick={on_click} onkeydown={on_key}>
             <Picture picture={props.picture.clone()} />
             { cursor(props) }
         </div>
@@ -186,8 +189,8 @@ fn cursor(props: &TimeRangeViewProps) -> Html {
         faults: &[],
         interactive: false,
     };
-    let over = stretch::cursor(&options, props.picture.height, props.below);
-    scene::draw(&over, vec![("aria-hidden", "true".to_owned())])
+    let overlay = stretch::cursor(&options, props.picture.height, props.below);
+    scene::draw(&overlay, vec![("aria-hidden", "true".to_owned())])
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -260,13 +263,13 @@ fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: 
     let mut drag_state = drag_state.borrow_mut();
     let (id, x) = (event.pointer_id(), x_of(event));
     let start = drag_state.start;
-    let Some(moved_pointer) = drag_state.pointers.iter_mut().find(|held| held.0 == id) else {
+    let Some(moved_pointer) = drag_state.pointers.iter_mut().find(|entry| entry.0 == id) else {
         return;
     };
     moved_pointer.2 = x;
     if event.buttons() == 0 {
         // The pointer was released outside the view.
-        drag_state.pointers.retain(|held| held.0 != id);
+        drag_state.pointers.retain(|entry| entry.0 != id);
         return;
     }
     if !drag_state.dragged && drag_state.pointers.len() < 2 && (x - start).abs() < DRAG_THRESHOLD {
@@ -287,27 +290,28 @@ fn drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: 
     dispatch.dispatch(Action::Evidence(EvidenceAction::Between(from, to)));
 }
 
-/// The wheel zooms with Ctrl or Cmd, as pinching on a pad does, and pans with Shift or sideways; else it scrolls the page.
+/// Handles the mouse wheel. With Ctrl or Cmd (or a trackpad pinch), it zooms. With Shift or a sideways scroll, it pans. Otherwise the page scrolls as
+/// usual.
 #[hook]
 fn use_wheel(node_ref: &NodeRef, axis: Axis, dispatch: &Dispatch) {
-    let latest = use_mut_ref(|| axis);
-    latest.replace(axis);
+    let latest_axis = use_mut_ref(|| axis);
+    latest_axis.replace(axis);
     let (node_ref, dispatch) = (node_ref.clone(), dispatch.clone());
     use_effect_with((), move |()| {
-        let turn = move |event: WheelEvent| {
-            let axis = *latest.borrow();
+        let on_wheel = move |event: WheelEvent| {
+            let axis = *latest_axis.borrow();
             if let Some(view_action) = wheel_action(&event, axis) {
                 event.prevent_default();
                 dispatch.dispatch(Action::Evidence(view_action));
             }
         };
         let view = node_ref.cast::<Element>();
-        let listen = Closure::<dyn FnMut(WheelEvent)>::new(turn);
+        let closure = Closure::<dyn FnMut(WheelEvent)>::new(on_wheel);
         if let Some(view) = &view {
             let options = AddEventListenerOptions::new();
-            // Only a listener that is not passive may keep the page from scrolling.
+            // A passive listener cannot prevent the page from scrolling.
             options.set_passive(false);
-            let listener = listen.as_ref().unchecked_ref();
+            let listener = closure.as_ref().unchecked_ref();
             // Adding a listener cannot fail.
             let _ = view.add_event_listener_with_callback_and_add_event_listener_options(
                 "wheel", listener, &options,
@@ -315,7 +319,7 @@ fn use_wheel(node_ref: &NodeRef, axis: Axis, dispatch: &Dispatch) {
         }
         move || {
             if let Some(view) = view {
-                let listener = listen.as_ref().unchecked_ref();
+                let listener = closure.as_ref().unchecked_ref();
                 let _ = view.remove_event_listener_with_callback("wheel", listener);
             }
         }
@@ -323,17 +327,17 @@ fn use_wheel(node_ref: &NodeRef, axis: Axis, dispatch: &Dispatch) {
 }
 
 fn wheel_action(event: &WheelEvent, axis: Axis) -> Option<EvidenceAction> {
-    let (along, across) = (event.delta_x(), event.delta_y());
+    let (delta_x, delta_y) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
-        let factor = libm::pow(zoom_factor(false), (across / WHEEL_STEP).clamp(-3.0, 3.0));
+        let factor = libm::pow(zoom_factor(false), (delta_y / WHEEL_STEP).clamp(-3.0, 3.0));
         return Some(EvidenceAction::Zoom(factor, Some(axis.moment(event))));
     }
-    let sideways = if event.shift_key() && along == 0.0 {
-        across
+    let pan_delta = if event.shift_key() && delta_x == 0.0 {
+        delta_y
     } else {
-        along
+        delta_x
     };
-    let panned = sideways != 0.0
-        && sideways.abs() > across.abs() * if event.shift_key() { 0.0 } else { 1.0 };
-    panned.then(|| EvidenceAction::Pan(sideways / axis.width.max(1.0)))
+    let is_pan = pan_delta != 0.0
+        && pan_delta.abs() > delta_y.abs() * if event.shift_key() { 0.0 } else { 1.0 };
+    is_pan.then(|| EvidenceAction::Pan(pan_delta / axis.width.max(1.0)))
 }

@@ -18,13 +18,13 @@ use crate::ui::shared::Shared;
 #[derive(Properties, PartialEq)]
 pub(crate) struct VerdictsProps {
     pub summary: Shared<Summary>,
-    /// The SLOs that the importer chose.
+    /// The SLOs that the importer generated, rather than the user.
     pub assumed: Vec<String>,
     /// The run to compare with.
     pub baseline: Option<Shared<Baseline>>,
     /// The verdict that was opened.
     pub proof: Option<Shared<OpenVerdict>>,
-    /// Values that were refused or are pending. SLOs can be edited only if this is given.
+    /// Field inputs that were rejected or are not yet applied. If this is `None`, the SLOs are read-only.
     #[prop_or_default]
     pub entries: Option<Shared<Vec<FieldInput>>>,
     /// True if the results belong to an earlier design.
@@ -61,34 +61,34 @@ impl Badge<'_> {
     }
 
     /// Records the baseline's outcome, if it differs.
-    fn compare(mut self, pinned: &[Badge<'_>]) -> Self {
-        let before = pinned.iter().find(|badge| badge.key == self.key);
-        let before = before.map(|badge| badge.holds);
-        self.before = before.filter(|before| *before != self.holds);
+    fn compare(mut self, baseline_badges: &[Badge<'_>]) -> Self {
+        let baseline_badge = baseline_badges.iter().find(|badge| badge.key == self.key);
+        let baseline_outcome = baseline_badge.map(|badge| badge.holds);
+        self.before = baseline_outcome.filter(|outcome| *outcome != self.holds);
         self
     }
 }
 
-/// Number of badges that fit beside the count of collapsed ones.
+/// The number of badges that fit on one line next to the count of collapsed badges.
 const BADGES_PER_LINE: usize = 2;
 
-/// Keys of the collapsed badges: passed checks, except the first SLOs if they fit.
-fn folded<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
-    let quiet = badges.iter().filter(|badge| badge.is_quiet());
-    let mut keys: Vec<_> = quiet.map(|badge| badge.key.as_str()).collect();
-    let room = BADGES_PER_LINE.saturating_sub(badges.len() - keys.len());
-    let wanted = keys
+/// Returns the keys of the badges to collapse. Passed checks are collapsed, except for the first SLOs if there is room for them.
+fn collapsed_keys<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
+    let quiet_badges = badges.iter().filter(|badge| badge.is_quiet());
+    let mut keys: Vec<_> = quiet_badges.map(|badge| badge.key.as_str()).collect();
+    let free_slots = BADGES_PER_LINE.saturating_sub(badges.len() - keys.len());
+    let leading_slos = keys
         .iter()
         .take_while(|key| key.starts_with(SLO_KEY_PREFIX));
-    keys.split_off(wanted.count().min(room))
+    keys.split_off(leading_slos.count().min(free_slots))
 }
 
 /// The badges in display order: highlighted, then failed, then the others.
-fn ordered(props: &VerdictsProps) -> Vec<Badge<'_>> {
-    let pinned = props.baseline.as_ref();
-    let pinned = pinned.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
+fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
+    let baseline = props.baseline.as_ref();
+    let baseline_badges = baseline.map_or_else(Vec::new, |pinned| badges(&pinned.summary));
     let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.holds != Holds::No);
-    let mut ordered = Vec::new();
+    let mut result = Vec::new();
     for mut badge in badges(&props.summary) {
         let id = badge.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&badge.key);
         badge.is_highlighted = props
@@ -98,71 +98,73 @@ fn ordered(props: &VerdictsProps) -> Vec<Badge<'_>> {
         if props.assumed.iter().any(|assumed| assumed == id) {
             badge.name += " (assumed)";
         }
-        let index = ordered.partition_point(|other| rank(other) <= rank(&badge));
-        ordered.insert(index, badge.compare(&pinned));
+        let index = result.partition_point(|other| rank(other) <= rank(&badge));
+        result.insert(index, badge.compare(&baseline_badges));
     }
-    ordered
+    result
 }
 
-/// SLOs and verdicts. They wrap, but keep their height during a drag, so that the figure below does not jump.
+/// The SLO and verdict badges. The list wraps, but keeps its height during a slider drag so that the figure below does not jump.
 #[component]
 pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     let shows_all = use_state(|| false);
-    let open = props.proof.as_ref().map(|proof| proof.badge.as_str());
+    let open_key = props.proof.as_ref().map(|proof| proof.badge.as_str());
     let list = use_node_ref();
     let height = use_memo(props.is_dragging, |is_dragging| {
         let list = list.cast::<web_sys::Element>().filter(|_| *is_dragging)?;
         Some(format!("height:{}px", list.client_height()))
     });
-    let badges = ordered(props);
+    let badges = sorted_badges(props);
     if props.is_stale {
-        return stale(&badges);
+        return stale_badges(&badges);
     }
-    let folded = folded(&badges);
-    let quiet = folded.len();
-    let is_seen = |badge: &&Badge<'_>| {
-        quiet < 2
+    let hidden_keys = collapsed_keys(&badges);
+    let collapsed_count = hidden_keys.len();
+    let is_visible = |badge: &&Badge<'_>| {
+        collapsed_count < 2
             || *shows_all
-            || !folded.contains(&badge.key.as_str())
-            || open == Some(badge.key.as_str())
+            || !hidden_keys.contains(&badge.key.as_str())
+            || open_key == Some(badge.key.as_str())
     };
-    let held = if quiet == badges.len() {
-        format!("All {quiet} passed")
+    let passed_label = if collapsed_count == badges.len() {
+        format!("All {collapsed_count} passed")
     } else if badges
         .iter()
-        .filter(is_seen)
+        .filter(is_visible)
         .all(|badge| badge.holds != Holds::Yes)
     {
-        format!("{quiet} passed")
+        format!("{collapsed_count} passed")
     } else {
-        format!("{quiet} more passed")
+        format!("{collapsed_count} more passed")
     };
     let toggle = {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
-    let shown = badges.iter().find(|badge| Some(badge.key.as_str()) == open);
+    let open_badge = badges
+        .iter()
+        .find(|badge| Some(badge.key.as_str()) == open_key);
     html! {
         <section class="verdicts" aria-label="Verdicts">
             <ul class="badges" style={(*height).clone()} ref={list}>
-                { for badges.iter().filter(is_seen).map(|badge| draw(badge, open, props)) }
-                if quiet > 1 {
+                { for badges.iter().filter(is_visible).map(|badge| draw(badge, open_key, props)) }
+                if collapsed_count > 1 {
                     <li key="quiet">
                         <button type="button" class="badge ok" aria-pressed={shows_all.to_string()} onclick={toggle}>
-                            if *shows_all { { "Fewer" } } else { { Icon::Good.draw() }{ held } }
+                            if *shows_all { { "Fewer" } } else { { Icon::Good.draw() }{ passed_label } }
                         </button>
                     </li>
                 }
             </ul>
-            if let Some(badge) = shown {
+            if let Some(badge) = open_badge {
                 { details(badge, props) }
             }
         </section>
     }
 }
 
-/// The SLOs without their outcomes, which are unknown for the current design.
-fn stale(badges: &[Badge<'_>]) -> Html {
+/// Renders the SLO badges as out of date, because their outcomes are unknown for the current design.
+fn stale_badges(badges: &[Badge<'_>]) -> Html {
     let slos = badges
         .iter()
         .filter(|badge| badge.key.starts_with(SLO_KEY_PREFIX));
@@ -200,15 +202,15 @@ pub(crate) fn warnings(caveats: &[Caveat]) -> Html {
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
-    let want = badge.key.strip_prefix(SLO_KEY_PREFIX)?;
+    let slo_text = badge.key.strip_prefix(SLO_KEY_PREFIX)?;
     let index = props
         .summary
         .objectives
         .iter()
-        .position(|slo| slo.want == want)?;
+        .position(|slo| slo.want == slo_text)?;
     let name = format!("objectives.{index}.want");
     let entry = FieldInput::find(props.entries.as_ref()?, &name);
-    let mut control = plain_control(name, "Edit SLO", Editor::Text, want.to_owned());
+    let mut control = plain_control(name, "Edit SLO", Editor::Text, slo_text.to_owned());
     "Enter a metric and a bound, such as p99 <= 250ms, or a verdict. An empty field removes the SLO."
         .clone_into(&mut control.help);
     Some(
@@ -217,20 +219,21 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
 }
 
 /// The name on the badge of an SLO.
-pub(crate) fn slo_badge_name(summary: &Summary, want: &str) -> Option<String> {
+pub(crate) fn slo_badge_name(summary: &Summary, slo_text: &str) -> Option<String> {
     let mut candidates = badges(summary).into_iter();
-    let badge = candidates.find(|badge| badge.key.strip_prefix(SLO_KEY_PREFIX) == Some(want))?;
+    let badge =
+        candidates.find(|badge| badge.key.strip_prefix(SLO_KEY_PREFIX) == Some(slo_text))?;
     Some(badge.name)
 }
 
-fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
+fn draw(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Html {
     let (class, icon) = match badge.holds {
         Holds::Yes if badge.warnings.is_empty() => ("badge ok", Icon::Good),
         Holds::No => ("badge bad", Icon::Bad),
         Holds::Yes | Holds::Undecided => ("badge warn", Icon::Unknown),
     };
-    let expanded = open == Some(badge.key.as_str());
-    let act = {
+    let expanded = open_key == Some(badge.key.as_str());
+    let toggle_evidence = {
         let dispatch = props.dispatch.clone();
         let proof = OpenVerdict {
             badge: badge.key.clone(),
@@ -243,7 +246,7 @@ fn draw(badge: &Badge<'_>, open: Option<&str>, props: &VerdictsProps) -> Html {
     };
     html! {
         <li key={badge.key.clone()}>
-            <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={act}>
+            <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={toggle_evidence}>
                 { icon.draw() }
                 <span>
                     { &badge.name }{ ": " }{ badge.outcome }

@@ -13,30 +13,30 @@ use super::{
 use crate::evidence::tiles::magnitude;
 use crate::ui::copy::Snippet;
 
-/// Seeds on which each design runs.
+/// The number of seeds on which each design runs.
 const SEEDS: u32 = 30;
 
 #[component]
 pub(crate) fn Check(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
-    let current = study.is_of(&props.design, props.baseline.as_ref());
+    let is_current = study.is_of(&props.design, props.baseline.as_ref());
     let work = use_task(
         study.number,
         || Samples::new(study.designs(), SEEDS),
-        current,
+        is_current,
     );
     let samples = work.task.borrow();
-    let answers = samples.paired();
-    let is_seen = answers.first().is_some_and(|answers| !answers.is_empty());
-    let node_ref = use_scroll_into_view(study.number, is_seen);
+    let results = samples.paired();
+    let has_results = results.first().is_some_and(|runs| !runs.is_empty());
+    let node_ref = use_scroll_into_view(study.number, has_results);
     html! {
         <div ref={node_ref}>
-            { progress(props, &work, current) }
+            { progress(props, &work, is_current) }
             { refusals(&samples) }
             { truncations(&samples) }
-            if is_seen {
-                { table(&answers) }
+            if has_results {
+                { table(&results) }
             }
             if let [a, b] = links.as_slice() {
                 <Snippet name="CLI command" text={format!("netsplit compare {} {} --seeds {SEEDS}", quoted(a), quoted(b))} />
@@ -51,30 +51,30 @@ fn refusals(samples: &Samples) -> Html {
     } else {
         &["This design"]
     };
-    let refused = names.iter().enumerate();
-    let refused = refused.filter_map(|(design, name)| Some((name, samples.refusal(design)?)));
+    let designs = names.iter().enumerate();
+    let errors = designs.filter_map(|(design, name)| Some((name, samples.refusal(design)?)));
     html! {
-        { for refused.map(|(name, says)| html! {
-            <p key={*name} class="refused" role="alert">{ format!("{name} is invalid. {says}") }</p>
+        { for errors.map(|(name, message)| html! {
+            <p key={*name} class="refused" role="alert">{ format!("{name} is invalid. {message}") }</p>
         }) }
     }
 }
 
-/// SLOs and verdicts, then metrics, of one design or of two.
+/// Renders the results table for one or two designs: SLOs and verdicts first, then metrics.
 fn table(answers: &[Vec<Answers>]) -> Html {
     let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
         return Html::default();
     };
     let has_baseline = answers.len() == 2;
     let runs = b.len();
-    let says = if has_baseline {
+    let hint = if has_baseline {
         "Values are means with 95 % confidence intervals. Designs A and B run on the same seeds. A grey difference is not statistically significant: its confidence interval includes zero."
     } else {
         "Values are means with 95 % confidence intervals. To measure the effect of a change, first pin a run as baseline A."
     };
     html! {
         <>
-            <p class="hint">{ says }</p>
+            <p class="hint">{ hint }</p>
             <table class="compared">
                 <thead>
                     <tr>
@@ -101,8 +101,8 @@ fn table(answers: &[Vec<Answers>]) -> Html {
     }
 }
 
-fn heading(says: &'static str, has_baseline: bool) -> Html {
-    html! { <tr><th scope="rowgroup" colspan={if has_baseline { "4" } else { "2" }}>{ says }</th></tr> }
+fn heading(title: &'static str, has_baseline: bool) -> Html {
+    html! { <tr><th scope="rowgroup" colspan={if has_baseline { "4" } else { "2" }}>{ title }</th></tr> }
 }
 
 fn metric(row: &Compared, has_baseline: bool) -> Html {
@@ -125,7 +125,7 @@ fn mean(row: &Compared, estimate: Estimate) -> Html {
     html! { <td>{ row.unit.print(estimate.mean) }{ " " }<small>{ uncertainty }</small></td> }
 }
 
-/// The margin, or the interval if the margin reaches beyond the domain.
+/// Formats the margin of error, or the interval if the margin would exceed the metric's valid range.
 fn uncertainty(unit: Unit, domain: Domain, estimate: Estimate) -> String {
     let print = |value| match domain {
         Domain::RatioDifference => magnitude(unit, value),
@@ -149,12 +149,12 @@ fn difference(row: &Compared) -> Html {
     } else {
         "+"
     };
-    let word = row.word();
+    let rating = row.word();
     html! {
-        <td class={if word.is_empty() { "chance" } else { word }}>
+        <td class={if rating.is_empty() { "chance" } else { rating }}>
             { format!("{sign}{size} ") }<small>{ uncertainty(row.unit, row.domain().difference(), difference) }</small>
-            if !word.is_empty() {
-                { " " }<b>{ word }</b>
+            if !rating.is_empty() {
+                { " " }<b>{ rating }</b>
             }
         </td>
     }
@@ -162,22 +162,22 @@ fn difference(row: &Compared) -> Html {
 
 /// The row that counts the runs in which a check passed.
 fn pass_count_row(name: &str, answers: &[Vec<Answers>]) -> Html {
-    let held = |answers: &Vec<Answers>| {
+    let pass_count_cell = |answers: &Vec<Answers>| {
         let count = |outcome| seeds::count(answers, name, outcome);
-        let (yes, no) = (count(Holds::Yes), count(Holds::No));
+        let (passes, failures) = (count(Holds::Yes), count(Holds::No));
         let runs = answers.len();
-        let says = match count(Holds::Undecided) {
-            0 if yes + no == 0 => "not checked".to_owned(),
-            0 => format!("{yes} of {runs}"),
-            _ if yes + no == 0 => "inconclusive".to_owned(),
-            undecided => format!("{yes} of {runs} ({undecided} inconclusive)"),
+        let text = match count(Holds::Undecided) {
+            0 if passes + failures == 0 => "not checked".to_owned(),
+            0 => format!("{passes} of {runs}"),
+            _ if passes + failures == 0 => "inconclusive".to_owned(),
+            undecided => format!("{passes} of {runs} ({undecided} inconclusive)"),
         };
-        html! { <td class={(no > 0).then_some("broken")}>{ says }</td> }
+        html! { <td class={(failures > 0).then_some("broken")}>{ text }</td> }
     };
     html! {
         <tr key={name.to_owned()} data-pass_count_row={name.to_owned()}>
             <th scope="row">{ name }</th>
-            { for answers.iter().map(held) }
+            { for answers.iter().map(pass_count_cell) }
             if answers.len() == 2 {
                 <td />
             }

@@ -23,34 +23,34 @@ const HEIGHT: f64 = 230.0;
 pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
-    let want = match &study.topic {
+    let check = match &study.topic {
         Topic::Inevitable(want) => want.clone(),
         _ => String::new(),
     };
-    let current = *study.design == *props.design;
-    let begin =
-        || Trials::new(study.spec(ExperimentKind::Inevitability(want.clone(), study.shown)));
-    let work = use_task(study.number, begin, current);
+    let is_current = *study.design == *props.design;
+    let new_trials =
+        || Trials::new(study.spec(ExperimentKind::Inevitability(check.clone(), study.shown)));
+    let work = use_task(study.number, new_trials, is_current);
     let trials = work.task.borrow();
     let moments = &trials.report.moments;
     let node_ref = use_scroll_into_view(study.number, !moments.is_empty());
     let dispatch = props.dispatch.clone();
-    let another =
+    let select_check =
         Callback::from(move |want| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want)))));
-    let request = Some(&want).filter(|want| !study.violated.contains(want));
+    let request_goal = Some(&check).filter(|want| !study.violated.contains(want));
     html! {
         <div ref={node_ref}>
-            { choice("Failed check", &want, study.violated.iter().chain(request).map(|want| (want.clone(), want.clone())).collect(), &another) }
+            { choice("Failed check", &check, study.violated.iter().chain(request_goal).map(|want| (want.clone(), want.clone())).collect(), &select_check) }
             <p class="hint">
                 { "Netsplit replays the run up to a given time (a branch point), then continues from there with different random seeds. The failure becomes inevitable at the earliest branch point from which the run fails with every seed." }
             </p>
-            { progress(props, &work, current) }
+            { progress(props, &work, is_current) }
             { notes("Inconclusive runs, not counted", &trials.report.inconclusive) }
             if !moments.is_empty() {
                 <ProbabilityChart moments={moments.clone()} dispatch={props.dispatch.clone()} />
             }
             if let Some(link) = links.last() {
-                <Snippet name="CLI command" text={format!("netsplit inevitable {} --for {}", quoted(link), quoted(&want))} />
+                <Snippet name="CLI command" text={format!("netsplit inevitable {} --for {}", quoted(link), quoted(&check))} />
             }
         </div>
     }
@@ -72,7 +72,7 @@ fn ProbabilityChart(props: &ProbabilityChartProps) -> Html {
         .cloned()
         .map(|(value, mean)| (value, Some(mean)))
         .unzip();
-    let chances = chart::Sweep {
+    let chart_data = chart::Sweep {
         metric: "Failure probability",
         unit: Unit::Share,
         values: &values,
@@ -91,7 +91,7 @@ fn ProbabilityChart(props: &ProbabilityChartProps) -> Html {
         <>
             <div class="course" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
-                    { scene::draw(&chart::sweep(&chances, width, HEIGHT), Vec::new()) }
+                    { scene::draw(&chart::sweep(&chart_data, width, HEIGHT), Vec::new()) }
                 }
             </div>
             <p class="hint">{ "Select a point on the chart to open the event log at that simulated time." }</p>

@@ -13,7 +13,7 @@ use crate::store::{Action, Topic};
 use crate::ui::size::use_size;
 use crate::ui::{choice, scene};
 
-/// Seeds for each pair.
+/// The number of seeds for each pair of values.
 const SEEDS: u32 = 3;
 
 /// Height of the map in pixels.
@@ -28,21 +28,21 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     });
     let pairs = (*pairs).as_ref();
     let sweeps = pairs.map_or_else(Vec::new, |pairs| vec![&pairs.up, &pairs.across]);
-    let current = use_is_current(props, &sweeps);
-    let runs = || {
+    let is_current = use_is_current(props, &sweeps);
+    let new_samples = || {
         let designs = pairs.map(|pairs| pairs.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), SEEDS)
     };
-    let (work, choose_metric) = use_sweep(study.number, runs, current);
+    let (work, choose_metric) = use_sweep(study.number, new_samples, is_current);
     let samples = work.task.borrow();
-    let first = samples.first();
-    let card_ref = use_scroll_into_view(study.number, first.is_some());
+    let first_run = samples.first();
+    let card_ref = use_scroll_into_view(study.number, first_run.is_some());
     let Some(pairs) = pairs else {
         return html! { <p class="hint" ref={card_ref}>{ "A two-parameter sweep needs two different parameters that have sliders in the Controls panel." }</p> };
     };
     let metric = samples.metric();
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
-    let another = |axis: usize| {
+    let select_parameter = |axis: usize| {
         let (dispatch, names) = (props.dispatch.clone(), names.clone());
         Callback::from(move |name| {
             let mut names = names.clone();
@@ -53,17 +53,17 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     html! {
         <div ref={card_ref}>
             <div class="tools">
-                { choice("X axis", &names[0], controls(props), &another(0)) }
-                { choice("Y axis", &names[1], controls(props), &another(1)) }
-                if let Some((first, metric)) = first.zip(metric) {
-                    { choice("Metric", &metric.id, metrics(first), &choose_metric) }
+                { choice("X axis", &names[0], controls(props), &select_parameter(0)) }
+                { choice("Y axis", &names[1], controls(props), &select_parameter(1)) }
+                if let Some((first_run, metric)) = first_run.zip(metric) {
+                    { choice("Metric", &metric.id, metrics(first_run), &choose_metric) }
                 }
             </div>
-            { progress(props, &work, current) }
+            { progress(props, &work, is_current) }
             { truncations(&samples) }
-            if let Some((first, metric)) = first.zip(metric) {
+            if let Some((first_run, metric)) = first_run.zip(metric) {
                 <Heatmap pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    limits={Limit::on(&metric.id, first)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />
+                    limits={Limit::on(&metric.id, first_run)} here={pairs.place(&props.design)} dispatch={props.dispatch.clone()} />
             }
         </div>
     }
@@ -83,26 +83,26 @@ struct HeatmapProps {
 #[component]
 fn Heatmap(props: &HeatmapProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let (across, up) = (&props.pairs.across, &props.pairs.up);
+    let (x_axis, y_axis) = (&props.pairs.across, &props.pairs.up);
     let map = chart::Map {
         metric: &props.metric.name,
         unit: props.metric.unit,
-        across: &across.values,
-        up: &up.values,
+        across: &x_axis.values,
+        up: &y_axis.values,
         means: &props.means,
         limits: &props.limits,
         here: props.here,
     };
     let dispatch = props.dispatch.clone();
-    let names = [across, up].map(|sweep| sweep.control.name.clone());
+    let names = [x_axis, y_axis].map(|sweep| sweep.control.name.clone());
     let (onclick, onkeydown) = selection_handlers(move |pair| {
-        if let Some((across_value, up_value)) = pair.split_once('|') {
-            let [across, up] = names.clone();
-            let both = vec![(across, across_value.to_owned()), (up, up_value.to_owned())];
-            dispatch.dispatch(Action::Change(both));
+        if let Some((x_value, y_value)) = pair.split_once('|') {
+            let [x_name, y_name] = names.clone();
+            let settings = vec![(x_name, x_value.to_owned()), (y_name, y_value.to_owned())];
+            dispatch.dispatch(Action::Change(settings));
         }
     });
-    let missed = props
+    let slo_names = props
         .limits
         .iter()
         .map(|limit| limit.want.as_str())
@@ -115,8 +115,8 @@ fn Heatmap(props: &HeatmapProps) -> Html {
                     { scene::draw(&chart::map(&map, width, HEIGHT), Vec::new()) }
                 }
             </div>
-            if !missed.is_empty() {
-                <p class="tips">{ format!("Crossed-out cells fail an SLO: {missed}.") }</p>
+            if !slo_names.is_empty() {
+                <p class="tips">{ format!("Crossed-out cells fail an SLO: {slo_names}.") }</p>
             }
             <p class="hint">{ format!("Each cell shows the mean of {SEEDS} runs with different seeds. Select a cell to apply its two parameter values to the scenario.") }</p>
         </>

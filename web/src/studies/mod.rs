@@ -1,4 +1,4 @@
-//! The study card. Its work is cancelled when it closes or the scenario changes.
+//! The card that shows a study: an analysis over many runs, such as a sweep. The study is cancelled when the card closes or the scenario changes.
 
 mod cheapest;
 mod check;
@@ -54,7 +54,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
         let node_ref = node_ref.clone();
         use_effect_with(title, move |_| {
             if let Some(card) = node_ref.cast::<HtmlElement>() {
-                // Cannot fail for a visible element.
+                // Focusing a visible element cannot fail.
                 let _ = card.focus();
             }
         });
@@ -81,7 +81,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
     }
 }
 
-/// Links to A, if there is one, and to the design of the study; none until they are known.
+/// Returns the links to the baseline, if any, and to the study's design. Empty until the worker has computed them.
 #[hook]
 fn use_links(study: &Study) -> Rc<Vec<String>> {
     let links = use_query(Some(study.addresses()));
@@ -92,54 +92,54 @@ fn use_links(study: &Study) -> Rc<Vec<String>> {
     }
 }
 
-/// True until the current design is known to differ from that of the study by more than the controls of these sweeps.
+/// True unless the current design is known to differ from the study's design in anything but the swept controls.
 #[hook]
 fn use_is_current(props: &StudyCardProps, sweeps: &[&Sweep]) -> bool {
-    let first = |sweep: &&Sweep| (sweep.control.name.clone(), sweep.values[0].clone());
-    use_is_current_except(props, sweeps.iter().map(first).collect())
+    let first_setting = |sweep: &&Sweep| (sweep.control.name.clone(), sweep.values[0].clone());
+    use_is_current_except(props, sweeps.iter().map(first_setting).collect())
 }
 
-/// Like [`use_is_current`], for any parameters, each with a valid value.
+/// Like [`use_is_current`], but ignores the parameters in `varied`. Each must be paired with a valid value.
 #[hook]
 fn use_is_current_except(props: &StudyCardProps, varied: Vec<(String, String)>) -> bool {
     let equal_except = use_query(Some(props.study.equal_except(&props.design, varied)));
-    let known = use_mut_ref(|| true);
+    let last_result = use_mut_ref(|| true);
     let is_same = *props.study.design == *props.design;
     if is_same || equal_except.is_current {
-        known.replace(is_same || *equal_except.value);
+        last_result.replace(is_same || *equal_except.value);
     }
-    *known.borrow()
+    *last_result.borrow()
 }
 
 /// A running or finished task.
 struct TaskHandle<T> {
     task: Rc<RefCell<T>>,
     cancel: Callback<()>,
-    /// Starts new samplers after the task has changed.
+    /// Restarts the worker pool after the task has changed.
     restart: Callback<()>,
     is_loading: bool,
 }
 
-/// Runs the task of study `number` until it finishes or `current` becomes false.
+/// Runs the task of study `number` until it finishes or `is_current` becomes false.
 #[hook]
 fn use_task<T: Task + 'static>(
     number: u32,
     task: impl FnOnce() -> T,
-    current: bool,
+    is_current: bool,
 ) -> TaskHandle<T> {
     let task = use_memo(number, |_| Rc::new(RefCell::new(task())));
     let task = (*task).clone();
     let pool = use_mut_ref(|| None::<Pool>);
     let update = use_force_update();
     let restarts = use_state(|| 0_u32);
-    // The pool starts after the first render.
+    // The worker pool does not exist until after the first render, which counts as loading.
     let is_loading = pool.borrow().as_ref().is_none_or(Pool::is_loading);
     {
         let (task, pool, update) = (Rc::clone(&task), Rc::clone(&pool), update.clone());
         use_effect_with((number, *restarts), move |_| {
-            let (pool_slot, known) = (Rc::clone(&pool), Rc::clone(&task));
+            let (pool_slot, shared_task) = (Rc::clone(&pool), Rc::clone(&task));
             let on_change = Callback::from(move |()| {
-                if known.borrow().is_over() {
+                if shared_task.borrow().is_over() {
                     drop(pool_slot.take());
                 }
                 update.force_update();
@@ -165,8 +165,8 @@ fn use_task<T: Task + 'static>(
         })
     };
     let stop = cancel.clone();
-    use_effect_with(current, move |current| {
-        if !*current {
+    use_effect_with(is_current, move |is_current| {
+        if !*is_current {
             stop.emit(());
         }
     });
@@ -179,11 +179,11 @@ fn use_task<T: Task + 'static>(
 }
 
 /// The task's status, with a button to cancel or repeat it.
-fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, current: bool) -> Html {
+fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, is_current: bool) -> Html {
     let is_over = work.task.borrow().is_over();
     let (cancel, dispatch) = (work.cancel.clone(), props.dispatch.clone());
     let topic = props.study.topic.clone();
-    let press = Callback::from(move |_: MouseEvent| {
+    let cancel_or_rerun = Callback::from(move |_: MouseEvent| {
         if is_over {
             dispatch.dispatch(Action::Study(Some(topic.clone())));
         } else {
@@ -192,43 +192,43 @@ fn progress<T: Task>(props: &StudyCardProps, work: &TaskHandle<T>, current: bool
     });
     html! {
         <div class="tools">
-            <button type="button" onclick={press}>{ if is_over { "Run again" } else { "Cancel" } }</button>
-            { status(work, current) }
+            <button type="button" onclick={cancel_or_rerun}>{ if is_over { "Run again" } else { "Cancel" } }</button>
+            { status(work, is_current) }
         </div>
     }
 }
 
 /// The task's progress bar and status message.
-fn status<T: Task>(work: &TaskHandle<T>, current: bool) -> Html {
+fn status<T: Task>(work: &TaskHandle<T>, is_current: bool) -> Html {
     let task = work.task.borrow();
     let (done, total) = task.runs();
     let message = if work.is_loading && !task.is_over() {
         "Loading the analysis tools\u{2026}".to_owned()
     } else {
-        task.status(current)
+        task.status(is_current)
     };
     html! {
         <>
             if !task.is_over() {
                 <progress aria-label="Completed runs" max={total.to_string()} value={done.to_string()} />
             }
-            <span class={classes!("says", (!current).then_some("earlier"))} role="status">{ message }</span>
+            <span class={classes!("says", (!is_current).then_some("earlier"))} role="status">{ message }</span>
         </>
     }
 }
 
-/// A text as one word of a POSIX shell command.
+/// Quotes text as a single POSIX shell argument.
 fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
-/// Scrolls to the card once there is something to see.
+/// Scrolls the study card into view once it has content.
 #[hook]
-fn use_scroll_into_view(number: u32, seen: bool) -> NodeRef {
+fn use_scroll_into_view(number: u32, has_content: bool) -> NodeRef {
     let node_ref = use_node_ref();
-    let shown = node_ref.clone();
-    use_effect_with((number, seen), move |(_, seen)| {
-        let card = shown.cast::<HtmlElement>().filter(|_| *seen);
+    let content_ref = node_ref.clone();
+    use_effect_with((number, has_content), move |(_, has_content)| {
+        let card = content_ref.cast::<HtmlElement>().filter(|_| *has_content);
         if let Some(card) = card.and_then(|node_ref| node_ref.closest(".study").ok().flatten()) {
             let options = ScrollIntoViewOptions::new();
             options.set_block(ScrollLogicalPosition::Nearest);
@@ -247,22 +247,22 @@ fn selection_handlers(
             choose(value);
         }
     });
-    let pressed = Rc::clone(&choose);
+    let choose_by_key = Rc::clone(&choose);
     let onclick = Callback::from(move |event: MouseEvent| choose(event.target()));
     let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
         "Enter" | " " => {
             event.prevent_default();
-            pressed(event.target());
+            choose_by_key(event.target());
         }
         _ => move_focus(&event, "[data-value]"),
     });
     (onclick, onkeydown)
 }
 
-/// The value that an event targets.
+/// The `data-value` attribute of an event's target or its nearest ancestor that has one.
 fn value(target: Option<EventTarget>) -> Option<String> {
-    let part = target?.dyn_into::<Element>().ok()?;
-    let value = part.closest("[data-value]").ok()??;
+    let element = target?.dyn_into::<Element>().ok()?;
+    let value = element.closest("[data-value]").ok()??;
     value.get_attribute("data-value")
 }
 
@@ -274,6 +274,6 @@ fn margin(unit: Unit, margin: Option<f64>) -> String {
 }
 
 /// True if a printed number is zero.
-fn is_zero(size: &str) -> bool {
-    !size.contains(|letter: char| ('1'..='9').contains(&letter))
+fn is_zero(number_text: &str) -> bool {
+    !number_text.contains(|letter: char| ('1'..='9').contains(&letter))
 }

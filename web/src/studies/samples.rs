@@ -11,7 +11,7 @@ use crate::workers::sampler::{DesignVariant, RunId, SamplerRequest, SamplerRespo
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Samples {
     designs: Vec<DesignVariant>,
-    /// Unassigned runs, in reverse order.
+    /// The runs not yet assigned to a worker, in reverse order.
     waiting: Vec<RunId>,
     /// Results, indexed by design and then by seed.
     answers: Vec<Vec<Option<Answers>>>,
@@ -22,7 +22,7 @@ pub(crate) struct Samples {
     /// The worker failure that stopped the task.
     broken: Option<String>,
     cancelled: bool,
-    /// True if only the first seed computes every metric, and the others only [`Self::metric`].
+    /// If true, only the first seed computes every metric; later seeds compute only [`Self::metric`].
     is_for_one_metric: bool,
     /// Id of the metric that the user has selected.
     chosen: Option<String>,
@@ -42,7 +42,7 @@ impl Samples {
         samples
     }
 
-    /// Queues every run that has no answer.
+    /// Queues every run that has no result yet.
     fn queue_missing_runs(&mut self) {
         let seeds = self.answers.first().map_or(0, Vec::len) as u32;
         let designs = 0..self.designs() as u32;
@@ -55,12 +55,12 @@ impl Samples {
         self.done = self.all() - self.waiting.len();
     }
 
-    /// Limits the runs after the first seed to one metric: the given one, or the default of [`Self::metric`].
+    /// Makes the runs after the first seed compute only one metric: `metric_id`, or else the default of [`Self::metric`].
     #[must_use]
-    pub(crate) fn for_one_metric(self, chosen: Option<String>) -> Self {
+    pub(crate) fn for_one_metric(self, metric_id: Option<String>) -> Self {
         Self {
             is_for_one_metric: true,
-            chosen,
+            chosen: metric_id,
             ..self
         }
     }
@@ -78,21 +78,24 @@ impl Samples {
         self.queue_missing_runs();
     }
 
-    /// The first design's answer on the first seed, among those that have arrived. It has every metric.
+    /// The seed 1 result of the first design that has one. This result contains every metric.
     pub(crate) fn first(&self) -> Option<&Answers> {
         self.answers
             .iter()
             .find_map(|seeds| seeds.first()?.as_ref())
     }
 
-    /// The metric that was chosen; else the first with an SLO, or the first of all.
+    /// The selected metric. Defaults to the first metric with an SLO, or else the first metric.
     pub(crate) fn metric(&self) -> Option<&Metric> {
         let answers = self.first()?;
-        let find =
-            |wanted: &dyn Fn(&Metric) -> bool| answers.metrics.iter().find(|metric| wanted(metric));
-        let chosen = find(&|metric| Some(&metric.id) == self.chosen.as_ref());
-        let judged = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
-        chosen.or_else(judged).or(answers.metrics.first())
+        let find = |predicate: &dyn Fn(&Metric) -> bool| {
+            answers.metrics.iter().find(|metric| predicate(metric))
+        };
+        let selected_metric = find(&|metric| Some(&metric.id) == self.chosen.as_ref());
+        let first_with_slo = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
+        selected_metric
+            .or_else(first_with_slo)
+            .or(answers.metrics.first())
     }
 
     pub(crate) fn designs(&self) -> usize {
@@ -114,7 +117,7 @@ impl Samples {
         self.answers[design].iter().flatten()
     }
 
-    /// Number of runs that reached a limit before their end.
+    /// The number of runs that a resource limit truncated.
     pub(crate) fn truncated(&self) -> usize {
         let results = self.answers.iter().flatten().flatten();
         results.filter(|answers| answers.is_truncated()).count()
@@ -123,13 +126,16 @@ impl Samples {
     /// Each design's results on the seeds that all designs have completed.
     pub(crate) fn paired(&self) -> Vec<Vec<Answers>> {
         let seeds = self.answers.first().map_or(0, Vec::len);
-        let complete = |seed: &usize| self.answers.iter().all(|answers| answers[*seed].is_some());
-        let complete: Vec<_> = (0..seeds).filter(complete).collect();
-        let kept = |answers: &Vec<Option<Answers>>| {
-            let kept = complete.iter().filter_map(|seed| answers[*seed].clone());
-            kept.collect()
+        let is_complete =
+            |seed: &usize| self.answers.iter().all(|answers| answers[*seed].is_some());
+        let complete_seeds: Vec<_> = (0..seeds).filter(is_complete).collect();
+        let paired_results = |answers: &Vec<Option<Answers>>| {
+            let results = complete_seeds
+                .iter()
+                .filter_map(|seed| answers[*seed].clone());
+            results.collect()
         };
-        self.answers.iter().map(kept).collect()
+        self.answers.iter().map(paired_results).collect()
     }
 }
 
@@ -147,8 +153,8 @@ impl Task for Samples {
         ))
     }
 
-    fn take(&mut self, done: SamplerResponse) {
-        let SamplerResponse::Sample(sample) = done else {
+    fn take(&mut self, response: SamplerResponse) {
+        let SamplerResponse::Sample(sample) = response else {
             return;
         };
         let (design, seed) = (sample.run_id.design as usize, sample.run_id.seed as usize);
@@ -159,8 +165,8 @@ impl Task for Samples {
         }
     }
 
-    fn fail(&mut self, why: &str) {
-        self.broken = Some(why.to_owned());
+    fn fail(&mut self, reason: &str) {
+        self.broken = Some(reason.to_owned());
     }
 
     fn cancel(&mut self) {
@@ -171,24 +177,24 @@ impl Task for Samples {
         self.cancelled || self.broken.is_some() || self.done == self.all()
     }
 
-    fn status(&self, current: bool) -> String {
+    fn status(&self, is_current: bool) -> String {
         let total = self.all();
-        let runs = if total == 1 { "run" } else { "runs" };
-        let ended = if self.done < total {
-            format!(" after {} of {total} {runs}", self.done)
+        let noun = if total == 1 { "run" } else { "runs" };
+        let progress = if self.done < total {
+            format!(" after {} of {total} {noun}", self.done)
         } else {
             String::new()
         };
         match &self.broken {
-            Some(why) => format!("The simulation stopped{ended}: {why}."),
-            None if !current => {
+            Some(why) => format!("The simulation stopped{progress}: {why}."),
+            None if !is_current => {
                 format!(
-                    "The scenario has changed. These results are for the earlier design{ended}."
+                    "The scenario has changed. These results are for the earlier design{progress}."
                 )
             }
-            None if self.cancelled => format!("Cancelled{ended}."),
-            None if self.is_over() => format!("Finished {total} {runs}."),
-            None => format!("{total} {runs} in progress."),
+            None if self.cancelled => format!("Cancelled{progress}."),
+            None if self.is_over() => format!("Finished {total} {noun}."),
+            None => format!("{total} {noun} in progress."),
         }
     }
 
@@ -239,8 +245,8 @@ mod tests {
         assert!(samples.status(false).contains("earlier design"));
     }
 
-    /// Runs all that is queued, and returns the number of runs.
-    fn complete(samples: &mut Samples) -> usize {
+    /// Executes every queued run, and returns the number of runs.
+    fn run_queued(samples: &mut Samples) -> usize {
         let mut sampler = Sampler::default();
         sampler.execute(samples.setup_request());
         let mut runs = 0;
@@ -263,11 +269,14 @@ mod tests {
         };
         let mut unfiltered = Samples::new(designs.clone(), 3);
         let mut sweep = Samples::new(designs, 3).for_one_metric(Some("p50".to_owned()));
-        assert_eq!((complete(&mut unfiltered), complete(&mut sweep)), (3, 3));
+        assert_eq!(
+            (run_queued(&mut unfiltered), run_queued(&mut sweep)),
+            (3, 3)
+        );
         assert_eq!(values(&sweep, "p50"), values(&unfiltered, "p50"));
         assert_eq!(values(&sweep, "offered")[1..], [None, None]);
         sweep.choose_metric("offered");
-        assert_eq!(complete(&mut sweep), 2);
+        assert_eq!(run_queued(&mut sweep), 2);
         assert_eq!(values(&sweep, "offered"), values(&unfiltered, "offered"));
     }
 

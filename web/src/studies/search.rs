@@ -1,4 +1,4 @@
-//! Searches seeds and random faults for a failure of a passing check.
+//! Searches seeds and random faults for a run that fails a normally passing check.
 
 use yew::prelude::*;
 
@@ -12,13 +12,13 @@ use crate::workers::experiment::{ExperimentKind, Found};
 pub(crate) fn Search(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
-    let want = match &study.topic {
+    let check = match &study.topic {
         Topic::Search(want) => want.clone(),
         _ => None,
     };
-    let current = *study.design == *props.design;
-    let begin = || Trials::new(study.spec(ExperimentKind::Failure(want)));
-    let work = use_task(study.number, begin, current);
+    let is_current = *study.design == *props.design;
+    let new_trials = || Trials::new(study.spec(ExperimentKind::Failure(check)));
+    let work = use_task(study.number, new_trials, is_current);
     let trials = work.task.borrow();
     let finding = trials.report.found.as_ref();
     let node_ref = use_scroll_into_view(study.number, finding.is_some());
@@ -27,10 +27,10 @@ pub(crate) fn Search(props: &StudyCardProps) -> Html {
             <p class="hint">
                 { "The search tries different seeds with up to three random faults per run: crashes, network partitions, pauses, slowdowns, packet loss, clock skew, outages longer than the design's timeouts, zone loss and permanent loss of a replica. When the injected faults break a check that normally passes, the search shrinks the set of faults to a minimal failing scenario." }
             </p>
-            { progress(props, &work, current) }
+            { progress(props, &work, is_current) }
             { notes("Inconclusive runs, not counted as passing", &trials.report.inconclusive) }
             if let Some(finding) = finding {
-                { found(props, finding) }
+                { failure_details(props, finding) }
             } else {
                 { notes("Fault space searched (other faults were not tested)", &trials.report.space) }
             }
@@ -53,21 +53,21 @@ pub(crate) fn notes(heading: &str, lines: &[String]) -> Html {
     }
 }
 
-fn found(props: &StudyCardProps, finding: &Found) -> Html {
+fn failure_details(props: &StudyCardProps, finding: &Found) -> Html {
     let faults = &finding.faults;
-    let takes = match faults.len() {
+    let fault_intro = match faults.len() {
         0 => "The failure occurs without any injected fault.",
         1 => "One injected fault triggers the failure:",
         _ => "These injected faults trigger the failure:",
     };
     let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());
-    let open =
+    let open_run =
         move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), HistoryMode::Push));
     html! {
         <div class="found" data-found={finding.want.clone()}>
-            <p><b>{ &finding.want }</b>{ format!(" failed on seed {}. {takes}", finding.seed) }</p>
+            <p><b>{ &finding.want }</b>{ format!(" failed on seed {}. {fault_intro}", finding.seed) }</p>
             <ul>{ for faults.iter().map(|fault| html! { <li key={fault.clone()}>{ fault }</li> }) }</ul>
-            <button type="button" onclick={open}>{ "Open the failing run" }</button>
+            <button type="button" onclick={open_run}>{ "Open the failing run" }</button>
         </div>
     }
 }

@@ -25,7 +25,7 @@ impl Study {
         designs.map(variant).collect()
     }
 
-    /// The query for the links to these designs.
+    /// Builds the worker query for the links to the study's designs.
     pub(crate) fn addresses(&self) -> Addresses {
         let link = |variant: DesignVariant| WantedLink {
             scenario: variant.scenario,
@@ -46,7 +46,7 @@ impl Study {
         }
     }
 
-    /// A query that compares `design` with the study's, ignoring the given parameters. Each needs a valid value.
+    /// Builds a query that compares `design` with the study's design, ignoring the parameters in `except`. Each must be paired with a valid value.
     pub(crate) fn equal_except(
         &self,
         design: &Design,
@@ -64,7 +64,7 @@ impl Study {
     }
 }
 
-/// The sliders of a scenario: its own, then the standard ones.
+/// The scenario's own sliders, followed by the standard sliders that every scenario has.
 pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
     let mut controls = design.controls.clone();
     let standard = design.standard.iter();
@@ -77,7 +77,7 @@ pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
     controls
 }
 
-/// A control over its range.
+/// A control and the values over which it is swept.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Sweep {
     pub control: ControlState,
@@ -89,7 +89,7 @@ pub(crate) struct Sweep {
 }
 
 impl Sweep {
-    /// Picks evenly spaced positions of the named slider, by default the first. Returns `None` if it does not exist.
+    /// Picks evenly spaced positions on the slider that `range` names, or on the first slider. Returns `None` if there is no such slider.
     pub(crate) fn new(design: &Design, range: &Range) -> Option<Self> {
         Self::of(design, range, MAX_SWEEP_VALUES)
     }
@@ -109,14 +109,16 @@ impl Sweep {
         else {
             return None;
         };
-        let end = |text: &Option<String>| kind.parse(text.as_deref()?).ok();
+        let parse_bound = |text: &Option<String>| kind.parse(text.as_deref()?).ok();
         let [low, high] = &range.ends;
-        let min = end(low).map_or(min, |low| low.clamp(min, max));
-        let max = end(high).map_or(max, |high| high.clamp(min, max));
+        let min = parse_bound(low).map_or(min, |low| low.clamp(min, max));
+        let max = parse_bound(high).map_or(max, |high| high.clamp(min, max));
         let scale = Scale::new(kind, (min, max), logarithmic, step);
-        let last = scale.last();
-        let steps = last.clamp(1, max_values - 1);
-        let positions: Vec<_> = (0..=steps).map(|step| step * last / steps).collect();
+        let last_position = scale.last();
+        let steps = last_position.clamp(1, max_values - 1);
+        let positions: Vec<_> = (0..=steps)
+            .map(|step| step * last_position / steps)
+            .collect();
         let values = positions.iter();
         let values: Vec<_> = values
             .map(|position| kind.print(scale.value(*position)))
@@ -145,7 +147,7 @@ impl Sweep {
         Err(format!("expected {min} to {max}, found {text}"))
     }
 
-    /// The scenario with each of the values.
+    /// Returns one variant of the design for each swept value.
     pub(crate) fn designs(&self, design: &Design) -> Vec<DesignVariant> {
         let scenario = design.text().to_owned();
         let variant = |value: &String| DesignVariant {
@@ -163,16 +165,16 @@ impl Sweep {
             return None;
         };
         let position = self.scale.position(magnitude?);
-        let after = self.positions.partition_point(|swept| *swept < position);
-        let (to, from) = (self.positions.get(after)?, after.checked_sub(1));
+        let upper_index = self.positions.partition_point(|other| *other < position);
+        let (to, from) = (self.positions.get(upper_index)?, upper_index.checked_sub(1));
         let Some(from) = from else { return Some(0.0) };
         let start = self.positions[from];
-        let share = f64::from(position - start) / f64::from(to - start);
-        Some(from as f64 + share)
+        let fraction = f64::from(position - start) / f64::from(to - start);
+        Some(from as f64 + fraction)
     }
 }
 
-/// Two controls over their ranges.
+/// The two sweeps that form the axes of a heatmap.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Pairs {
     /// The x axis.
@@ -184,25 +186,25 @@ pub(crate) struct Pairs {
 impl Pairs {
     /// Returns `None` unless both sliders exist.
     pub(crate) fn new(design: &Design, names: &[String; 2]) -> Option<Self> {
-        let [across, up] = names.clone().map(|name| Range {
+        let [x_range, y_range] = names.clone().map(|name| Range {
             control: Some(name),
             ..Range::default()
         });
-        let up = Sweep::of(design, &up, MAX_AXIS_VALUES)?;
-        let across = Sweep::of(design, &across, MAX_AXIS_VALUES)?;
+        let up = Sweep::of(design, &y_range, MAX_AXIS_VALUES)?;
+        let across = Sweep::of(design, &x_range, MAX_AXIS_VALUES)?;
         Some(Self { across, up })
     }
 
-    /// The scenario with each pair, row by row.
+    /// Returns one variant of the design for each pair of values, row by row.
     pub(crate) fn designs(&self, design: &Design) -> Vec<DesignVariant> {
         let rows = self.up.designs(design).into_iter();
-        let row = |up: DesignVariant| {
-            let across = self.across.designs(design).into_iter();
-            let both = move |across: DesignVariant| DesignVariant {
-                set: [across.set, up.set.clone()].concat(),
-                ..across
+        let row = |y_variant: DesignVariant| {
+            let x_variants = self.across.designs(design).into_iter();
+            let combine = move |x_variant: DesignVariant| DesignVariant {
+                set: [x_variant.set, y_variant.set.clone()].concat(),
+                ..x_variant
             };
-            across.map(both).collect::<Vec<_>>()
+            x_variants.map(combine).collect::<Vec<_>>()
         };
         rows.flat_map(row).collect()
     }

@@ -19,7 +19,7 @@ use crate::ui::size::use_size;
 use crate::ui::{choice, scene, typed};
 
 /// Numbers of seeds to choose from.
-const SEEDS: [u32; 4] = [store::SEEDS, 30, 100, 300];
+const SEED_OPTIONS: [u32; 4] = [store::SEEDS, 30, 100, 300];
 
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;
@@ -36,16 +36,16 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
         crate::studies::state::Sweep::new(&study.design, &range)
     });
     let sweeps: Vec<_> = swept.iter().collect();
-    let current = use_is_current(props, &sweeps);
-    let runs = || {
+    let is_current = use_is_current(props, &sweeps);
+    let new_samples = || {
         let designs = swept.as_ref().as_ref();
         let designs = designs.map(|swept| swept.designs(&study.design));
         Samples::new(designs.unwrap_or_default(), range.seeds())
     };
-    let (work, choose_metric) = use_sweep(study.number, runs, current);
+    let (work, choose_metric) = use_sweep(study.number, new_samples, is_current);
     let samples = work.task.borrow();
-    let first = samples.first();
-    let card_ref = use_scroll_into_view(study.number, first.is_some());
+    let first_run = samples.first();
+    let card_ref = use_scroll_into_view(study.number, first_run.is_some());
     let Some(swept) = &*swept else {
         return html! { <p class="hint" ref={card_ref}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
@@ -60,19 +60,19 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
                         dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))));
                     })
                 }) }
-                { second(props, &swept.control.name) }
+                { second_control(props, &swept.control.name) }
                 <RangeFields range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
-                if let Some((first, metric)) = first.zip(metric) {
-                    { choice("Metric", &metric.id, metrics(first), &choose_metric) }
+                if let Some((first_run, metric)) = first_run.zip(metric) {
+                    { choice("Metric", &metric.id, metrics(first_run), &choose_metric) }
                 }
             </div>
-            { progress(props, &work, current) }
+            { progress(props, &work, is_current) }
             { refusals(swept, &samples) }
             { truncations(&samples) }
-            if let Some((first, metric)) = first.zip(metric) {
+            if let Some((first_run, metric)) = first_run.zip(metric) {
                 <SweepChart swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    findings={findings(&samples, &swept.values, &metric.id, &Limit::on(&metric.id, first))}
-                    limits={Limit::on(&metric.id, first)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
+                    findings={findings(&samples, &swept.values, &metric.id, &Limit::on(&metric.id, first_run))}
+                    limits={Limit::on(&metric.id, first_run)} here={swept.place(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (links.last(), metric) {
                 <Snippet name="CLI command" text={command(link, swept, metric, range.seeds())} />
@@ -81,20 +81,24 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
     }
 }
 
-/// Runs a sweep for one metric. The callback selects another metric, which later sweeps keep.
+/// Runs a sweep for one metric. The returned callback selects another metric, and the selection carries over to later sweeps.
 #[hook]
 pub(crate) fn use_sweep(
     number: u32,
-    runs: impl FnOnce() -> Samples,
-    current: bool,
+    new_samples: impl FnOnce() -> Samples,
+    is_current: bool,
 ) -> (TaskHandle<Samples>, Callback<String>) {
-    let chosen = use_mut_ref(|| None::<String>);
-    let metric = chosen.borrow().clone();
-    let work = use_task(number, move || runs().for_one_metric(metric), current);
+    let selected_metric = use_mut_ref(|| None::<String>);
+    let metric = selected_metric.borrow().clone();
+    let work = use_task(
+        number,
+        move || new_samples().for_one_metric(metric),
+        is_current,
+    );
     let (samples, restart) = (work.task.clone(), work.restart.clone());
     let choose = Callback::from(move |id: String| {
         samples.borrow_mut().choose_metric(&id);
-        chosen.replace(Some(id));
+        selected_metric.replace(Some(id));
         restart.emit(());
     });
     (work, choose)
@@ -114,13 +118,14 @@ pub(crate) fn controls(props: &StudyCardProps) -> Vec<(String, String)> {
         .collect()
 }
 
-/// One sentence per SLO on where it passes. A mean within the bound is no pass if one of its runs is inconclusive.
+/// Returns one sentence per SLO that states the values at which it passes. A mean within the threshold does not count as a pass if any of its runs is
+/// inconclusive.
 fn findings(samples: &Samples, values: &[String], id: &str, limits: &[Limit]) -> Vec<String> {
     let describe = |limit: &Limit| {
         let mut means = means(samples, id);
         for (design, mean) in means.iter_mut().enumerate() {
-            let is_open = samples.of(design).any(|run| limit.is_inconclusive(run));
-            mean.take_if(|estimate| is_open && limit.holds(estimate.mean));
+            let is_inconclusive = samples.of(design).any(|run| limit.is_inconclusive(run));
+            mean.take_if(|estimate| is_inconclusive && limit.holds(estimate.mean));
         }
         limit.says(values, &means)
     };
@@ -142,50 +147,50 @@ struct RangeFieldsProps {
 /// The fields for the bounds and the number of seeds.
 #[component]
 fn RangeFields(props: &RangeFieldsProps) -> Html {
-    let refused = use_state(|| None::<String>);
-    let ask = {
+    let error = use_state(|| None::<String>);
+    let start_sweep = {
         let dispatch = props.dispatch.clone();
         move |range| dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))))
     };
-    let end = |side: usize, label: &'static str| {
+    let bound_field = |side: usize, label: &'static str| {
         let values = &props.swept.values;
         let default_bound = if side == 0 {
             values.first()
         } else {
             values.last()
         };
-        let (ask, refused) = (ask.clone(), refused.clone());
-        let (range, swept) = (props.range.clone(), props.swept.clone());
+        let (start_sweep, error) = (start_sweep.clone(), error.clone());
+        let (range, sweep) = (props.range.clone(), props.swept.clone());
         let onchange = move |event: Event| {
-            let text = with_unit(&swept.control, typed(&event));
-            let problem = swept.check(&text).err();
+            let text = with_unit(&sweep.control, typed(&event));
+            let problem = sweep.check(&text).err();
             if problem.is_none() {
                 let mut range = range.clone();
-                range.control = Some(swept.control.name.clone());
+                range.control = Some(sweep.control.name.clone());
                 range.ends[side] = Some(text);
-                ask(range);
+                start_sweep(range);
             }
-            refused.set(problem);
+            error.set(problem);
         };
         html! { <label>{ label }{ " " }<input type="text" size="7" value={default_bound.cloned()} {onchange} /></label> }
     };
-    let choose = {
-        let (ask, range) = (ask.clone(), props.range.clone());
+    let set_seeds = {
+        let (start_sweep, range) = (start_sweep.clone(), props.range.clone());
         Callback::from(move |text: String| {
             let seeds = text.parse().ok();
-            ask(Range {
+            start_sweep(Range {
                 seeds,
                 ..range.clone()
             });
         })
     };
-    let numbers = SEEDS.map(|count| (count.to_string(), count.to_string()));
+    let seed_options = SEED_OPTIONS.map(|count| (count.to_string(), count.to_string()));
     html! {
         <>
-            { end(0, "from") }
-            { end(1, "to") }
-            { choice("Seeds", &props.range.seeds().to_string(), numbers.into(), &choose) }
-            if let Some(problem) = &*refused {
+            { bound_field(0, "from") }
+            { bound_field(1, "to") }
+            { choice("Seeds", &props.range.seeds().to_string(), seed_options.into(), &set_seeds) }
+            if let Some(problem) = &*error {
                 <p class="refused" role="alert">{ problem }</p>
             }
         </>
@@ -193,32 +198,32 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
 }
 
 /// Selects a second control for a two-parameter sweep.
-fn second(props: &StudyCardProps, first: &str) -> Html {
-    let mut others = controls(props);
-    others.retain(|(name, _)| name != first);
-    if others.is_empty() {
+fn second_control(props: &StudyCardProps, first_control: &str) -> Html {
+    let mut options = controls(props);
+    options.retain(|(name, _)| name != first_control);
+    if options.is_empty() {
         return Html::default();
     }
-    others.insert(0, (String::new(), "none".to_owned()));
-    let (dispatch, first) = (props.dispatch.clone(), first.to_owned());
-    let choose = Callback::from(move |second| {
-        let names = [first.clone(), second];
+    options.insert(0, (String::new(), "none".to_owned()));
+    let (dispatch, first_control) = (props.dispatch.clone(), first_control.to_owned());
+    let choose = Callback::from(move |name| {
+        let names = [first_control.clone(), name];
         dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
     });
-    choice("Second control", "", others, &choose)
+    choice("Second control", "", options, &choose)
 }
 
-fn refusals(swept: &crate::studies::state::Sweep, samples: &Samples) -> Html {
-    let values = swept.values.iter().enumerate();
-    let refused = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
+fn refusals(sweep: &crate::studies::state::Sweep, samples: &Samples) -> Html {
+    let values = sweep.values.iter().enumerate();
+    let errors = values.filter_map(|(design, value)| Some((value, samples.refusal(design)?)));
     html! {
-        { for refused.map(|(value, says)| html! {
-            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept parameter is set to {value}. {says}") }</p>
+        { for errors.map(|(value, message)| html! {
+            <p key={value.clone()} class="refused" role="alert">{ format!("The scenario is invalid when the swept parameter is set to {value}. {message}") }</p>
         }) }
     }
 }
 
-/// A warning if runs were truncated: their designs have no means.
+/// Renders a warning if any runs were truncated, because the affected designs have no means.
 pub(crate) fn truncations(samples: &Samples) -> Html {
     let count = samples.truncated();
     html! {
@@ -232,11 +237,11 @@ pub(crate) fn truncations(samples: &Samples) -> Html {
 
 fn command(
     link: &str,
-    swept: &crate::studies::state::Sweep,
+    sweep: &crate::studies::state::Sweep,
     metric: &Metric,
     seeds: u32,
 ) -> String {
-    let (name, values) = (&swept.control.name, swept.values.join(","));
+    let (name, values) = (&sweep.control.name, sweep.values.join(","));
     format!(
         "netsplit sweep {} --over {} --metric {} --seeds {seeds}",
         quoted(link),

@@ -1,4 +1,4 @@
-//! Distributes an experiment's trials over samplers. The first sampler is also the coordinator.
+//! Distributes an experiment's trials over samplers (workers that run simulations). The first sampler also coordinates the experiment.
 
 use std::collections::VecDeque;
 use std::mem::take;
@@ -13,11 +13,11 @@ use crate::workers::sampler::{SamplerRequest, SamplerResponse};
 /// Chooses an experiment's trials and collects their results.
 #[derive(Debug, Default)]
 pub(crate) struct Trials {
-    /// The last report of its coordinator.
+    /// The coordinator's latest progress report.
     pub report: Report,
     /// The specification, until it is sent to the coordinator.
     spec: Option<ExperimentSpec>,
-    /// Unassigned trials.
+    /// The trials not yet assigned to a sampler.
     waiting: VecDeque<(TrialNumber, Packed)>,
     /// Results not yet sent to the coordinator.
     answers: Vec<(TrialNumber, Packed)>,
@@ -46,19 +46,21 @@ impl Trials {
         self.refusal.as_deref()
     }
 
-    /// The next request to the coordinator. It asks for at least one trial, whose number reveals a new round.
+    /// Builds the next request to the coordinator. It always asks for at least one trial, because the trial's number shows whether a new round has
+    /// started.
     fn coordinator_request(&mut self) -> Option<SamplerRequest> {
         if let Some(spec) = self.spec.take() {
             return Some(SamplerRequest::Begin(Box::new(spec)));
         }
-        let wanted = TRIAL_BACKLOG
+        let trial_count = TRIAL_BACKLOG
             .saturating_sub(self.waiting.len() as u32)
             .max(1);
-        (!self.answers.is_empty()).then(|| SamplerRequest::Advance(take(&mut self.answers), wanted))
+        (!self.answers.is_empty())
+            .then(|| SamplerRequest::Advance(take(&mut self.answers), trial_count))
     }
 
     fn receive_report(&mut self, mut report: Report) {
-        // Trials of an earlier round no longer count.
+        // Discard queued trials from earlier rounds.
         if let Some((latest, _)) = report.trials.last() {
             self.waiting
                 .retain(|(number, _)| number.round == latest.round);
@@ -81,8 +83,8 @@ impl Task for Trials {
         Some(SamplerRequest::Trial(number, trial))
     }
 
-    fn take(&mut self, done: SamplerResponse) {
-        match done {
+    fn take(&mut self, response: SamplerResponse) {
+        match response {
             SamplerResponse::Trial(number, result) => self.answers.push((number, result)),
             SamplerResponse::Progress(Ok(report)) => self.receive_report(*report),
             SamplerResponse::Progress(Err(refusal)) => self.refusal = Some(refusal),
@@ -90,8 +92,8 @@ impl Task for Trials {
         }
     }
 
-    fn fail(&mut self, why: &str) {
-        self.broken = Some(why.to_owned());
+    fn fail(&mut self, reason: &str) {
+        self.broken = Some(reason.to_owned());
     }
 
     fn cancel(&mut self) {
@@ -102,14 +104,14 @@ impl Task for Trials {
         self.cancelled || self.broken.is_some() || self.refusal.is_some() || self.report.is_over
     }
 
-    fn status(&self, current: bool) -> String {
+    fn status(&self, is_current: bool) -> String {
         if let Some(refusal) = &self.refusal {
             return refusal.clone();
         }
         let stage = &self.report.stage;
         match &self.broken {
             Some(why) => format!("The simulation stopped: {why}. {stage}."),
-            None if !current => {
+            None if !is_current => {
                 format!(
                     "The scenario has changed. These results are for the earlier design. {stage}."
                 )
@@ -139,10 +141,10 @@ mod tests {
         "nodes": { "users": { "kind": "client" }, "db": { "kind": "store" } },
         "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s" } } }"#;
 
-    fn searched(want: &str, samplers: usize) -> Trials {
+    fn run_search(check: &str, samplers: usize) -> Trials {
         run_experiment(
             SCENARIO,
-            ExperimentKind::Failure(Some(want.to_owned())),
+            ExperimentKind::Failure(Some(check.to_owned())),
             samplers,
         )
     }
@@ -163,11 +165,14 @@ mod tests {
         let mut samplers: Vec<_> = (0..samplers).map(|_| Sampler::default()).collect();
         while !trials.is_over() {
             let workers = samplers.iter_mut().enumerate();
-            let done =
+            let responses =
                 workers.filter_map(|(index, sampler)| sampler.execute(trials.next(index == 0)?));
-            let done: Vec<_> = done.collect();
-            assert!(!done.is_empty(), "all wait for each other");
-            done.into_iter().rev().for_each(|done| trials.take(done));
+            let responses: Vec<_> = responses.collect();
+            assert!(!responses.is_empty(), "all wait for each other");
+            responses
+                .into_iter()
+                .rev()
+                .for_each(|response| trials.take(response));
         }
         trials
     }
@@ -175,7 +180,7 @@ mod tests {
     #[test]
     fn a_search_result_is_independent_of_the_worker_count() {
         let [serial, parallel] =
-            [1, 4].map(|samplers| searched("availability >= 99%", samplers).report);
+            [1, 4].map(|samplers| run_search("availability >= 99%", samplers).report);
         assert_eq!(serial, parallel);
         assert_eq!(serial.found.unwrap().faults.len(), 1);
     }
@@ -206,7 +211,7 @@ mod tests {
 
     #[test]
     fn an_objective_that_no_run_decides_is_inconclusive() {
-        let report = searched("event_p99 <= 1s", 2).report;
+        let report = run_search("event_p99 <= 1s", 2).report;
         assert!(
             report.stage.starts_with("Inconclusive: 1000 of 1000 runs"),
             "{}",
@@ -223,6 +228,6 @@ mod tests {
 
     #[test]
     fn an_unknown_check_is_reported() {
-        assert!(searched("nonsense", 2).status(true).contains("nonsense"));
+        assert!(run_search("nonsense", 2).status(true).contains("nonsense"));
     }
 }

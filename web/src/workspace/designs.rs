@@ -16,12 +16,12 @@ use crate::ui::script::{LoadFailure, use_script};
 /// The largest scenario that fits in a link, in bytes.
 const MAX_LINK_BYTES: usize = 1_000_000;
 
-/// The element that saves the design. It connects as soon as the workspace opens, so that the first edit is written at once.
+/// Renders the autosave element. It is mounted as soon as the workspace opens, so that the first edit is saved immediately.
 pub(crate) fn autosave(state: &State) -> Html {
     let origin = state.settings.origin();
-    // A design is complete only after all steps that open it.
-    let is_open = !state.edits.is_opening();
-    let design = (is_open && state.is_user_design()).then(|| {
+    // Opening a design takes several steps, so do not save it until they have all finished.
+    let is_loaded = !state.edits.is_opening();
+    let design = (is_loaded && state.is_user_design()).then(|| {
         let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoints());
         json!({ "opening": origin.number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "content": state.content() }).to_string()
     });
@@ -45,18 +45,18 @@ fn Autosave(props: &AutosaveProps) -> Html {
     }
 }
 
-/// After a reload, Back or Forward, restores the text and the latest edits, which the link lacks.
+/// Restores the source text and the latest edits after a reload or history navigation, because the URL does not contain them.
 #[hook]
 pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
-    let latest = use_mut_ref(|| state.clone());
-    latest.replace(state.clone());
+    let latest_state = use_mut_ref(|| state.clone());
+    latest_state.replace(state.clone());
     let (state, number) = (state.clone(), state.settings.origin().number);
     use_effect_with(number, move |_| {
         let entry = address::entry_state();
         if !is_enabled || state.is_user_design() || !entry.is_object() {
             return;
         }
-        // Undo has left the design that this entry names.
+        // After an undo, the history entry refers to a design that is no longer open.
         if state.settings.can_redo() {
             return address::clear_entry_state();
         }
@@ -66,14 +66,14 @@ pub(crate) fn use_resume(state: &Handle, is_enabled: bool) {
                 Err(problem) => return state.dispatch(Action::Problem(problem)),
             };
             // The user may have opened or edited something during the download.
-            let state = latest.borrow().clone();
+            let state = latest_state.borrow().clone();
             let is_untouched = state.settings.origin().number == number
                 && !state.is_user_design()
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
-                let is_linked = state.design().text() == saved.scenario;
+                let is_already_open = state.design().text() == saved.scenario;
                 saved.open(
-                    (!is_linked).then_some(HistoryMode::Replace),
+                    (!is_already_open).then_some(HistoryMode::Replace),
                     &state.dispatcher(),
                 );
             }
@@ -107,7 +107,7 @@ impl SavedDesign {
         })
     }
 
-    /// Without a `mode`, its scenario is open already.
+    /// Opens the saved design. `mode` is `None` if its scenario is already open, so only its ownership and draft are restored.
     fn open(self, mode: Option<HistoryMode>, dispatch: &Dispatch) {
         if let Some(mode) = mode {
             dispatch.dispatch(Action::Open(source(self.scenario), mode));
@@ -120,7 +120,7 @@ impl SavedDesign {
     }
 }
 
-/// Prefers a link, because that opens even if its settings conflict.
+/// Wraps scenario text as a link if it fits, or else as a file. A link is preferred because it opens even if its settings conflict.
 fn source(text: String) -> Source {
     match read_json(text.as_bytes()) {
         Ok(value) if text.len() <= MAX_LINK_BYTES => Source::Link {

@@ -21,13 +21,13 @@ pub(crate) struct GuidanceProps {
 
 #[component]
 pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
-    let missing = use_script("guidance");
+    let has_failed = use_script("guidance");
     let dispatch = props.dispatch.clone();
     let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let dispatch = props.dispatch.clone();
-    let choose = Callback::from(move |event: Event| chosen(&event, &dispatch));
+    let choose = Callback::from(move |event: Event| open_chosen(&event, &dispatch));
     let dispatch = props.dispatch.clone();
-    let blank = move |_: MouseEvent| {
+    let open_blank = move |_: MouseEvent| {
         files::show(
             "New design",
             &palette().blank.to_string(),
@@ -37,21 +37,21 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
     };
     html! {
         <Modal title={if props.design.is_some() { "Design advice" } else { "New design" }} on_close={close}>
-            if missing {
+            if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {
                 { crate::workspace::import::import_entry(&props.dispatch) }
-                <p><button type="button" class="do" onclick={blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>
+                <p><button type="button" class="do" onclick={open_blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>
                 <netsplit-beginning onchange={choose} />
             }
         </Modal>
     }
 }
 
-/// One scenario is opened; two are compared.
-fn chosen(event: &Event, dispatch: &Dispatch) {
+/// Handles the dialog's result: opens a single scenario, or compares a pair of scenarios.
+fn open_chosen(event: &Event, dispatch: &Dispatch) {
     let texts = scripts::texts_of(event, "scenarios");
     match texts.as_slice() {
         [design] => files::show("New design", design, Ownership::in_workspace(), dispatch),

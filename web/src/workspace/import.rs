@@ -12,7 +12,7 @@ use crate::ui::shared::Shared;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct SystemProps {
-    /// The scenario to stress test; `None` to import one.
+    /// The scenario to stress test; `None` to show the import dialog.
     #[prop_or_default]
     pub(crate) design: Option<Shared<Design>>,
     pub(crate) dispatch: Dispatch,
@@ -20,14 +20,14 @@ pub(crate) struct SystemProps {
 
 #[component]
 pub(crate) fn System(props: &SystemProps) -> Html {
-    let missing = use_script("system");
+    let has_failed = use_script("system");
     let dispatch = props.dispatch.clone();
     let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let dispatch = props.dispatch.clone();
-    let onchange = Callback::from(move |event: Event| chosen(&event, &dispatch));
+    let onchange = Callback::from(move |event: Event| open_chosen(&event, &dispatch));
     html! {
         <Modal title={if props.design.is_some() { "What breaks it?" } else { "Import your system" }} on_close={close}>
-            if missing {
+            if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some(design) = &props.design {
                 <netsplit-stress scenario={design.text().to_owned()} {onchange} />
@@ -38,8 +38,8 @@ pub(crate) fn System(props: &SystemProps) -> Html {
     }
 }
 
-/// One scenario is a model to open. Two are compared, on the seed of the stress test.
-fn chosen(event: &Event, dispatch: &Dispatch) {
+/// Handles the dialog's result: opens a single imported scenario, or compares a pair of scenarios on the stress test's seed.
+fn open_chosen(event: &Event, dispatch: &Dispatch) {
     match scripts::texts_of(event, "scenarios").as_slice() {
         [model] => {
             let (name, text) = ("Imported system".to_owned(), model.clone());
@@ -57,7 +57,7 @@ fn chosen(event: &Event, dispatch: &Dispatch) {
     }
 }
 
-/// A paragraph that leads to the import dialog.
+/// Renders a paragraph with a button that opens the import dialog.
 pub(crate) fn import_entry(dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Import)));

@@ -1,4 +1,4 @@
-//! A text of the design that is edited in place.
+//! An inline editor for a text setting of the design, such as its title.
 
 use netsplit_session::internal::NAMED;
 use web_sys::HtmlInputElement;
@@ -12,7 +12,7 @@ pub(super) struct InlineFieldProps {
     pub label: &'static str,
     pub path: String,
     pub value: String,
-    /// If given, the field takes the focus, and calls this when editing ends.
+    /// Called when editing ends. If it is set, the field also takes the focus when it appears.
     #[prop_or_default]
     pub on_close: Option<Callback<()>>,
     pub dispatch: Dispatch,
@@ -29,12 +29,13 @@ impl InlineFieldProps {
     }
 }
 
-/// Every keystroke is applied, so that it is saved; together they are one undo step. Escape restores the old text.
+/// An inline text field. Each keystroke is applied immediately so that it is autosaved, but the whole edit is one undo step. Escape restores the
+/// original text.
 #[component]
 pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
-    // The old text and the typed one, during an edit.
+    // During an edit, this holds the original text and the current text.
     let texts = use_state(|| None::<(String, String)>);
-    let (old, value) = (*texts)
+    let (original, value) = (*texts)
         .clone()
         .unwrap_or_else(|| (props.value.clone(), props.value.clone()));
     let input = use_node_ref();
@@ -42,22 +43,22 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
         (input.clone(), props.on_close.is_some()),
         |(input, takes_focus)| {
             if let Some(input) = input.cast::<HtmlInputElement>().filter(|_| *takes_focus) {
-                // A visible field can take the focus.
+                // Focusing a visible field cannot fail.
                 let _ = input.focus();
                 input.select();
             }
         },
     );
-    let (input_props, setter, before) = (props.clone(), texts.setter(), old.clone());
+    let (input_props, setter, original_text) = (props.clone(), texts.setter(), original.clone());
     let oninput = move |event: InputEvent| {
-        setter.set(Some((before.clone(), typed(&event))));
+        setter.set(Some((original_text.clone(), typed(&event))));
         input_props.set(typed(&event));
     };
-    let (keydown_props, is_changed) = (props.clone(), old != value);
+    let (keydown_props, is_changed) = (props.clone(), original != value);
     let onkeydown = move |event: KeyboardEvent| {
         match event.key().as_str() {
             _ if event.is_composing() => return,
-            "Escape" if is_changed => keydown_props.set(old.clone()),
+            "Escape" if is_changed => keydown_props.set(original.clone()),
             "Escape" | "Enter" => {}
             _ => return,
         }
@@ -65,13 +66,13 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     };
     let blur_props = props.clone();
     let onblur = move |_: FocusEvent| {
-        if let Some((earlier, _)) = texts
+        if let Some((old_label, _)) = texts
             .as_ref()
             .filter(|_| blur_props.path.starts_with("nodes."))
         {
             blur_props.dispatch.dispatch(Action::Set {
                 name: format!("{}{NAMED}", blur_props.path),
-                text: earlier.clone(),
+                text: old_label.clone(),
                 dragging: false,
             });
         }

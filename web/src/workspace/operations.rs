@@ -1,4 +1,4 @@
-//! Chooses whether reads, writes or both make the selected call.
+//! Buttons that choose which requests make the selected call: reads, writes or both.
 
 use netsplit_session::internal::OperationChoice;
 use netsplit_session::session::Design;
@@ -18,18 +18,18 @@ pub(super) struct OperationsProps {
 
 #[component]
 pub(super) fn Operations(props: &OperationsProps) -> Html {
-    let answer = use_query(Some(queries::CallOperations {
+    let query = use_query(Some(queries::CallOperations {
         call: props.call.clone(),
         scenario: props.design.text().to_owned(),
     }));
     let button = |choice: &OperationChoice| {
         let (dispatch, setting) = (props.dispatch.clone(), choice.setting.clone());
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Change(vec![setting.clone()]));
-        html! { <button type="button" aria-pressed={choice.is_current.to_string()} disabled={!answer.is_current} {onclick}>{ &choice.label }</button> }
+        html! { <button type="button" aria-pressed={choice.is_current.to_string()} disabled={!query.is_current} {onclick}>{ &choice.label }</button> }
     };
     html! {
-        if !answer.value.is_empty() {
-            <span class="palette" role="group" aria-label="Requests that make this call">{ for answer.value.iter().map(button) }</span>
+        if !query.value.is_empty() {
+            <span class="palette" role="group" aria-label="Requests that make this call">{ for query.value.iter().map(button) }</span>
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::store::{Dispatch, Selection};
 use crate::ui::lock;
 use crate::ui::shared::Shared;
 
-/// The number of node kinds that are shown at first.
+/// The number of node kinds shown before the palette is expanded.
 const COMMON_KINDS: usize = 7;
 
 #[derive(Properties, PartialEq)]
@@ -31,7 +31,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
             .selection
             .as_ref()
             .map(|selection| selection.node_or_call().to_owned());
-        let add = Edit::Add {
+        let add_node = Edit::Add {
             kind: part.kind.clone(),
             at,
         };
@@ -39,7 +39,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
         let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
         let title = if disabled { lock::REASON } else { &part.says };
         html! {
-            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::on_click(&props.dispatch, add)}>
+            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::on_click(&props.dispatch, add_node)}>
                 { kind_icon(&part.kind) }{ &part.title }
             </button>
         }

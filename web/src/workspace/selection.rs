@@ -43,9 +43,9 @@ pub(super) fn actions(state: &Handle) -> Html {
     let is_locked =
         |key: &str| lock::is_locked(state.settings.original(), &format!("nodes.{name}{key}"));
     let (disabled, title) = (is_locked(""), is_locked("").then_some(lock::REASON));
-    let is_open = |path: String| !lock::is_locked(state.settings.original(), &path);
+    let is_editable = |path: String| !lock::is_locked(state.settings.original(), &path);
     let can_connect =
-        !is_locked("") || !is_locked(".handlers.any") || is_open(format!("workload.{name}.to"));
+        !is_locked("") || !is_locked(".handlers.any") || is_editable(format!("workload.{name}.to"));
     let has_zones = !(is_locked(".zones") && is_locked(".zone"));
     html! {
         <>
@@ -58,9 +58,9 @@ pub(super) fn actions(state: &Handle) -> Html {
     }
 }
 
-/// A list of the nodes that `node` could call.
+/// Renders a drop-down list that connects `node` to another node.
 fn connector(state: &Handle, node: &str) -> Html {
-    let others = state.design().nodes.iter().filter(|(name, _)| name != node);
+    let other_nodes = state.design().nodes.iter().filter(|(name, _)| name != node);
     let (dispatch, from) = (state.dispatcher(), node.to_owned());
     let onchange = move |event: Event| {
         let (from, to) = (from.clone(), chosen(&event));
@@ -72,7 +72,7 @@ fn connector(state: &Handle, node: &str) -> Html {
     html! {
         <select key={format!("from {node}")} aria-label="Connect to" {onchange}>
             <option value="" selected=true disabled=true>{ "Connect to \u{2026}" }</option>
-            { for others.map(|(name, label)| html! { <option key={name.clone()} value={name.clone()}>{ label }</option> }) }
+            { for other_nodes.map(|(name, label)| html! { <option key={name.clone()} value={name.clone()}>{ label }</option> }) }
         </select>
     }
 }

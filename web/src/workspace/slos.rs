@@ -1,4 +1,4 @@
-//! Adds an SLO. Its badge edits and removes it.
+//! The form that adds an SLO. Existing SLOs are edited and removed through their badges.
 
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -25,7 +25,7 @@ pub(super) fn NewSlo(props: &NewSloProps) -> Html {
                 text: input.value(),
                 dragging: false,
             });
-            // The text stays, because it may be refused. Typing replaces it.
+            // Select the text instead of clearing it, so that the user can correct it if it is rejected.
             input.select();
         }
     };

@@ -1,4 +1,4 @@
-//! The scenario as text. The element is in `web/workspace/text-editor.js`, which loads on first use.
+//! The pane that edits the scenario as text. Its custom element is in `web/workspace/text-editor.js`, which loads on first use.
 
 use serde_json::json;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     design["issues"] = issues
         .map(|issue| json!([issue.path, issue_text(issue)]))
         .collect();
-    // The editor's own undo history must not reach into another design.
+    // Recreate the editor for each design, so that its undo history never restores another design's text.
     let key = state.settings.origin().number;
     html! { <TextPane {key} design={design.to_string()} dispatch={state.dispatcher()} /> }
 }

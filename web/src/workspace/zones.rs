@@ -26,15 +26,15 @@ impl ZonePickerProps {
     }
 }
 
-/// Choosing a zone moves a single-instance node, and spreads a replicated one.
+/// The zone picker of a node. Choosing a zone moves a single-instance node there, or extends a replicated node to that zone.
 #[component]
 pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
-    let answer = use_query(Some(queries::NodeZones {
+    let query = use_query(Some(queries::NodeZones {
         node: props.node.clone(),
         scenario: props.design.text().to_owned(),
     }));
-    let ((zones, refused), field) = (&*answer.value, use_node_ref());
-    let add = {
+    let ((zones, locked_zones), field) = (&*query.value, use_node_ref());
+    let add_zone = {
         let (props, field) = (props.clone(), field.clone());
         move |event: SubmitEvent| {
             event.prevent_default();
@@ -43,23 +43,27 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
         }
     };
     html! {
-        <form class="row" onsubmit={add}>
+        <form class="row" onsubmit={add_zone}>
             <span class="hint" id="zones">{ "Zones" }</span>
-            <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| choice(props, zone, refused)) }</span>
-            if !refused.contains(&zones.next) {
-                <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!answer.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
+            <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| zone_button(props, zone, locked_zones)) }</span>
+            if !locked_zones.contains(&zones.next) {
+                <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!query.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
                 <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
             }
         </form>
     }
 }
 
-fn choice(props: &ZonePickerProps, (zone, is_there): &(String, bool), refused: &[String]) -> Html {
+fn zone_button(
+    props: &ZonePickerProps,
+    (zone, is_assigned): &(String, bool),
+    locked_zones: &[String],
+) -> Html {
     let (props, name) = (props.clone(), zone.clone());
     let toggle = move |_: MouseEvent| props.send(name.clone());
-    let disabled = refused.contains(zone);
+    let disabled = locked_zones.contains(zone);
     let title = disabled.then_some("The challenge needs a replica in each zone that fails. To use another zone, add a replica.");
-    html! { <button key={zone.clone()} type="button" aria-pressed={is_there.to_string()} {disabled} {title} onclick={toggle}>{ zone }</button> }
+    html! { <button key={zone.clone()} type="button" aria-pressed={is_assigned.to_string()} {disabled} {title} onclick={toggle}>{ zone }</button> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -68,16 +72,16 @@ pub(super) struct OutagesProps {
     pub dispatch: Dispatch,
 }
 
-/// Takes the hosts of a zone or region down at the cursor.
+/// Returns the action that crashes the hosts of a zone or region at the current playback time.
 pub(super) fn outage(target: &str) -> Action {
     let fault = json!({ "fault": "crash", "scope": "host", "target": target, "lasts": "10s" });
     Action::InjectFault(fault.to_string())
 }
 
-/// A button for each region and zone, which takes its hosts down at the cursor. Clients keep sending, wherever they are.
+/// Renders a button for each region and zone that crashes its hosts at the current playback time. Clients keep sending, even from a failed zone.
 #[component]
 pub(super) fn Outages(props: &OutagesProps) -> Html {
-    let answer = use_query(Some(queries::FaultDomains {
+    let query = use_query(Some(queries::FaultDomains {
         scenario: props.design.text().to_owned(),
     }));
     let button = |target: &String| {
@@ -87,5 +91,5 @@ pub(super) fn Outages(props: &OutagesProps) -> Html {
         };
         html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
     };
-    html! { { for answer.value.iter().map(button) } }
+    html! { { for query.value.iter().map(button) } }
 }

@@ -1,4 +1,4 @@
-//! Grading for `static/challenge.js`.
+//! Grades challenge solutions for `static/challenge.js`.
 
 use js_sys::Function;
 use netsplit_core::experiment::challenge;
@@ -8,20 +8,20 @@ use serde_json::json;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Grades a solution, and calls `on_run` with each seed. Returns `{grade, locked}` as JSON, where `locked` is the text that
-/// identifies the challenge, or `{problems}` if the solution is refused.
+/// Grades a solution, and calls `on_run` with each seed. Returns JSON: `{grade, locked}`, or `{problems}` if the solution is invalid. `locked` is the
+/// locked part of the scenario, which identifies the challenge.
 #[wasm_bindgen(js_name = gradeSolution, skip_typescript)]
 pub fn grade_solution(challenge: &str, solution: &str, on_run: &Function) -> String {
     let on_run = |seed: u32| drop(on_run.call1(&JsValue::NULL, &seed.into()));
     let grade = || {
         let solution = Document::parse(solution)?;
         let grade = challenge::grade(&Document::parse(challenge)?, &solution, &on_run)?;
-        let locked = solution.locked_part().map(|part| part.to_string());
-        Ok(json!({ "grade": grade, "locked": locked }))
+        let locked_part = solution.locked_part().map(|part| part.to_string());
+        Ok(json!({ "grade": grade, "locked": locked_part }))
     };
-    let refuse = |issues: Issues| {
+    let problems_json = |issues: Issues| {
         let problems: Vec<_> = issues.0.iter().map(ToString::to_string).collect();
         json!({ "problems": problems })
     };
-    grade().unwrap_or_else(refuse).to_string()
+    grade().unwrap_or_else(problems_json).to_string()
 }

@@ -42,8 +42,8 @@ fn help(item: &Item<'_>) -> String {
         .filter(|schema| schema["const"].is_null())
     {
         let is_optional = schema["anyOf"][1]["type"] == "null";
-        let omitted = none_label(&item.path.join(".")).filter(|_| is_optional);
-        let default = default(schema).or(omitted.map(str::to_owned));
+        let label_if_omitted = none_label(&item.path.join(".")).filter(|_| is_optional);
+        let default = default(schema).or(label_if_omitted.map(str::to_owned));
         sentences.extend(default.map(|default| format!("Default: {default}.")));
         if let aliases @ [_, _, ..] = spellings("", schema).as_slice() {
             sentences.push(format!("Spellings: `{}`.", aliases.join("`, `")));
@@ -70,7 +70,7 @@ fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
         let spellings = schema::key_spellings(key, property);
         if spellings.iter().all(|key| is_absent(key)) && key != "$schema" {
             let detail = detail(property) + if is_required { " (required)" } else { "" };
-            add(
+            add_completion(
                 &mut completions,
                 json!({ "label": spellings[0], "detail": detail, "help": help(&item.child(key)) }),
             );
@@ -78,7 +78,7 @@ fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
     }
     for (name, detail) in names::keys(document, &item.path) {
         if is_absent(&name) {
-            add(
+            add_completion(
                 &mut completions,
                 json!({ "label": name, "detail": detail, "help": item.description }),
             );
@@ -87,22 +87,26 @@ fn keys(document: &Value, item: &Item<'_>) -> Vec<Value> {
     completions
 }
 
-/// The type of a value in a word, or an example.
+/// Describes a value's type in one word, or by an example.
 fn detail(schema: &'static Value) -> String {
-    let first = alternatives(schema).first().copied().unwrap_or(schema);
-    match (first["examples"][0].as_str(), first["type"].as_str()) {
+    let first_form = alternatives(schema).first().copied().unwrap_or(schema);
+    match (
+        first_form["examples"][0].as_str(),
+        first_form["type"].as_str(),
+    ) {
         (Some(example), _) => format!("e.g. {example}"),
         (_, Some("array")) => "list".to_owned(),
         (_, Some(other)) => other.to_owned(),
-        _ if first["const"].is_string() => "option".to_owned(),
+        _ if first_form["const"].is_string() => "option".to_owned(),
         _ => "any value".to_owned(),
     }
 }
 
 fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
     let mut completions = Vec::new();
-    let mut offer =
-        |label: &str, help: &str| add(&mut completions, json!({ "label": label, "help": help }));
+    let mut offer = |label: &str, help: &str| {
+        add_completion(&mut completions, json!({ "label": label, "help": help }))
+    };
     let forms = item.forms();
     for form in &forms {
         if let Some(word) = form["const"].as_str() {
@@ -131,7 +135,7 @@ fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
 }
 
 /// Adds a completion unless its label is already there.
-fn add(completions: &mut Vec<Value>, completion: Value) {
+fn add_completion(completions: &mut Vec<Value>, completion: Value) {
     if completions
         .iter()
         .all(|existing| existing["label"] != completion["label"])

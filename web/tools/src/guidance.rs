@@ -19,18 +19,18 @@ const ADVICE_EVENTS: f64 = 5e6;
 /// The event budget for finding one fix.
 const SEARCH_EVENTS: f64 = 1e7;
 
-/// Calls `measure` with a simulator for as many seeds as a user will wait for, which may be none.
+/// Calls `measure` with a simulator that has as many seeds as the event budget allows, possibly zero.
 fn simulate(
     scenario: &str,
     measure: impl FnOnce(&Document, &Simulator<'_>) -> Result<Value, Issues>,
 ) -> Result<String, String> {
-    let measured = || {
+    let try_measure = || {
         let document = Document::parse(scenario)?;
         let seeds = guidance::affordable(&experiment::plan(&document)?, ADVICE_EVENTS);
-        let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        measure(&document, &Simulator::new(seeds, SEARCH_EVENTS, &run))
+        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+        measure(&document, &Simulator::new(seeds, SEARCH_EVENTS, &run_jobs))
     };
-    to_json_result(measured())
+    to_json_result(try_measure())
 }
 
 /// A scenario's failed checks with their causes and fixes, and its advice without measurements.
@@ -46,9 +46,9 @@ pub fn advise(scenario: &str) -> Result<String, String> {
             .collect();
         let advice = advisor::grouped(document)?
             .into_iter()
-            .map(|(first, alike)| {
-                let mut value = json!(first);
-                value["alike"] = alike.into_iter().map(|advice| advice.path).collect();
+            .map(|(representative, similar)| {
+                let mut value = json!(representative);
+                value["alike"] = similar.into_iter().map(|advice| advice.path).collect();
                 value
             });
         Ok(json!({
@@ -68,10 +68,10 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 pub fn worth(scenario: &str, index: usize) -> Result<String, String> {
     simulate(scenario, |document, simulator| {
         let advice = advisor::grouped(document)?;
-        let assessed = advice
+        let result = advice
             .get(index)
             .map(|(advice, _)| guidance::assess(document, advice, simulator));
-        Ok(assessed.map_or(Value::Null, |measured| assessment(document, measured)))
+        Ok(result.map_or(Value::Null, |rated_fix| assessment(document, rated_fix)))
     })
 }
 
@@ -86,17 +86,17 @@ fn failure(document: &Document, failure: Failure) -> Value {
     })
 }
 
-/// `mended` is the scenario with the change. A harmful change has none, so the page cannot offer it.
+/// Converts an assessment to JSON. Its `mended` field holds the fixed scenario, or `null` for a harmful fix so that the page cannot offer it.
 fn assessment(document: &Document, assessment: Assessment) -> Value {
     let advice = &assessment.advice;
-    let mended = advice
+    let fixed_design = advice
         .mend(document)
         .ok()
         .filter(|_| assessment.rating != Rating::Harmful);
     json!({
         "remedy": advice.remedy,
         "lab": advice.lab,
-        "mended": mended.map(|mended| mended.text()),
+        "mended": fixed_design.map(|design| design.text()),
         "rank": assessment.rating as u8,
         "benefit": assessment.benefit,
         "warning": assessment.warning,
@@ -124,7 +124,7 @@ pub fn questions() -> String {
 #[wasm_bindgen(skip_typescript)]
 pub fn decide(answers: &str) -> Result<String, String> {
     let guide = guide::guide();
-    let decisions = read(answers).and_then(|answers| {
+    let decisions = parse_answers(answers).and_then(|answers| {
         let answers = guide.complete(&answers)?;
         let decisions = guide.decide(&answers).into_iter();
         Ok(decisions
@@ -140,17 +140,17 @@ pub fn decide(answers: &str) -> Result<String, String> {
 /// If the answers are invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn design(title: &str, answers: &str) -> Result<String, String> {
-    let answers = read(answers);
+    let answers = parse_answers(answers);
     let design = answers.and_then(|answers| guidance::design(&guide::guide(), title, &answers));
     to_json_result(design.map(|design| design.value().clone()))
 }
 
-fn read(answers: &str) -> Result<Answers, Issues> {
+fn parse_answers(answers: &str) -> Result<Answers, Issues> {
     serde_json::from_str(answers).map_err(|cause| Issue::whole(cause.to_string()).into())
 }
 
 /// Serialises a value as JSON, or its errors as text.
-fn to_json_result(found: Result<Value, Issues>) -> Result<String, String> {
-    let text = found.map(|value| value.to_string());
+fn to_json_result(result: Result<Value, Issues>) -> Result<String, String> {
+    let text = result.map(|value| value.to_string());
     text.map_err(|issues| issues.to_string())
 }

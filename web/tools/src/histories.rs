@@ -22,8 +22,8 @@ use serde_json::{Value as Json, json};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Checks a history. `question` holds the options of `netsplit check` by name; an empty option counts as absent.
-/// `begins` receives the number of operations before the check starts.
+/// Checks a history. `question` holds the options of `netsplit check` by name; an empty option counts as absent. `on_start` receives the number of
+/// operations before the check starts.
 ///
 /// # Errors
 /// If the history or an option is invalid.
@@ -31,10 +31,10 @@ use wasm_bindgen::prelude::wasm_bindgen;
 pub fn check_history(
     bytes: &Uint8Array,
     question: &str,
-    begins: &Function,
+    on_start: &Function,
 ) -> Result<String, String> {
     let report_count = |count: usize| {
-        let _ = begins.call1(&JsValue::NULL, &(count as f64).into());
+        let _ = on_start.call1(&JsValue::NULL, &(count as f64).into());
     };
     answer(&bytes.to_vec(), question, report_count).map(|answer| answer.to_string())
 }
@@ -49,22 +49,22 @@ pub fn draw_history(part: &str, width: f64) -> Result<String, String> {
     Ok(svg::to_text(&excerpt::draw(&part, width)))
 }
 
-fn answer(bytes: &[u8], question: &str, begins: impl FnOnce(usize)) -> Result<Json, String> {
+fn answer(bytes: &[u8], question: &str, on_start: impl FnOnce(usize)) -> Result<Json, String> {
     let request = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
     let text = input::decode(bytes).map_err(|refusal| refusal.problem)?;
     let report = judge::check(
         text.as_bytes(),
-        &read(&request)?,
+        &parse_options(&request)?,
         option(&request, "consistency")?,
-        begins,
+        on_start,
     );
     let report = report.map_err(|issue| issue.to_string())?;
-    let checked = &report.judged;
-    let rows = evidence::rows(checked).into_iter();
+    let result = &report.judged;
+    let rows = evidence::rows(result).into_iter();
     let rows: Vec<Json> = rows
         .map(|row| json!({ "cells": row.cells, "last": row.is_last }))
         .collect();
-    let mut answer = match checked {
+    let mut answer = match result {
         Judged::Keys(checked) => json!({
             "says": capital(after_colon(&checked.finding.says)),
             "counts": counts_of_keys(&checked.history),
@@ -73,17 +73,17 @@ fn answer(bytes: &[u8], question: &str, begins: impl FnOnce(usize)) -> Result<Js
         }),
         Judged::Workload(checked) => workload_json(checked),
     };
-    answer["holds"] = match checked.holds() {
+    answer["holds"] = match result.holds() {
         Holds::Yes => true.into(),
         Holds::No => false.into(),
         Holds::Undecided => Json::Null,
     };
     answer["verdict"] = verdict(&report).into();
     answer["anomalies"] = report.anomalies.as_slice().into();
-    answer["model"] = checked.judge().name().into();
+    answer["model"] = result.judge().name().into();
     answer["headings"] = HEADINGS.as_slice().into();
     answer["rows"] = rows.into();
-    answer["part"] = json!(views::excerpt(checked));
+    answer["part"] = json!(views::excerpt(result));
     Ok(answer)
 }
 
@@ -97,8 +97,8 @@ where
     option.map_err(|problem| format!("{name}: {problem}"))
 }
 
-fn read(request: &Json) -> Result<Question, String> {
-    let usual = Options::default();
+fn parse_options(request: &Json) -> Result<Question, String> {
+    let defaults = Options::default();
     Ok(Question {
         judge: option(request, "model")?,
         consistency: None,
@@ -107,9 +107,9 @@ fn read(request: &Json) -> Result<Question, String> {
             read_value: option(request, "read-value")?,
         },
         options: Options {
-            initial: option(request, "initial")?.unwrap_or(usual.initial),
-            nil: option(request, "nil")?.unwrap_or(usual.nil),
-            failed_cas: option(request, "failed-cas")?.unwrap_or(usual.failed_cas),
+            initial: option(request, "initial")?.unwrap_or(defaults.initial),
+            nil: option(request, "nil")?.unwrap_or(defaults.nil),
+            failed_cas: option(request, "failed-cas")?.unwrap_or(defaults.failed_cas),
             ..Options::default()
         },
     })
@@ -117,25 +117,26 @@ fn read(request: &Json) -> Result<Question, String> {
 
 /// The verdict in a few words.
 fn verdict(report: &Report) -> String {
-    let checked = &report.judged;
-    let holds = match checked.holds() {
+    let result = &report.judged;
+    let holds = match result.holds() {
         Holds::Yes => true,
         Holds::No => false,
         Holds::Undecided => return "Inconclusive".to_owned(),
     };
-    let of_two = |well: &str, badly: &str| if holds { well } else { badly }.to_owned();
-    match checked {
+    let pick_text =
+        |if_passed: &str, if_failed: &str| if holds { if_passed } else { if_failed }.to_owned();
+    match result {
         Judged::Keys(checked) => checked.guarantee.verdict(holds).to_owned(),
         Judged::Workload(checked) => match checked.workload {
             Workload::ListAppend | Workload::RwRegister => {
                 let level = report.level.unwrap_or_default().name().replace('-', " ");
-                of_two(&capital(&level), &format!("Not {level}"))
+                pick_text(&capital(&level), &format!("Not {level}"))
             }
-            Workload::MultiRegister => of_two("Linearizable", "Not linearizable"),
-            Workload::LongFork => of_two("No long fork", "Long fork found"),
-            Workload::Bank => of_two("Bank invariants satisfied", "Bank invariants violated"),
-            Workload::Counter => of_two("Counter bounds satisfied", "Counter bounds violated"),
-            Workload::Set | Workload::Queue => of_two(
+            Workload::MultiRegister => pick_text("Linearizable", "Not linearizable"),
+            Workload::LongFork => pick_text("No long fork", "Long fork found"),
+            Workload::Bank => pick_text("Bank invariants satisfied", "Bank invariants violated"),
+            Workload::Counter => pick_text("Counter bounds satisfied", "Counter bounds violated"),
+            Workload::Set | Workload::Queue => pick_text(
                 "No lost or unexpected elements",
                 "Elements were lost, or read without being added",
             ),
@@ -143,64 +144,66 @@ fn verdict(report: &Report) -> String {
     }
 }
 
-fn workload_json(checked: &JudgedWorkload) -> Json {
-    let found = &checked.judgement;
-    let cycle = found.evidence.first().map(|fault| &fault.circle);
+fn workload_json(result: &JudgedWorkload) -> Json {
+    let judgement = &result.judgement;
+    let cycle = judgement.evidence.first().map(|fault| &fault.circle);
     let cycle = cycle.into_iter().flatten();
     let cycle: Vec<Json> = cycle
         .map(|link| json!({ "code": link.code, "says": link.says }))
         .collect();
-    let mut faults = found.evidence.iter().map(|fault| fault.says.as_str());
-    let is_transactional = matches!(
-        checked.workload,
-        Workload::ListAppend | Workload::RwRegister
-    );
-    let well = if found.holds == Holds::Yes && is_transactional {
+    let mut anomalies = judgement.evidence.iter().map(|fault| fault.says.as_str());
+    let is_transactional = matches!(result.workload, Workload::ListAppend | Workload::RwRegister);
+    let summary = if judgement.holds == Holds::Yes && is_transactional {
         "Every read is valid, and the writes can be ordered without any dependency cycle that the isolation level forbids."
     } else {
-        &found.says
+        &judgement.says
     };
-    let first = faults.next().unwrap_or(well);
+    let message = anomalies.next().unwrap_or(summary);
     // The anomaly's name precedes the list of the cycle's edges.
-    let name = first.split_once(':').map_or(first, |(name, _)| name);
-    // Text after the edges qualifies the cycle: it is truncated, or assumes a write order.
-    let last = cycle.last().and_then(|link| link["says"].as_str());
-    let remark = last.and_then(|last| first.rsplit_once(last));
+    let name = message.split_once(':').map_or(message, |(name, _)| name);
+    // Any text after the edges is a caveat: the cycle is truncated, or it assumes a write order.
+    let last_edge = cycle.last().and_then(|link| link["says"].as_str());
+    let remark = last_edge.and_then(|edge| message.rsplit_once(edge));
     let remark = remark.map_or("", |(_, remark)| remark);
     json!({
         "says": match cycle.len() {
-            0 => first.to_owned(),
+            0 => message.to_owned(),
             1 => format!("{name}."),
             _ => format!("{name}: these transactions form a forbidden dependency cycle.{remark}"),
         },
         "circle": cycle,
-        "others": faults.collect::<Vec<_>>(),
-        "counts": counts_of_workload(checked),
+        "others": anomalies.collect::<Vec<_>>(),
+        "counts": counts_of_workload(result),
         "minimal": true,
     })
 }
 
 fn counts_of_keys(history: &History) -> [usize; 4] {
     let operations = history.operations.iter();
-    let unknown = operations.filter(|operation| operation.outcome == Completion::Unknown);
+    let unknown_outcomes = operations.filter(|operation| operation.outcome == Completion::Unknown);
     [
         history.operations.len(),
         history.processes.len(),
         history.keys.len(),
-        unknown.count(),
+        unknown_outcomes.count(),
     ]
 }
 
-/// The counts for a workload, whose keys are those that its transactions access.
-fn counts_of_workload(checked: &JudgedWorkload) -> [usize; 4] {
-    let steps = &checked.steps;
+/// Counts a workload's operations, processes, keys accessed by transactions, and operations with an unknown outcome.
+fn counts_of_workload(result: &JudgedWorkload) -> [usize; 4] {
+    let steps = &result.steps;
     let processes: BTreeSet<&str> = steps.iter().map(|step| step.process.as_str()).collect();
     let transactions = steps.iter().filter(|step| step.function == "txn");
-    let parts = transactions.flat_map(|step| step.asked.list().unwrap_or_default());
-    let keys = parts.filter_map(|part| part.list()?.get(1).and_then(Tree::leaf));
+    let micro_ops = transactions.flat_map(|step| step.asked.list().unwrap_or_default());
+    let keys = micro_ops.filter_map(|part| part.list()?.get(1).and_then(Tree::leaf));
     let keys: BTreeSet<&Value> = keys.collect();
-    let unknown = steps.iter().filter(|step| step.end == End::Unknown);
-    [steps.len(), processes.len(), keys.len(), unknown.count()]
+    let unknown_outcomes = steps.iter().filter(|step| step.end == End::Unknown);
+    [
+        steps.len(),
+        processes.len(),
+        keys.len(),
+        unknown_outcomes.count(),
+    ]
 }
 
 fn after_colon(text: &str) -> &str {
@@ -211,11 +214,11 @@ fn after_colon(text: &str) -> &str {
 mod tests {
     use super::*;
 
-    fn asked(text: &str, question: &str) -> Result<Json, String> {
+    fn check_text(text: &str, question: &str) -> Result<Json, String> {
         answer(text.as_bytes(), question, |_| {})
     }
 
-    const STALE: &str = "{:process 0, :type :invoke, :f :write, :value 1}
+    const STALE_READ: &str = "{:process 0, :type :invoke, :f :write, :value 1}
         {:process 0, :type :ok, :f :write, :value 1}
         {:process 0, :type :invoke, :f :write, :value 2}
         {:process 0, :type :ok, :f :write, :value 2}
@@ -225,37 +228,37 @@ mod tests {
 
     #[test]
     fn the_response_has_every_field_that_the_page_shows() {
-        let found = asked(STALE, "{}").unwrap();
-        assert_eq!(found["verdict"], "Not linearizable");
-        assert_eq!(found["holds"], false);
-        assert_eq!(found["model"], "register");
-        assert_eq!(found["counts"], json!([4, 2, 1, 1]));
-        let says = found["says"].as_str().unwrap();
+        let result = check_text(STALE_READ, "{}").unwrap();
+        assert_eq!(result["verdict"], "Not linearizable");
+        assert_eq!(result["holds"], false);
+        assert_eq!(result["model"], "register");
+        assert_eq!(result["counts"], json!([4, 2, 1, 1]));
+        let message = result["says"].as_str().unwrap();
         assert!(
-            says.starts_with("The read by client 1 on line 6 returned value 1, but"),
-            "{says}"
+            message.starts_with("The read by client 1 on line 6 returned value 1, but"),
+            "{message}"
         );
-        assert_eq!(found["rows"][2]["last"], true);
-        let sequential = asked(STALE, r#"{ "consistency": "sequential" }"#).unwrap();
+        assert_eq!(result["rows"][2]["last"], true);
+        let sequential = check_text(STALE_READ, r#"{ "consistency": "sequential" }"#).unwrap();
         assert_eq!(sequential["verdict"], "Sequentially consistent");
-        let drawn = draw_history(&found["part"].to_string(), 390.0).unwrap();
+        let picture = draw_history(&result["part"].to_string(), 390.0).unwrap();
         assert!(
-            drawn.starts_with("<svg") && drawn.contains("write 2"),
-            "{drawn}"
+            picture.starts_with("<svg") && picture.contains("write 2"),
+            "{picture}"
         );
     }
 
     #[test]
     fn options_are_those_of_the_command_line() {
-        let refused = asked(STALE, r#"{ "model": "fast" }"#).unwrap_err();
-        assert!(refused.starts_with("model: "), "{refused}");
-        let nil = "{:process 0, :type :invoke, :f :read, :value nil}
+        let error = check_text(STALE_READ, r#"{ "model": "fast" }"#).unwrap_err();
+        assert!(error.starts_with("model: "), "{error}");
+        let nil_read_history = "{:process 0, :type :invoke, :f :read, :value nil}
             {:process 0, :type :ok, :f :read, :value nil}
             {:process 0, :type :invoke, :f :write, :value 1}
             {:process 0, :type :ok, :f :write, :value 1}
             {:process 0, :type :invoke, :f :read, :value nil}
             {:process 0, :type :ok, :f :read, :value 1}";
-        let holds = |question| asked(nil, question).unwrap()["holds"].clone();
+        let holds = |question| check_text(nil_read_history, question).unwrap()["holds"].clone();
         assert_eq!(holds(r#"{ "initial": "0" }"#), false);
         assert_eq!(holds(r#"{ "initial": "0", "nil": "unknown" }"#), true);
         assert_eq!(holds(r#"{ "initial": "", "nil": "" }"#), true);
@@ -274,19 +277,23 @@ mod tests {
             event("invoke") + &event("ok")
         });
         let text: String = events.collect();
-        let found = asked(&text, "{}").unwrap();
-        assert_eq!(found["verdict"], "Not serializable");
+        let result = check_text(&text, "{}").unwrap();
+        assert_eq!(result["verdict"], "Not serializable");
         assert_eq!(
-            found["says"],
+            result["says"],
             "Write skew (G2-item): these transactions form a forbidden dependency cycle."
         );
-        assert_eq!(found["circle"].as_array().map(Vec::len), Some(2));
-        assert_eq!(found["counts"], json!([3, 1, 2, 0]));
-        let weaker = asked(&text, r#"{ "consistency": "snapshot-isolation" }"#).unwrap();
-        assert_eq!(weaker["verdict"], "Snapshot isolation");
+        assert_eq!(result["circle"].as_array().map(Vec::len), Some(2));
+        assert_eq!(result["counts"], json!([3, 1, 2, 0]));
+        let snapshot_result =
+            check_text(&text, r#"{ "consistency": "snapshot-isolation" }"#).unwrap();
+        assert_eq!(snapshot_result["verdict"], "Snapshot isolation");
         let level = r#"{ "consistency": "strong-session-snapshot-isolation" }"#;
-        let session = asked(&text, level).unwrap();
-        assert_eq!(session["verdict"], "Not strong session snapshot isolation");
-        assert_eq!(session["anomalies"], json!(["G-single-process"]));
+        let session_result = check_text(&text, level).unwrap();
+        assert_eq!(
+            session_result["verdict"],
+            "Not strong session snapshot isolation"
+        );
+        assert_eq!(session_result["anomalies"], json!(["G-single-process"]));
     }
 }

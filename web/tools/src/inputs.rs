@@ -12,7 +12,7 @@ use netsplit_core::params::Issues;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// A scenario file in any encoding and format, as the JSON that the page's own binary reads.
+/// Converts a scenario file in any supported encoding and format to the JSON that the page's main binary reads.
 ///
 /// # Errors
 /// A sentence with the line and column, if the file is not text or not valid YAML.
@@ -31,7 +31,7 @@ pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
     input::decode(bytes).map_err(|refusal| refusal.problem)
 }
 
-/// Merges product configuration into a call, whose `policies` are JSON. Returns the JSON of a `Reading` of `static/import-form.js`.
+/// Merges product configuration into a call, whose `policies` are JSON. Returns a `Reading` (see `static/import-form.js`) as JSON.
 #[wasm_bindgen(js_name = readConfiguration, skip_typescript)]
 pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {
     let policies = serde_json::from_str(policies).unwrap_or_default();
@@ -44,7 +44,7 @@ pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &st
     ))
 }
 
-/// Reads measured latencies into the distribution at a path. Returns the JSON of a `Reading` of `static/import-form.js`.
+/// Converts measured latencies to a distribution for the setting at `path`. Returns a `Reading` (see `static/import-form.js`) as JSON.
 #[wasm_bindgen(js_name = readLatencies, skip_typescript)]
 pub fn read_latencies(path: &str, bytes: &[u8], options: &str) -> String {
     reading(latencies(path, bytes, &Options::parse(options)))
@@ -67,18 +67,18 @@ fn configuration(
     call: &str,
     existing: &WholeCall,
     bytes: &[u8],
-    chosen: &Options,
+    user_options: &Options,
 ) -> Result<Value, Refusal> {
     let text = input::decode(bytes)?;
-    let format = match chosen.get("as") {
+    let format = match user_options.get("as") {
         Some(product) => product.parse()?,
         None => config_import::detect(&text)?,
     };
     let mut options = ImportOptions::default();
     options.format = Some(format);
-    options.route = chosen.get("route");
-    options.method = chosen.get("method");
-    options.profile = chosen.get("profile");
+    options.route = user_options.get("route");
+    options.method = user_options.get("method");
+    options.profile = user_options.get("profile");
     let import = config_import::import_with(&text, &options)?;
     let merge = merge(&import, format, call, existing)?;
     let notes = [import.notes, merge.notes].concat();
@@ -89,35 +89,37 @@ fn configuration(
     }))
 }
 
-fn latencies(path: &str, bytes: &[u8], chosen: &Options) -> Result<Value, Refusal> {
+fn latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<Value, Refusal> {
     let mut options = LatencyOptions::default();
-    options.column = chosen.get("column");
-    options.series = chosen.get("series");
-    let unit = chosen.get("unit").map(|unit| format!("1{unit}").parse());
+    options.column = user_options.get("column");
+    options.series = user_options.get("series");
+    let unit = user_options
+        .get("unit")
+        .map(|unit| format!("1{unit}").parse());
     options.unit = unit.transpose()?;
-    let read = latency_import::read(BufReader::new(Decoder::new(bytes)), &options)?;
+    let import = latency_import::read(BufReader::new(Decoder::new(bytes)), &options)?;
     Ok(json!({
-        "summary": read.summary,
-        "settings": [[path, read.measured.distribution().to_string()]],
-        "notes": read.measured.notes,
+        "summary": import.summary,
+        "settings": [[path, import.measured.distribution().to_string()]],
+        "notes": import.measured.notes,
     }))
 }
 
 fn reading(result: Result<Value, Refusal>) -> String {
-    let refused = |refusal: Refusal| {
+    let error_json = |refusal: Refusal| {
         let choice = refusal.choice;
         let choice =
             choice.map(|choice| json!({ "option": choice.option, "values": choice.values }));
         json!({ "problem": refusal.problem, "choice": choice })
     };
-    result.unwrap_or_else(refused).to_string()
+    result.unwrap_or_else(error_json).to_string()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn parsed(reading: &str) -> Value {
+    fn parse_json(reading: &str) -> Value {
         serde_json::from_str(reading).unwrap()
     }
 
@@ -137,33 +139,36 @@ mod tests {
         let config = br#"{"methodConfig": [
             {"name": [{"service": "shop.Cart", "method": "Get"}], "timeout": "2s"},
             {"name": [{"service": "shop.Cart", "method": "Put"}], "timeout": "7s"}]}"#;
-        let refused = parsed(&read_configuration(
+        let error = parse_json(&read_configuration(
             "lb->app",
             "{}",
             config,
             r#"{"as": ""}"#,
         ));
-        assert_eq!(refused["choice"]["option"], "method", "{refused}");
-        let options = json!({ "method": refused["choice"]["values"][1] }).to_string();
-        let read = parsed(&read_configuration("lb->app", "{}", config, &options));
-        assert_eq!(read["summary"], "Read gRPC configuration.");
-        assert!(read["settings"].to_string().contains("\"7s\""), "{read}");
+        assert_eq!(error["choice"]["option"], "method", "{error}");
+        let options = json!({ "method": error["choice"]["values"][1] }).to_string();
+        let result = parse_json(&read_configuration("lb->app", "{}", config, &options));
+        assert_eq!(result["summary"], "Read gRPC configuration.");
+        assert!(
+            result["settings"].to_string().contains("\"7s\""),
+            "{result}"
+        );
     }
 
     #[test]
     fn the_import_is_merged_into_the_existing_policies() {
         let config = br#"{"methodConfig": [{"name": [{}], "timeout": "30s"}]}"#;
         let policies = r#"{"timeout": "200ms", "retry": {"attempts": 3}}"#;
-        let read = parsed(&read_configuration("a->b", policies, config, "{}"));
-        let mut settings = read["settings"].as_array().unwrap().clone();
-        // Every gRPC channel reconnects with backoff.
+        let result = parse_json(&read_configuration("a->b", policies, config, "{}"));
+        let mut settings = result["settings"].as_array().unwrap().clone();
+        // Ignore the `reconnect` settings, which every gRPC import adds.
         settings.retain(|setting| !setting[0].to_string().contains(".reconnect."));
         assert_eq!(settings, [json!(["calls.a->b.deadline", "30s"])]);
         assert!(
-            read["notes"]
+            result["notes"]
                 .to_string()
                 .contains("keep their current values"),
-            "{read}"
+            "{result}"
         );
     }
 
@@ -171,9 +176,9 @@ mod tests {
     fn the_chosen_column_and_unit_scale_the_distribution() {
         let table = b"read,write\r\n1,30\r\n2,40\r\n3,50\r\n";
         let options = r#"{"column": "write", "unit": "s"}"#;
-        let read = parsed(&read_latencies("nodes.db.read", table, options));
-        assert_eq!(read["settings"][0][0], "nodes.db.read");
-        let distribution = read["settings"][0][1].as_str().unwrap();
+        let result = parse_json(&read_latencies("nodes.db.read", table, options));
+        assert_eq!(result["settings"][0][0], "nodes.db.read");
+        let distribution = result["settings"][0][1].as_str().unwrap();
         assert!(distribution.contains("50s"), "{distribution}");
     }
 }

@@ -1,4 +1,4 @@
-//! Policies of products: their defaults, and their configuration, which `static/products.js` shows.
+//! Product defaults and configuration export, for `static/products.js`.
 
 use netsplit_core::config_export::{Format, export_selected};
 use netsplit_core::config_import::ImportFormat;
@@ -10,7 +10,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 /// The products' default policies for a call, as a JSON array of `{ product, path, text, about }`.
 #[wasm_bindgen(skip_typescript)]
 pub fn defaults(call: &str) -> String {
-    let of = |policy: products::Policy| {
+    let to_json = |policy: products::Policy| {
         json!({
             "product": policy.product,
             "path": format!("calls.{call}.{}", policy.part),
@@ -18,7 +18,7 @@ pub fn defaults(call: &str) -> String {
             "about": about(&policy.product, &policy.version, &policy.about, &policy.not_modelled),
         })
     };
-    let defaults: Value = products::policies().into_iter().map(of).collect();
+    let defaults: Value = products::policies().into_iter().map(to_json).collect();
     defaults.to_string()
 }
 
@@ -56,16 +56,16 @@ fn about(product: &str, version: &str, about: &str, not_modelled: &[String]) -> 
 #[wasm_bindgen(skip_typescript)]
 pub fn formats() -> Vec<String> {
     let formats = Format::ALL.iter();
-    let both = formats.flat_map(|(word, format)| [*word, format.name()]);
-    both.map(str::to_owned).collect()
+    let ids_and_names = formats.flat_map(|(id, format)| [*id, format.name()]);
+    ids_and_names.map(str::to_owned).collect()
 }
 
-/// Products whose configuration is imported, in the same form as [`formats`].
+/// The import formats, listed in the same way as in [`formats`].
 #[wasm_bindgen(js_name = importFormats, skip_typescript)]
 pub fn import_formats() -> Vec<String> {
     let formats = ImportFormat::all().into_iter();
-    let both = formats.flat_map(|(word, format)| [word, format.name()]);
-    both.map(str::to_owned).collect()
+    let ids_and_names = formats.flat_map(|(id, format)| [id, format.name()]);
+    ids_and_names.map(str::to_owned).collect()
 }
 
 /// Exports one call's policies as product configuration, followed by remarks.

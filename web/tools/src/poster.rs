@@ -6,22 +6,22 @@ use netsplit_picture::internal::Poster;
 use serde_json::json;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Returns JSON: `{ name, title, files }` with pairs of a name's ending and an SVG text, or `{ needs }` for a `lab` or a `src` file.
-/// Call again with its text as `source`.
+/// Draws a block's poster, and returns `{ name, title, files }` as JSON, where `files` has pairs of a file name suffix and SVG text. If the block
+/// refers to a `lab` or a `src` file, returns `{ needs }` instead; call again with that scenario's text as `source`.
 ///
 /// # Errors
 /// The block's first error, or the reason why its run has no picture.
 #[wasm_bindgen(js_name = drawPoster, skip_typescript)]
 pub fn draw_poster(text: &str, source: Option<String>) -> Result<String, String> {
-    let first =
+    let first_error =
         |errors: Vec<BlockError>| errors.first().map(ToString::to_string).unwrap_or_default();
-    let block = Block::parse(text).map_err(first)?;
+    let block = Block::parse(text).map_err(first_error)?;
     let source = match (block.source(), source) {
         (Source::Lab(id), None) => return Ok(json!({ "needs": { "lab": id } }).to_string()),
         (Source::File(path), None) => return Ok(json!({ "needs": { "src": path } }).to_string()),
         (_, source) => source.unwrap_or_default(),
     };
-    let block = block.resolve(&source).map_err(first)?;
+    let block = block.resolve(&source).map_err(first_error)?;
     let poster = Poster::of(&block).map_err(|issues| issues.to_string())?;
     let files = poster.files().map_err(|issue| issue.to_string())?;
     Ok(

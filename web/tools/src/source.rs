@@ -5,7 +5,7 @@ use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// Edits `text` so that it parses to the scenario `after_json`. Its comments, key order and format stay.
+/// Edits `text` so that it parses to the scenario `after_json`, preserving its comments, key order and format.
 ///
 /// # Errors
 /// If either argument does not parse or the edit cannot be made in place.
@@ -23,16 +23,16 @@ pub fn print_source(json: &str) -> Result<String, String> {
     Ok(input::print_source(&document(json)?))
 }
 
-/// For a JSON array of issue paths, a JSON array of `[from, to]` offsets in UTF-16 code units. See [`input::locate_paths`].
+/// Maps a JSON array of issue paths to a JSON array of `[from, to]` offsets in UTF-16 code units. See [`input::locate_paths`].
 ///
 /// # Errors
 /// If `paths_json` is not an array of strings.
 #[wasm_bindgen(js_name = locateIssues, skip_typescript)]
 pub fn locate_issues(text: &str, paths_json: &str) -> Result<String, String> {
     let paths: Vec<String> = serde_json::from_str(paths_json).map_err(|error| error.to_string())?;
-    let utf16 = |at: usize| text[..at].encode_utf16().count();
+    let utf16_offset = |at: usize| text[..at].encode_utf16().count();
     let ranges = input::locate_paths(text, &paths).into_iter();
-    let ranges = ranges.map(|range| json!([utf16(range.start), utf16(range.end)]));
+    let ranges = ranges.map(|range| json!([utf16_offset(range.start), utf16_offset(range.end)]));
     Ok(ranges.collect::<Value>().to_string())
 }
 

@@ -33,14 +33,14 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
     let announce = |finding: &Finding| post(json!({ "found": finding.title }));
     let report = guidance::stress_test_with(&document, &simulator, &announce)?;
     let ranks = 0..report.findings.len();
-    let top: Vec<_> = ranks.filter(|rank| report.is_top(*rank)).collect();
+    let top_ranks: Vec<_> = ranks.filter(|rank| report.is_top(*rank)).collect();
     let mut value = json!(report);
     value["findings"] = report.findings.iter().map(describe).collect();
     value["headline"] = report.headline().into();
     value["untested"] = report.not_tested_by_reason().into();
-    value["top"] = json!(top);
+    value["top"] = json!(top_ranks);
     post(json!({ "report": value }));
-    for rank in top {
+    for rank in top_ranks {
         let finding = &report.findings[rank];
         let fix = finding.fix(&simulator);
         let fix = fix.map(|(fix, passes)| describe_fix(&document, finding, &fix, passes));
@@ -57,16 +57,18 @@ fn describe(finding: &Finding) -> Value {
     value
 }
 
-/// `design` and `experiment` are those scenarios with the fix; `null` if the fix is harmful or does not apply.
+/// Converts a fix to JSON. The `design` and `experiment` fields hold the user's design and the finding's scenario with the fix applied, or `null` if
+/// the fix is harmful or does not apply.
 fn describe_fix(design: &Document, finding: &Finding, fix: &Assessment, passes: bool) -> Value {
-    // A fix may retarget the experiment's fault, which the design does not have.
-    let mut for_design = fix.advice.clone();
-    for_design
+    // Drop changes to faults: a fix may retarget the injected fault, which the user's design does not have.
+    let mut design_fix = fix.advice.clone();
+    design_fix
         .fix
         .retain(|(path, _)| !path.starts_with("faults."));
-    let fixed = |advice: &Advice, document: &Document| {
-        let fixed = advice.mend(document).ok()?;
-        (fix.rating != Rating::Harmful && experiment::plan(&fixed).is_ok()).then(|| fixed.text())
+    let apply_fix = |advice: &Advice, document: &Document| {
+        let fixed_document = advice.mend(document).ok()?;
+        (fix.rating != Rating::Harmful && experiment::plan(&fixed_document).is_ok())
+            .then(|| fixed_document.text())
     };
     let effects = fix.trials.iter().map(|(_, effect)| effect.to_string());
     json!({
@@ -74,7 +76,7 @@ fn describe_fix(design: &Document, finding: &Finding, fix: &Assessment, passes: 
         "passes": passes,
         "warning": fix.warning,
         "effects": effects.collect::<Value>(),
-        "design": fixed(&for_design, design),
-        "experiment": fixed(&fix.advice, &finding.document),
+        "design": apply_fix(&design_fix, design),
+        "experiment": apply_fix(&fix.advice, &finding.document),
     })
 }

@@ -22,29 +22,30 @@ pub struct SystemImport(Importer);
 
 #[wasm_bindgen]
 impl SystemImport {
-    /// `sampling` is the sampling probability of traces that state none.
+    /// Creates an importer. `sampling` is the sampling probability to assume for traces that do not state their own.
     ///
     /// # Errors
     /// If it is not a probability.
     #[wasm_bindgen(constructor)]
     pub fn new(sampling: Option<f64>) -> Result<Self, String> {
         let mut importer = Importer::default();
-        let set = sampling.map_or(Ok(()), |sampling| importer.set_sampling(sampling));
-        set.map(|()| Self(importer))
+        let result = sampling.map_or(Ok(()), |sampling| importer.set_sampling(sampling));
+        result
+            .map(|()| Self(importer))
             .map_err(|issues| issues.to_string())
     }
 
-    /// Reads a file. `next_chunk` returns its next bytes, and none at its end.
+    /// Reads a file. Each call to `next_chunk` returns the next bytes, or an empty array at the end of the file.
     ///
     /// # Errors
     /// The problem with the file, after its name.
     pub fn add(&mut self, name: &str, next_chunk: &Function) -> Result<(), String> {
         let chunk = Cursor::default();
-        let added = self.0.add_or_skip(name, Chunks { next_chunk, chunk });
-        added.map_err(|issues| issues.to_string())
+        let result = self.0.add_or_skip(name, Chunks { next_chunk, chunk });
+        result.map_err(|issues| issues.to_string())
     }
 
-    /// The JSON of a `Model` of `static/system.js`, with charts of this width in pixels.
+    /// Builds the model, and returns a `Model` (see `static/system.js`) as JSON, with charts `width` pixels wide.
     ///
     /// # Errors
     /// Why no model can be built.
@@ -102,10 +103,14 @@ fn entry(entry: &EntryFit, width: f64) -> Value {
     })
 }
 
-/// Evenly spaced quantiles as bins of equal weight. The tails beyond the outer quantiles are bins without width.
+/// Converts evenly spaced quantiles to a histogram with equally weighted bins. The two tails become zero-width bins.
 fn histogram(quantiles: impl Iterator<Item = f64>) -> Histogram {
-    let inner: Vec<f64> = quantiles.collect();
-    let bounds = inner.first().into_iter().chain(&inner).chain(inner.last());
+    let values: Vec<f64> = quantiles.collect();
+    let bounds = values
+        .first()
+        .into_iter()
+        .chain(&values)
+        .chain(values.last());
     let bounds: Vec<f64> = bounds.copied().collect();
     let counts = vec![1; bounds.len().saturating_sub(1)];
     Histogram { bounds, counts }

@@ -14,18 +14,18 @@ use serde::{Deserialize, Serialize};
 use super::optimization::{Optimization, Optimum, Request};
 use super::protocol::Packed;
 
-/// Trials that the page keeps ready, so that no sampler waits while the coordinator runs one itself.
+/// The number of trials that the page keeps queued, so that other workers stay busy while the coordinator is itself running a trial.
 pub const TRIAL_BACKLOG: u32 = 8;
 
 /// Limits of a failure search.
-const BOUNDS: Bounds = Bounds {
+const SEARCH_BOUNDS: Bounds = Bounds {
     runs: 1000,
     faults: (0, 3),
     want: None,
 };
 
-/// Branch points, and seeds per point, of an inevitability analysis.
-const EXTENT: Extent = Extent {
+/// The number of branch points, and of seeds per branch point, in an inevitability analysis.
+const ANALYSIS_EXTENT: Extent = Extent {
     moments: 12,
     lucks: 20,
     want: None,
@@ -36,7 +36,7 @@ const EXTENT: Extent = Extent {
 pub struct ExperimentSpec {
     /// The scenario.
     pub link: WantedLink,
-    /// Seed of the run that it starts from.
+    /// The seed of the run that the experiment starts from.
     pub seed: u32,
     /// The kind of experiment.
     pub kind: ExperimentKind,
@@ -45,15 +45,15 @@ pub struct ExperimentSpec {
 /// The kind of experiment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ExperimentKind {
-    /// Searches for a violation of this check; `None` for any passing check.
+    /// Searches for a violation of the named check or, with `None`, of any check that normally passes.
     Failure(Option<String>),
-    /// Finds when a violation became inevitable, with the time range in which it arose, if known.
+    /// Finds when the named check's violation became inevitable. The second field is the time range of the violation, if known.
     Inevitability(String, Option<[f64; 2]>),
-    /// The cheapest design that meets the SLOs.
+    /// Finds the cheapest design that meets the SLOs.
     Cheapest(Request),
 }
 
-/// A run that a sampler makes for an experiment.
+/// One run of an experiment, which a sampler executes.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Job {
     Check(Trial),
@@ -101,14 +101,14 @@ pub struct Found {
     pub seed: u32,
     /// Descriptions of the faults that trigger the failure.
     pub faults: Vec<String>,
-    /// The link to its evidence.
+    /// A link that opens the failing run at its evidence.
     pub source: Source,
 }
 
 /// Chooses an experiment's trials and collects their results.
 pub struct Coordinator(Box<dyn Reporting>);
 
-/// An experiment as a coordinator drives it.
+/// The interface through which the coordinator drives an experiment.
 pub(crate) trait Reporting {
     /// The next run, if one can start now.
     fn next_job(&mut self) -> Option<(TrialNumber, Job)>;
@@ -119,11 +119,11 @@ pub(crate) trait Reporting {
 }
 
 /// An experiment whose runs check SLOs and verdicts.
-trait Checking: Experiment {
+trait CheckExperiment: Experiment {
     fn progress(&self) -> Report;
 }
 
-impl<T: Checking> Reporting for T {
+impl<T: CheckExperiment> Reporting for T {
     fn next_job(&mut self) -> Option<(TrialNumber, Job)> {
         let (number, trial) = self.next_trial()?;
         Some((number, Job::Check(trial)))
@@ -152,25 +152,29 @@ impl Coordinator {
         let mut link = spec.link.link(&Documents::default())?;
         link.seed = spec.seed;
         Ok(Self(match spec.kind.clone() {
-            ExperimentKind::Failure(want) => {
-                Box::new(Search::new(link, Bounds { want, ..BOUNDS })?)
-            }
+            ExperimentKind::Failure(want) => Box::new(Search::new(
+                link,
+                Bounds {
+                    want,
+                    ..SEARCH_BOUNDS
+                },
+            )?),
             ExperimentKind::Inevitability(want, shown) => Box::new(Inquest::of(
                 &link.document,
                 link.seed,
                 (want, shown),
-                EXTENT,
+                ANALYSIS_EXTENT,
             )?),
             ExperimentKind::Cheapest(request) => Box::new(Optimization::new(&link, request)?),
         }))
     }
 
-    /// Records trial results, and returns a report with up to `wanted` new trials.
-    pub fn advance(&mut self, answers: Vec<(TrialNumber, Packed)>, wanted: u32) -> Box<Report> {
-        for (number, result) in answers {
+    /// Records trial results, and returns a report with up to `max_trials` new trials.
+    pub fn advance(&mut self, results: Vec<(TrialNumber, Packed)>, max_trials: u32) -> Box<Report> {
+        for (number, result) in results {
             self.0.accept(number, &result);
         }
-        let trials = (0..wanted).map_while(|_| self.0.next_job());
+        let trials = (0..max_trials).map_while(|_| self.0.next_job());
         Box::new(Report {
             trials: trials
                 .map(|(number, trial)| (number, Packed::of(&trial)))
@@ -180,7 +184,7 @@ impl Coordinator {
     }
 }
 
-impl Checking for Search {
+impl CheckExperiment for Search {
     fn progress(&self) -> Report {
         let runs = self.tried();
         let stage = if self.finding().is_some() {
@@ -190,11 +194,11 @@ impl Checking for Search {
                 "Found a failure in run {runs}; shrinking the failing scenario to a minimal reproduction"
             )
         } else {
-            without_finding(self)
+            no_finding_status(self)
         };
         Report {
             stage,
-            steps: (runs, BOUNDS.runs),
+            steps: (runs, SEARCH_BOUNDS.runs),
             found: self.finding().map(found),
             inconclusive: self.inconclusive().lines(),
             space: self.coverage().lines(),
@@ -203,13 +207,13 @@ impl Checking for Search {
     }
 }
 
-/// The stage of a search that has found no violation.
-fn without_finding(search: &Search) -> String {
+/// The status message of a search that has found no violation.
+fn no_finding_status(search: &Search) -> String {
     let mut sentences = Vec::new();
     if search.outcome() == Holds::No {
-        let violated = search.violated_before().join(", ");
+        let failing_checks = search.violated_before().join(", ");
         sentences.push(format!(
-            "These checks already fail without injected faults, so the search excludes them: {violated}"
+            "These checks already fail without injected faults, so the search excludes them: {failing_checks}"
         ));
     }
     let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
@@ -249,22 +253,22 @@ fn found(finding: &Finding) -> Found {
     }
 }
 
-impl Checking for Inquest {
+impl CheckExperiment for Inquest {
     fn progress(&self) -> Report {
-        let known = self.turns().len();
-        let measured = self.turns().iter().filter(|turn| turn.chance().runs > 0);
+        let point_count = self.turns().len();
+        let measured_points = self.turns().iter().filter(|turn| turn.chance().runs > 0);
         let stage = if self.is_over() {
             self.says().trim_end_matches('.').to_owned()
         } else {
             format!(
-                "Branch points (times from which the run continues with new seeds) measured so far: {known}, with {} runs each",
-                EXTENT.lucks
+                "Branch points (times from which the run continues with new seeds) measured so far: {point_count}, with {} runs each",
+                ANALYSIS_EXTENT.lucks
             )
         };
         Report {
             stage,
-            steps: (known as u32, EXTENT.moments),
-            moments: measured.map(moment).collect(),
+            steps: (point_count as u32, ANALYSIS_EXTENT.moments),
+            moments: measured_points.map(moment).collect(),
             inconclusive: self.inconclusive().lines(),
             ..Report::default()
         }
@@ -272,9 +276,13 @@ impl Checking for Inquest {
 }
 
 fn moment(turn: &Turn) -> (String, Estimate) {
-    let chance = turn.chance();
-    let ((from, to), mean, runs) = (chance.interval(), chance.share(), chance.runs);
-    let margin = Some((mean - from).max(to - mean));
+    let failure_rate = turn.chance();
+    let ((lower, upper), mean, runs) = (
+        failure_rate.interval(),
+        failure_rate.share(),
+        failure_rate.runs,
+    );
+    let margin = Some((mean - lower).max(upper - mean));
     (
         format!("{} s", turn.at.as_secs()),
         Estimate { mean, margin, runs },

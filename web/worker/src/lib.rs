@@ -1,4 +1,5 @@
-//! The protocol between the page and its workers, and the workers of studies. Both binaries link this crate, so it must not use Yew.
+//! The protocol between the page and its workers, and the worker code that runs studies. Both the page and tools binaries link this crate, so it must
+//! not use Yew.
 
 pub mod experiment;
 pub mod optimization;

@@ -14,9 +14,9 @@ use super::protocol::Packed;
 /// A parameter to vary, as in `--over NAME=VALUES`.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Over {
-    /// Name of a control, or a path.
+    /// A control name or a parameter path.
     pub name: String,
-    /// A list or a range, as typed.
+    /// A list or range of values, as the user typed it.
     pub values: String,
 }
 
@@ -26,7 +26,7 @@ impl Over {
         format!("{}={}", self.name.trim(), self.values.trim())
     }
 
-    /// Parses it as the CLI does.
+    /// Parses the name and values as the CLI parses `--over`.
     ///
     /// # Errors
     /// If the values cannot be parsed. The error names the argument.
@@ -59,7 +59,7 @@ pub struct Optimum {
 }
 
 impl Optimum {
-    /// The settings of a design by their labels: `Attempts=2`.
+    /// Formats a design's settings with their labels, such as `Attempts=2`.
     pub fn label(&self, design: &DesignResult) -> String {
         let settings = self.labels.iter().zip(&design.settings);
         let settings = settings.map(|(label, (_, value))| format!("{label}={value}"));

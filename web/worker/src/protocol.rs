@@ -1,6 +1,6 @@
 //! The messages between the page and every worker.
 //!
-//! The page first sends the program, then requests. Each message of a worker has one of these fields:
+//! The page first sends the WebAssembly program, then requests. Each message from a worker has one of these fields:
 //!
 //! | field | meaning |
 //! |---|---|
@@ -22,9 +22,9 @@ use wasm_bindgen::{JsCast, JsValue};
 pub struct Packed(Vec<u8>);
 
 impl Packed {
-    /// Packs a value.
+    /// Serializes a value.
     pub fn of<T: Serialize>(value: &T) -> Self {
-        // Numbers, text, lists and options always pack.
+        // Serializing numbers, strings, lists and options cannot fail.
         Self(postcard::to_allocvec(value).unwrap_or_default())
     }
 
@@ -47,9 +47,9 @@ pub fn message(name: &str, value: &JsValue) -> JsValue {
     object.into()
 }
 
-/// Sets a property of an object that was just made.
+/// Sets a property on a newly created plain object.
 pub fn set(object: &Object, name: &str, value: &JsValue) {
-    // Cannot fail on a new plain object.
+    // `Reflect::set` cannot fail on a new plain object.
     let _ = Reflect::set(object, &name.into(), value);
 }
 
@@ -77,7 +77,7 @@ pub fn request<T: Serialize>(request: &T) -> JsValue {
     message("request", &pack(request))
 }
 
-/// The packed value in a field of a message.
+/// Deserializes the value in the field `name` of a message.
 pub fn read<T: DeserializeOwned>(message: &JsValue, name: &str) -> Option<T> {
     unpack(&field(message, name)?)
 }

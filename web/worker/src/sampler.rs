@@ -10,12 +10,12 @@ use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG}
 use super::protocol::Packed;
 use super::server;
 
-/// A scenario with some settings, each a name and a value as typed.
+/// A scenario with settings that override some of its values.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DesignVariant {
     /// The scenario, as JSON.
     pub scenario: String,
-    /// The settings.
+    /// The overrides, as (name, value text) pairs.
     pub set: Vec<(String, String)>,
 }
 
@@ -81,7 +81,7 @@ impl Sampler {
     pub fn execute(&mut self, request: SamplerRequest) -> Option<SamplerResponse> {
         Some(match request {
             SamplerRequest::Plan(variants) => {
-                self.designs = variants.iter().map(planned).collect();
+                self.designs = variants.iter().map(plan_design).collect();
                 return None;
             }
             SamplerRequest::Run(run_id, metric) => {
@@ -106,7 +106,7 @@ impl Sampler {
     }
 }
 
-fn planned(variant: &DesignVariant) -> Result<Design, String> {
+fn plan_design(variant: &DesignVariant) -> Result<Design, String> {
     let design = Document::parse(&variant.scenario);
     let design = design.and_then(|document| Design::with(&document, &variant.set));
     design.map_err(|issues| issues.to_string())
@@ -136,15 +136,15 @@ mod tests {
         };
         let designs: Vec<_> = [variant("200/s"), variant("fast")]
             .iter()
-            .map(planned)
+            .map(plan_design)
             .collect();
-        let of = |design| run(&designs, RunId { design, seed: 1 }, None).answers;
+        let result_of = |design| run(&designs, RunId { design, seed: 1 }, None).answers;
         assert!(
-            of(0)
+            result_of(0)
                 .unwrap()
                 .value("offered")
                 .is_some_and(|rate| rate > 150.0)
         );
-        assert!(of(1).unwrap_err().contains("fast"));
+        assert!(result_of(1).unwrap_err().contains("fast"));
     }
 }

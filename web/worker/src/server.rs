@@ -13,13 +13,13 @@ fn scope() -> DedicatedWorkerGlobalScope {
     js_sys::global().unchecked_into()
 }
 
-/// Sends a message with one field, and transfers these buffers.
+/// Sends a message with one field to the page, and transfers ownership of `buffers`.
 pub fn post(name: &str, value: &JsValue, buffers: &Array) {
-    // Plain data can always be sent.
+    // Posting plain data cannot fail.
     let _ = scope().post_message_with_transfer(&protocol::message(name, value), buffers);
 }
 
-/// Passes each message of the page to `receive`, and reports panics.
+/// Passes each message from the page to `receive`, and reports panics to the page.
 pub fn listen(mut receive: impl FnMut(&JsValue) + 'static) {
     std::panic::set_hook(Box::new(|panic| {
         post("error", &panic.to_string().into(), &Array::new());

@@ -16,7 +16,7 @@ pub(super) struct ClaimCaveats {
 }
 
 impl ClaimCaveats {
-    /// The warnings on an SLO that passed, from the runs of all seeds together.
+    /// Collects the warnings for a passed SLO, pooled over the runs of all seeds.
     pub(super) fn of_pass(slo: &str, runs: &[&Caveats]) -> Self {
         let mut caveats = Self::default();
         for mut warning in pooled_warnings(runs) {

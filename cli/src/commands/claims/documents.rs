@@ -14,10 +14,10 @@ use crate::progress::Progress;
 use crate::report::counted;
 use crate::{markdown, output};
 
-/// The number of seeds without `--seeds`.
+/// The number of seeds to test if `--seeds` is not given.
 const DEFAULT_SEEDS: u32 = 5;
 
-/// The result of one expectation, or of a block or step that has none.
+/// The result of one expectation, or of a block or step without expectations.
 #[derive(Serialize)]
 struct ExpectationReport<'a> {
     file: &'a str,
@@ -32,7 +32,7 @@ struct ExpectationReport<'a> {
     passed: usize,
     /// The first seed with this outcome.
     seed: u32,
-    /// The measurement on that seed.
+    /// The value measured on `seed`.
     found: String,
     #[serde(flatten)]
     caveats: ClaimCaveats,
@@ -57,15 +57,16 @@ pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
         Progress::bar("claims", cases.len(), "designs"),
         run_limits(),
     );
-    let run = |&(file, block, case)| progress.step(|| check_case(file, block, case, seeds, limits));
-    let mut results: Vec<_> = cases.par_iter().flat_map_iter(run).collect();
+    let run_checks =
+        |&(file, block, case)| progress.step(|| check_case(file, block, case, seeds, limits));
+    let mut results: Vec<_> = cases.par_iter().flat_map_iter(run_checks).collect();
     drop(progress);
     results.extend(
         unchecked
             .iter()
-            .map(|(file, line)| not_checked(file, *line)),
+            .map(|(file, line)| unchecked_report(file, *line)),
     );
-    let passed = results.iter().filter(|checked| checked.holds).count();
+    let passed_count = results.iter().filter(|report| report.holds).count();
     if claims.json {
         output::print_json(&results)?;
     } else {
@@ -75,13 +76,13 @@ pub(super) fn check(claims: &Claims) -> Result<bool, Issues> {
             counted(blocks.len(), "block"),
         );
         output::print(&format!(
-            "{lines}{passed} of {checks} passed in {blocks}.\n"
+            "{lines}{passed_count} of {checks} passed in {blocks}.\n"
         ))?;
     }
-    Ok(passed == results.len())
+    Ok(passed_count == results.len())
 }
 
-fn not_checked(file: &str, line: usize) -> ExpectationReport<'_> {
+fn unchecked_report(file: &str, line: usize) -> ExpectationReport<'_> {
     ExpectationReport {
         file,
         line,
@@ -98,7 +99,7 @@ fn not_checked(file: &str, line: usize) -> ExpectationReport<'_> {
     }
 }
 
-/// Runs a block or step on consecutive seeds, starting with the seed that readers see.
+/// Runs a block or step on consecutive seeds, starting with the seed that the published block uses.
 fn check_case<'a>(
     file: &'a str,
     block: &Resolved,
@@ -106,82 +107,84 @@ fn check_case<'a>(
     seeds: u32,
     limits: RunLimits,
 ) -> Vec<ExpectationReport<'a>> {
-    let (first, mut notices, caveats) = run_case(case, block.link.seed, limits);
+    let (first_run, mut notices, caveats) = run_case(case, block.link.seed, limits);
     notices.retain(|caveat| caveat.slo.is_none());
-    notices.extend(Diagnosis::of(&first, block.link.seed).caveats);
-    let first = first.summary;
-    notices.extend(page_truncation(case, block.link.seed, &first));
-    let results = |summary: &Summary| -> Vec<_> {
+    notices.extend(Diagnosis::of(&first_run, block.link.seed).caveats);
+    let first_summary = first_run.summary;
+    notices.extend(page_truncation(case, block.link.seed, &first_summary));
+    let check_all = |summary: &Summary| -> Vec<_> {
         case.expectations
             .iter()
             .map(|expectation| expectation.check(summary))
             .collect()
     };
-    let mut runs = vec![(results(&first), caveats)];
+    let mut runs = vec![(check_all(&first_summary), caveats)];
     if !case.expectations.is_empty() {
-        let run = |offset| {
+        let run_seed = |offset| {
             let (run, _, caveats) = run_case(case, block.link.seed.wrapping_add(offset), limits);
-            (results(&run.summary), caveats)
+            (check_all(&run.summary), caveats)
         };
-        runs.par_extend((1..seeds).into_par_iter().map(run));
+        runs.par_extend((1..seeds).into_par_iter().map(run_seed));
     }
     let combine = |line, results: Vec<&ObjectiveResult>, caveats: Vec<&Caveats>| {
-        let find = |holds| results.iter().position(|result| result.holds == holds);
-        let worst = find(Holds::No).or(find(Holds::Undecided)).unwrap_or(0);
+        let index_of = |holds| results.iter().position(|result| result.holds == holds);
+        let worst_index = index_of(Holds::No)
+            .or(index_of(Holds::Undecided))
+            .unwrap_or(0);
         ExpectationReport {
             file,
             line,
             step: case.step,
             design: case.design.as_deref(),
-            says: results[worst].want.clone(),
-            holds: results[worst].holds == Holds::Yes,
-            outcome: results[worst].holds,
+            says: results[worst_index].want.clone(),
+            holds: results[worst_index].holds == Holds::Yes,
+            outcome: results[worst_index].holds,
             seeds: results.len(),
             passed: results
                 .iter()
                 .filter(|result| result.holds == Holds::Yes)
                 .count(),
-            seed: block.link.seed.wrapping_add(worst as u32),
-            found: results[worst].says.clone(),
-            caveats: match results[worst].holds {
-                Holds::Yes => ClaimCaveats::of_pass(&results[worst].want, &caveats),
+            seed: block.link.seed.wrapping_add(worst_index as u32),
+            found: results[worst_index].says.clone(),
+            caveats: match results[worst_index].holds {
+                Holds::Yes => ClaimCaveats::of_pass(&results[worst_index].want, &caveats),
                 Holds::No | Holds::Undecided => ClaimCaveats::default(),
             },
         }
     };
-    let completed = completion(
-        &first,
+    let completed = check_completion(
+        &first_summary,
         block.link.shown("chart").filter(|_| case.step.is_none()),
     );
-    let is_listed = case.expectations.is_empty() || completed.holds != Holds::Yes;
-    let completed = is_listed.then(|| combine(case.line, vec![&completed], Vec::new()));
-    let expected = case.expectations.iter().enumerate();
-    let expected = expected.map(|(index, expectation)| {
+    let lists_completion = case.expectations.is_empty() || completed.holds != Holds::Yes;
+    let completed = lists_completion.then(|| combine(case.line, vec![&completed], Vec::new()));
+    let expectations = case.expectations.iter().enumerate();
+    let reports = expectations.map(|(index, expectation)| {
         let seed_results = runs.iter().map(|run| (&run.0[index], &run.1[index]));
         let (results, caveats) = seed_results.unzip();
         combine(expectation.line, results, caveats)
     });
-    let mut checks: Vec<_> = completed.into_iter().chain(expected).collect();
+    let mut checks: Vec<_> = completed.into_iter().chain(reports).collect();
     for notice in notices {
         checks[0].caveats.add_notice(notice);
     }
     checks
 }
 
-/// Every block must run to its end and have the chart that it names.
-fn completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
-    let charts = || summary.charts.iter().map(|chart| chart.id.as_str());
-    let missing = chart.filter(|id| charts().all(|known| known != *id));
-    let (holds, says) = match (&summary.truncated, missing) {
+/// Checks that the run was not truncated and produced the chart that the block names.
+fn check_completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
+    let chart_ids = || summary.charts.iter().map(|chart| chart.id.as_str());
+    let missing_chart = chart.filter(|id| chart_ids().all(|chart_id| chart_id != *id));
+    let (holds, says) = match (&summary.truncated, missing_chart) {
         (Some(reason), _) => (Holds::Undecided, reason.clone()),
-        (None, Some(id)) => (Holds::No, unknown("chart", id, charts())),
+        (None, Some(id)) => (Holds::No, unknown("chart", id, chart_ids())),
         (None, None) => (Holds::Yes, String::new()),
     };
     let want = "runs without errors".to_owned();
     ObjectiveResult { want, holds, says }
 }
 
-fn line(checked: &ExpectationReport<'_>) -> String {
+fn line(report: &ExpectationReport<'_>) -> String {
     let ExpectationReport {
         file,
         line,
@@ -190,26 +193,23 @@ fn line(checked: &ExpectationReport<'_>) -> String {
         seed,
         found,
         ..
-    } = checked;
-    let step = checked
+    } = report;
+    let step = report
         .step
         .map_or_else(String::new, |step| format!("step {step}: "));
-    let design = checked
+    let design = report
         .design
         .map_or_else(String::new, |name| format!("{name}: "));
-    let (word, seeds) = (
-        outcome_word(checked.outcome),
-        counted(checked.seeds, "seed"),
-    );
-    let detail = if checked.holds {
+    let (outcome, seeds) = (outcome_word(report.outcome), counted(report.seeds, "seed"));
+    let detail = if report.holds {
         format!(" ({seeds})")
-    } else if checked.seeds == 0 {
+    } else if report.seeds == 0 {
         format!(". {found}")
     } else {
         format!(" (true on {passed} of {seeds}). Seed {seed}: {found}")
     };
     output::one_line(&format!(
-        "{file}:{line}: {word}: {step}{design}{says}{detail}"
+        "{file}:{line}: {outcome}: {step}{design}{says}{detail}"
     )) + "\n"
-        + &checked.caveats.lines()
+        + &report.caveats.lines()
 }

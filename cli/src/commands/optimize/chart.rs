@@ -1,4 +1,4 @@
-//! A scatter plot of cost and latency, in characters.
+//! An ASCII scatter plot of cost and latency.
 
 use netsplit_core::experiment::optimize::{DesignResult, Status};
 use netsplit_core::unit::Unit;
@@ -8,10 +8,10 @@ use crate::table::Table;
 const COLUMNS: usize = 60;
 const ROWS: usize = 11;
 
-/// Ratio of the highest latency to the lowest from which the axis is logarithmic.
-const LOG_RATIO: f64 = 10.0;
+/// The latency axis is logarithmic if the highest latency exceeds the lowest by more than this factor.
+const LOG_SCALE_THRESHOLD: f64 = 10.0;
 
-/// Marks in ascending priority: a later one covers an earlier one in the same cell.
+/// Plot markers in ascending priority. A cell with several designs shows the marker with the highest priority.
 const MARKS: [char; 5] = [' ', '?', 'x', 'o', '*'];
 
 const LEGEND: &str = "* winner   o unconfirmed   x failed   ? inconclusive";
@@ -52,8 +52,8 @@ impl Scale {
     }
 }
 
-/// The plot with its axes and legend. Empty unless the costs differ.
-pub(super) fn plot(designs: &[&DesignResult], cost: Unit, latency: Unit) -> String {
+/// Draws the plot with its axes and legend. Returns an empty string if all designs cost the same.
+pub(super) fn plot(designs: &[&DesignResult], cost_unit: Unit, latency_unit: Unit) -> String {
     let points = designs.iter();
     let points: Vec<_> = points
         .filter_map(|design| Some((design.point()?, design.status)))
@@ -63,7 +63,7 @@ pub(super) fn plot(designs: &[&DesignResult], cost: Unit, latency: Unit) -> Stri
         return String::new();
     }
     let mut y = Scale::linear(points.iter().map(|(point, _)| point.1), ROWS);
-    y.is_log = y.min > 0.0 && y.max > LOG_RATIO * y.min;
+    y.is_log = y.min > 0.0 && y.max > LOG_SCALE_THRESHOLD * y.min;
     let mut grid = [[0; COLUMNS]; ROWS];
     for (point, status) in points {
         let cell = &mut grid[y.cell(point.1)][x.cell(point.0)];
@@ -71,16 +71,16 @@ pub(super) fn plot(designs: &[&DesignResult], cost: Unit, latency: Unit) -> Stri
     }
     let mut table = Table::new(0..1);
     for (row, cells) in grid.iter().enumerate().rev() {
-        let label = (row % (ROWS / 2) == 0).then(|| latency.print(y.value(row)));
+        let label = (row % (ROWS / 2) == 0).then(|| latency_unit.print(y.value(row)));
         let marks: String = cells.iter().map(|cell| MARKS[*cell]).collect();
         table.row(&[&label.unwrap_or_default(), &format!("| {marks}")]);
     }
-    let (min, max) = (cost.print(x.min), cost.print(x.max));
+    let (min, max) = (cost_unit.print(x.min), cost_unit.print(x.max));
     let width = COLUMNS.saturating_sub(min.chars().count());
-    let scale = if y.is_log { "   (log scale)" } else { "" };
+    let scale_note = if y.is_log { "   (log scale)" } else { "" };
     table.row(&["", &format!("+-{}", "-".repeat(COLUMNS))]);
     table.row(&["", &format!("  {min}{max:>width$}")]);
-    table.row(&["", &format!("  {LEGEND}{scale}")]);
+    table.row(&["", &format!("  {LEGEND}{scale_note}")]);
     table.text() + "\n"
 }
 

@@ -1,4 +1,4 @@
-//! `optimize`: the cheapest design that meets the SLOs.
+//! `optimize`: finds the cheapest design that meets the SLOs.
 
 mod chart;
 mod text;
@@ -27,7 +27,7 @@ use crate::trials;
 /// Width and height of the SVG chart, in pixels.
 const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 
-/// Searches the space and prints the result.
+/// Searches the design space and prints the result.
 ///
 /// # Errors
 /// If the scenario, the search space or an option is invalid.
@@ -111,11 +111,11 @@ fn outcome_json(outcome: &Outcome, command: Option<&str>, link: Option<&str>) ->
     })
 }
 
-/// A design with its settings as an object.
+/// Converts a design to JSON, with its settings as an object keyed by name.
 fn design_json(design: &DesignResult) -> Value {
     let settings = design.settings.iter().cloned();
     let settings: Map<_, _> = settings.map(|(name, value)| (name, value.into())).collect();
-    let mut listed = json!(design);
-    listed["settings"] = settings.into();
-    listed
+    let mut entry = json!(design);
+    entry["settings"] = settings.into();
+    entry
 }

@@ -10,9 +10,9 @@ use crate::report::counted;
 use crate::table::Table;
 
 /// Maximum number of inconclusive designs that are listed.
-const MAX_LISTED: usize = 5;
+const MAX_LISTED_DESIGNS: usize = 5;
 
-/// The whole report. `command` runs the winner or the closest design.
+/// Formats the report. `command` is the shell command that runs the winner, or else the design that came closest to passing.
 pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
     let mut lines = conclusion(outcome);
     lines.extend(command.map(|command| format!("  Run it: {command}")));
@@ -20,8 +20,8 @@ pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
         lines.extend([String::new(), "Assumptions".to_owned()]);
         lines.extend(outcome.assumptions.iter().map(|text| format!("  {text}")));
     }
-    lines.extend(inconclusive(outcome));
-    lines.extend(invalid(outcome));
+    lines.extend(inconclusive_lines(outcome));
+    lines.extend(invalid_lines(outcome));
     let lines: Vec<_> = lines.iter().map(|line| one_line(line)).collect();
     let runs = outcome.runs;
     format!(
@@ -35,7 +35,7 @@ pub(super) fn report(outcome: &Outcome, command: Option<&str>) -> String {
     )
 }
 
-/// The winner and its evidence, or the closest design.
+/// Describes the winner and its confirmation runs, or else the design that came closest to passing.
 fn conclusion(outcome: &Outcome) -> Vec<String> {
     let (Some(winner), Some(confirmation)) = (&outcome.winner, &outcome.confirmation) else {
         let headline = match outcome.holds {
@@ -61,9 +61,9 @@ fn conclusion(outcome: &Outcome) -> Vec<String> {
         lines.push(note.to_owned());
     }
     if confirmation.attempts > 1 {
-        let rejected = counted(confirmation.attempts as usize - 1, "earlier candidate");
+        let rejected_count = counted(confirmation.attempts as usize - 1, "earlier candidate");
         lines.push(format!(
-            "  The confidence bound is adjusted for multiple testing, because {rejected} passed the search but failed the confirmation runs on fresh seeds."
+            "  The confidence bound is adjusted for multiple testing, because {rejected_count} passed the search but failed the confirmation runs on fresh seeds."
         ));
     }
     if !confirmation.failed_verdicts.is_empty() {
@@ -80,51 +80,51 @@ fn measurements(outcome: &Outcome, design: &DesignResult) -> String {
     format!(
         "  {} {}, {} {}",
         cost.0,
-        number(cost.1, design.cost),
+        format_value(cost.1, design.cost),
         latency.0,
-        number(latency.1, design.latency)
+        format_value(latency.1, design.latency)
     )
 }
 
-/// How many runs of a rejected design passed, and why one did not.
+/// States how many runs of a rejected design passed, and the reason for rejecting it.
 fn rejection_text(design: &DesignResult) -> String {
     let runs = counted(design.runs as usize, "run");
     let reason = design.reason.as_deref().unwrap_or_default();
     format!("{} of {runs} passed: {reason}.", design.passed)
 }
 
-fn number(unit: Unit, value: Option<f64>) -> String {
+fn format_value(unit: Unit, value: Option<f64>) -> String {
     value.map_or_else(|| "-".to_owned(), |value| unit.print(value))
 }
 
-fn inconclusive(outcome: &Outcome) -> Vec<String> {
+fn inconclusive_lines(outcome: &Outcome) -> Vec<String> {
     if outcome.inconclusive.is_empty() {
         return Vec::new();
     }
     let count = counted(outcome.inconclusive.len(), "inconclusive design");
     let mut lines = vec![String::new(), format!("{count} might be the cheapest:")];
-    let listed = outcome.inconclusive.iter().take(MAX_LISTED);
-    lines.extend(listed.map(|design| format!("  {}: {}", design.label(), rejection_text(design))));
+    let designs = outcome.inconclusive.iter().take(MAX_LISTED_DESIGNS);
+    lines.extend(designs.map(|design| format!("  {}: {}", design.label(), rejection_text(design))));
     lines.push(format!(
         "Use `netsplit run` to see why a design is inconclusive. If a run was truncated: {RAISE_LIMITS}"
     ));
     lines
 }
 
-fn invalid(outcome: &Outcome) -> Vec<String> {
+fn invalid_lines(outcome: &Outcome) -> Vec<String> {
     let designs = outcome.designs.iter();
     let invalid: Vec<_> = designs
         .filter(|design| design.status == Status::Invalid)
         .collect();
-    let Some(first) = invalid.first() else {
+    let Some(example) = invalid.first() else {
         return Vec::new();
     };
     let count = counted(invalid.len(), "invalid combination");
     let mut lines = vec![
         String::new(),
-        format!("Skipped {count}, such as {}:", first.label()),
+        format!("Skipped {count}, such as {}:", example.label()),
     ];
-    let problems = first.reason.iter().flat_map(|reason| reason.lines());
+    let problems = example.reason.iter().flat_map(|reason| reason.lines());
     lines.extend(problems.map(|problem| format!("  {problem}")));
     lines
 }
@@ -132,26 +132,26 @@ fn invalid(outcome: &Outcome) -> Vec<String> {
 /// The frontier and the winner, as a chart and a table.
 fn frontier(outcome: &Outcome) -> String {
     let (cost, latency) = (&outcome.cost_metric, &outcome.latency_metric);
-    let Some(first) = outcome.frontier.first() else {
+    let Some(first_design) = outcome.frontier.first() else {
         return format!(
             "The Pareto frontier is empty, because no run measured both {} and {}.\n",
             cost.0, latency.0
         );
     };
     let designs = outcome.frontier_with_winner();
-    let axes = first.settings.len();
-    let mut table = Table::new(0..axes + 3);
-    let names = first.settings.iter().map(|(name, _)| name.as_str());
+    let axis_count = first_design.settings.len();
+    let mut table = Table::new(0..axis_count + 3);
+    let names = first_design.settings.iter().map(|(name, _)| name.as_str());
     let heading = names.chain([cost.0.as_str(), latency.0.as_str(), "passed", "status"]);
     table.row(&heading.collect::<Vec<_>>());
     for design in &designs {
-        let measured = [
-            number(cost.1, design.cost),
-            number(latency.1, design.latency),
+        let result_cells = [
+            format_value(cost.1, design.cost),
+            format_value(latency.1, design.latency),
             format!("{} of {}", design.passed, design.runs),
         ];
         let values = design.settings.iter().map(|(_, value)| value);
-        let cells = values.chain(&measured).map(String::as_str);
+        let cells = values.chain(&result_cells).map(String::as_str);
         table.row(&cells.chain([design.status.word()]).collect::<Vec<_>>());
     }
     format!(

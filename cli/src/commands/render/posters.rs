@@ -1,4 +1,4 @@
-//! Writes the posters of the blocks in Markdown files into a runtime folder.
+//! Writes a poster (a placeholder image) for each `netsplit` block in Markdown files, into the runtime folder.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,8 +19,8 @@ pub(super) fn is_document(name: &str) -> bool {
     source::is_file(name) && is_markdown(name)
 }
 
-/// Writes two files for each block, and adds their name to `index.json`, where the page looks it up. The result is inconclusive if a
-/// block has no poster.
+/// Writes two poster files for each block, and lists the poster's name in `index.json` so that the web page can find it. The result is inconclusive if
+/// a poster cannot be drawn.
 ///
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
@@ -47,24 +47,25 @@ pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
         block.link.document = block.link.document.with_limits(limits);
         progress.step(|| Ok(Poster::of(&block)?.files()?))
     };
-    let drawn: Vec<Result<_, Issues>> = blocks.par_iter().map(draw).collect();
+    let posters: Vec<Result<_, Issues>> = blocks.par_iter().map(draw).collect();
     drop(progress);
-    let index = folder.join("index.json");
-    let known = fs::read(&index)
+    let index_path = folder.join("index.json");
+    let existing_names = fs::read(&index_path)
         .ok()
         .and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let (mut names, mut written): (BTreeSet<String>, _) = (known.unwrap_or_default(), 0);
-    for (block, poster) in blocks.iter().zip(drawn) {
+    let (mut names, mut written_count): (BTreeSet<String>, _) =
+        (existing_names.unwrap_or_default(), 0);
+    for (block, poster) in blocks.iter().zip(posters) {
         match poster {
             Ok(poster) => {
-                for (ending, text) in poster {
+                for (suffix, text) in poster {
                     files::write(
-                        &folder.join(format!("{}{ending}", block.poster_name)),
+                        &folder.join(format!("{}{suffix}", block.poster_name)),
                         &text,
                     )?;
                 }
                 names.insert(block.poster_name.clone());
-                written += 1;
+                written_count += 1;
             }
             Err(issues) => {
                 let line = block.resolved.cases.first().map_or(1, |case| case.line);
@@ -75,13 +76,13 @@ pub(super) fn write(args: &Render) -> Result<Holds, Issues> {
             }
         }
     }
-    files::write(&index, &serde_json::json!(names).to_string())?;
+    files::write(&index_path, &serde_json::json!(names).to_string())?;
     output::note(&format!(
         "Wrote {} to {}.",
-        counted(written, "poster"),
+        counted(written_count, "poster"),
         folder.display()
     ));
-    Ok(if written == blocks.len() {
+    Ok(if written_count == blocks.len() {
         Holds::Yes
     } else {
         Holds::Undecided

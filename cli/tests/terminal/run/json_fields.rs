@@ -1,20 +1,20 @@
 //! Every JSON field that a release printed is still printed, with the same type.
 //!
-//! The files in `released/` were written from the output of the released binaries. A paragraph is a command line, run in that
-//! folder, and the fields of its output: `$.routes[] route:string, messages?:number, evidence` describes the objects at a path.
-//! A field with `?` is in some of them, any other in all. A field without a type was always `null`.
+//! The files in `released/` were generated from the output of the released binaries. Each paragraph has a command line, which runs in that folder,
+//! followed by the fields of its output. A line such as `$.routes[] route:string, messages?:number, evidence` describes the objects at one path. A
+//! field marked `?` appears in some of these objects; other fields appear in all of them. A field without a type was always `null`.
 
 use serde_json::{Deserializer, Value, json};
 
 use crate::harness::command;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/terminal/run/released");
+const RELEASED_FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/terminal/run/released");
 
-/// The JSON values that a command line prints: one, or one per line.
+/// Runs a command line and parses its output, which is one JSON value or JSON Lines.
 fn output(line: &str) -> Vec<Value> {
     let words = shlex::split(line).expect("the quotes match");
     let arguments: Vec<_> = words[1..].iter().map(String::as_str).collect();
-    let output = command(&arguments).current_dir(FOLDER).output();
+    let output = command(&arguments).current_dir(RELEASED_FOLDER).output();
     let output = output.expect("the binary starts");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(
@@ -49,19 +49,19 @@ fn has_type(value: &Value, kind: &str) -> bool {
         Value::String(_) => kind == "string",
         Value::Object(_) => kind == "object",
         Value::Array(items) => {
-            let inner = kind
+            let item_type = kind
                 .strip_prefix('[')
                 .and_then(|rest| rest.strip_suffix(']'));
-            inner.is_some_and(|inner| items.iter().all(|item| has_type(item, inner)))
+            item_type.is_some_and(|item_type| items.iter().all(|item| has_type(item, item_type)))
         }
     }
 }
 
-/// The fields of one line of a file that the output lacks, or has with another type.
+/// Returns the fields listed in `line` that are missing from the output or have changed type.
 fn broken_fields(output: &[Value], line: &str) -> Vec<String> {
     let (path, fields) = line.split_once(' ').expect("a path, then fields");
     let objects = objects(output, path);
-    let is_kept = |field: &str| {
+    let is_unchanged = |field: &str| {
         let (name, kind) = field.split_once(':').unwrap_or((field, ""));
         let key = name.trim_end_matches('?');
         let values: Vec<_> = objects
@@ -74,21 +74,23 @@ fn broken_fields(output: &[Value], line: &str) -> Vec<String> {
                 .iter()
                 .all(|value| value.is_null() || has_type(value, kind))
     };
-    let broken = fields.split(", ").filter(|field| !is_kept(field));
-    broken.map(|field| format!("{path}.{field}")).collect()
+    let changed_fields = fields.split(", ").filter(|field| !is_unchanged(field));
+    changed_fields
+        .map(|field| format!("{path}.{field}"))
+        .collect()
 }
 
-fn assert_fields_are_kept(released: &str) {
-    let mut broken = Vec::new();
-    let paragraphs: Vec<_> = released.split("\n\n").skip(1).collect();
+fn assert_fields_are_kept(field_list: &str) {
+    let mut failures = Vec::new();
+    let paragraphs: Vec<_> = field_list.split("\n\n").skip(1).collect();
     assert!(!paragraphs.is_empty());
     for paragraph in paragraphs {
         let (command, lines) = paragraph.split_once('\n').expect("a command, then fields");
         let output = output(command);
         let fields = lines.lines().flat_map(|line| broken_fields(&output, line));
-        broken.extend(fields.map(|field| format!("{command}: {field}")));
+        failures.extend(fields.map(|field| format!("{command}: {field}")));
     }
-    assert!(broken.is_empty(), "missing or changed: {broken:#?}");
+    assert!(failures.is_empty(), "missing or changed: {failures:#?}");
 }
 
 #[test]
@@ -108,10 +110,10 @@ fn a_missing_or_changed_field_is_found() {
     let output = [
         json!({ "routes": [{ "a": 1, "b": 1, "c": ["x"], "d": null }, { "a": 2, "c": [], "d": null }] }),
     ];
-    let kept = "$.routes[] a:number, b?:number, c:[string], d";
-    assert_eq!(broken_fields(&output, kept), [""; 0]);
-    let changed = "$.routes[] a:string, b:number, c:[number], d:number, e?";
-    assert_eq!(broken_fields(&output, changed).len(), 5);
+    let matching_fields = "$.routes[] a:number, b?:number, c:[string], d";
+    assert_eq!(broken_fields(&output, matching_fields), [""; 0]);
+    let changed_fields = "$.routes[] a:string, b:number, c:[number], d:number, e?";
+    assert_eq!(broken_fields(&output, changed_fields).len(), 5);
     assert_eq!(broken_fields(&output, "$.nodes[] a"), ["$.nodes[].a"]);
 }
 
@@ -119,20 +121,24 @@ fn a_missing_or_changed_field_is_found() {
 fn a_peer_route_counts_each_message_as_an_attempt() {
     let output = output("netsplit run stores.json --json");
     let routes = objects(&output, "$.routes[]");
-    let peers = routes.iter().find(|route| route["route"] == "db->db");
-    let peers = peers.expect("replicas exchange messages");
-    assert!(peers["messages"].as_u64() > Some(0));
-    assert_eq!(peers["attempts"], peers["messages"]);
-    assert_eq!(peers["originals"], peers["messages"]);
-    assert_eq!(peers["outcomes"]["success"], 0);
+    let peer_route = routes.iter().find(|route| route["route"] == "db->db");
+    let peer_route = peer_route.expect("replicas exchange messages");
+    assert!(peer_route["messages"].as_u64() > Some(0));
+    assert_eq!(peer_route["attempts"], peer_route["messages"]);
+    assert_eq!(peer_route["originals"], peer_route["messages"]);
+    assert_eq!(peer_route["outcomes"]["success"], 0);
 }
 
 #[test]
 fn leader_metrics_are_null_only_without_a_leader() {
-    let without = output("netsplit run service.json --json");
-    let with = output("netsplit run raft-partition --json");
+    let without_leader = output("netsplit run service.json --json");
+    let with_leader = output("netsplit run raft-partition --json");
     for id in ["first_leader", "leaderless", "terms"] {
-        assert_eq!(without[0]["summary"].get(id), Some(&Value::Null), "{id}");
-        assert!(with[0]["summary"][id].is_number(), "{id}");
+        assert_eq!(
+            without_leader[0]["summary"].get(id),
+            Some(&Value::Null),
+            "{id}"
+        );
+        assert!(with_leader[0]["summary"][id].is_number(), "{id}");
     }
 }

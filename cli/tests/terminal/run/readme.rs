@@ -1,7 +1,7 @@
 //! The scenarios and command lines of the README and the manual run as written.
 //!
-//! Each page runs from top to bottom in its own folder, where its most recent scenario is `system.yaml`. A command must exit
-//! with 0, unless its line ends in `# exits with N`.
+//! Each page's examples run in order, in a separate folder. The page's latest scenario is saved there as `system.yaml`. A command must exit with 0,
+//! unless its line ends in `# exits with N`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use crate::doc_pages::{FORMAT_REFERENCE, Page, is_scenario, pages};
 use crate::harness::{command, netsplit};
 
-/// The page whose output blocks and workflow are checked too.
+/// The only page whose sample output and CI workflow are also checked.
 const TUTORIAL: &str = "docs/tutorial.md";
 
-/// Options that are appended to slow commands, unless the example sets them: the command, the option and its value.
-const SHORTENED: [(&str, &str, &str); 8] = [
+/// Options that speed up slow commands, as (command, option, value). Each is appended unless the example already sets it.
+const SPEEDUP_OPTIONS: [(&str, &str, &str); 8] = [
     ("claims", "--seeds", "1"),
     ("compare", "--seeds", "2"),
     ("inevitable", "--lucks", "2"),
@@ -24,7 +24,7 @@ const SHORTENED: [(&str, &str, &str); 8] = [
     ("validate", "--only", "Commit by 2 participants"),
 ];
 
-/// An empty folder for a page, apart from the files that stand for the reader's own data.
+/// Creates a fresh folder for a page, with sample files in place of the reader's own data.
 fn folder(page: &Page) -> PathBuf {
     let name = format!("examples-{}", page.path.replace('/', "-"));
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
@@ -43,9 +43,9 @@ fn folder(page: &Page) -> PathBuf {
     folder
 }
 
-/// Runs the arguments of a command line, with its comment and its `> file`. Returns the exit code and the output.
+/// Runs `netsplit` with the arguments in `line`, which may end in `> file` or a comment. Returns the exit code and the output.
 ///
-/// The command must print a result, which refused input does not.
+/// Panics if standard output is empty, as it is when the input is rejected.
 fn run(folder: &Path, line: &str) -> (i32, String) {
     let words = shlex::split(line).expect("the quotes match");
     let words: Vec<_> = words.iter().map(String::as_str).collect();
@@ -54,7 +54,7 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
         arguments => (arguments, None),
     };
     let mut process = command(arguments);
-    for (name, option, value) in SHORTENED {
+    for (name, option, value) in SPEEDUP_OPTIONS {
         if name == arguments[0] && !arguments.contains(&option) {
             process.args([option, value]);
         }
@@ -62,8 +62,8 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
     let output = process.current_dir(folder).output();
     let output = output.expect("the binary starts");
     let errors = String::from_utf8_lossy(&output.stderr);
-    let place = folder.display();
-    assert!(!output.stdout.is_empty(), "{place}: {line}: {errors}");
+    let location = folder.display();
+    assert!(!output.stdout.is_empty(), "{location}: {line}: {errors}");
     if let Some(file) = file {
         fs::write(folder.join(file), &output.stdout).expect("the folder is writable");
     }
@@ -73,7 +73,7 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
 
 /// Runs a line of a shell block, checks its exit code and returns its output.
 fn run_line(folder: &Path, line: &str) -> String {
-    // Cargo builds the site, installs this binary and runs these very tests.
+    // Skip `cargo` commands: they build the site, install this binary or run these tests.
     let program = line.split_whitespace().find(|word| !word.contains('='));
     if matches!(program, None | Some("#" | "cargo")) {
         return String::new();
@@ -90,7 +90,7 @@ fn run_line(folder: &Path, line: &str) -> String {
     output
 }
 
-/// The text with single spaces, because column widths depend on the rows that an excerpt omits.
+/// Collapses whitespace, because column widths depend on rows that an excerpt may omit.
 fn collapse_spaces(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -107,9 +107,9 @@ fn run_page(page: &Page) -> usize {
             _ if is_scenario(language, text) => {
                 fs::write(folder.join("system.yaml"), text).expect("the folder is writable");
                 // The manual also shows designs that miss their SLOs.
-                let allowed = i32::from(path != "README.md");
+                let max_exit_code = i32::from(path != "README.md");
                 let (code, output) = run(&folder, "run system.yaml");
-                assert!(code <= allowed, "{path}: {text}\n{output}");
+                assert!(code <= max_exit_code, "{path}: {text}\n{output}");
             }
             "sh" => outputs.extend(text.lines().map(|line| run_line(&folder, line.trim()))),
             "yaml" if path == TUTORIAL => {
@@ -145,7 +145,7 @@ fn the_examples_of_every_page_run() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_commands_and_options_in_the_text_exist() {
-    let mut checked = 0;
+    let mut checked_count = 0;
     for page in pages() {
         for span in &page.spans {
             let words: Vec<_> = span.split_whitespace().collect();
@@ -157,27 +157,27 @@ fn the_commands_and_options_in_the_text_exist() {
             for option in rest.iter().filter(|word| word.starts_with("--")) {
                 assert!(help.out.contains(*option), "{}: {span}", page.path);
             }
-            checked += 1;
+            checked_count += 1;
         }
     }
-    assert!(checked > 0);
+    assert!(checked_count > 0);
 }
 
-/// Takes one seed, the seed that readers see, unless `NETSPLIT_FULL` is set.
+/// Unless `NETSPLIT_FULL` is set, tests only the seed that the published block uses.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_claims_of_every_live_block_hold() {
     let seeds = std::env::var_os("NETSPLIT_FULL").map_or("1", |_| "5");
-    let mut live = pages();
-    live.retain(|page| page.blocks.iter().any(|(kind, _)| kind == "netsplit"));
-    for page in &live {
+    let mut live_pages = pages();
+    live_pages.retain(|page| page.blocks.iter().any(|(kind, _)| kind == "netsplit"));
+    for page in &live_pages {
         let file = format!("{}/../{}", env!("CARGO_MANIFEST_DIR"), page.path);
         let output = netsplit(&["claims", &file, "--seeds", seeds]);
         assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     }
     for page in pages() {
         let needs_block = page.is_in(&FORMAT_REFERENCE) || page.is_in(&["Outages, replayed"]);
-        let is_live = live.iter().any(|other| other.path == page.path);
+        let is_live = live_pages.iter().any(|other| other.path == page.path);
         assert!(
             is_live || !needs_block,
             "{} has no `netsplit` block",
@@ -198,23 +198,23 @@ fn each_node_family_opens_with_a_scenario_and_its_commands() {
     }
 }
 
-/// An example passes, unless the next block shows the output of its failure.
+/// Each example must pass, unless the next code block documents its failure output.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn quoted_markdown_gives_the_documented_result() {
-    let mut checked = 0;
+    let mut checked_count = 0;
     for page in pages() {
         let blocks = page.blocks.iter().enumerate();
         for (index, (_, text)) in blocks.filter(|(_, block)| block.0 == "markdown") {
             let path = crate::harness::file("quoted-post.md", text.as_bytes());
             let output = netsplit(&["claims", &path]);
-            let next = page.blocks.get(index + 1);
-            match next.filter(|block| block.1.starts_with("post.md:")) {
+            let next_block = page.blocks.get(index + 1);
+            match next_block.filter(|block| block.1.starts_with("post.md:")) {
                 Some((_, shown)) => assert_eq!(&output.out.replace(&path, "post.md"), shown),
                 None => assert_eq!(output.code, 0, "{}{}", output.out, output.err),
             }
-            checked += 1;
+            checked_count += 1;
         }
     }
-    assert!(checked > 0);
+    assert!(checked_count > 0);
 }

@@ -1,4 +1,4 @@
-//! Rates advice by measuring its change.
+//! Rates advice by simulating its fix.
 
 use std::cmp::Ordering;
 
@@ -108,12 +108,12 @@ impl Assessment {
 /// Every validation error in the scenario.
 pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Assessment>, Issues> {
     let advice = advisor::advise(document)?;
-    let assessed = advice
+    let assessments = advice
         .iter()
         .map(|advice| assess(document, advice, simulator));
-    let mut assessed: Vec<_> = assessed.collect();
-    assessed.sort_by(Assessment::order);
-    Ok(assessed)
+    let mut assessments: Vec<_> = assessments.collect();
+    assessments.sort_by(Assessment::order);
+    Ok(assessments)
 }
 
 /// Rates the fix in `advice` by simulating the scenario with and without it.
@@ -123,7 +123,7 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     if simulator.seeds() == 0 {
         return Assessment::unmeasured(advice);
     }
-    let measured = |advice: &Advice| {
+    let assess_fix = |advice: &Advice| {
         measure(document, advice, simulator).unwrap_or_else(|issues| {
             let reason = issues
                 .0
@@ -136,14 +136,14 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
             )
         })
     };
-    let first = measured(advice);
-    if first.rating.is_safe() {
-        return first;
+    let default_fix = assess_fix(advice);
+    if default_fix.rating.is_safe() {
+        return default_fix;
     }
-    let mut milder = advice.milder().map(|advice| measured(&advice));
-    milder
+    let mut alternatives = advice.milder().map(|advice| assess_fix(&advice));
+    alternatives
         .find(|assessment| assessment.rating.is_safe())
-        .unwrap_or(first)
+        .unwrap_or(default_fix)
 }
 
 fn measure(
@@ -153,26 +153,30 @@ fn measure(
 ) -> Result<Assessment, Issues> {
     let as_written = Trial::of(document, advice)?;
     let with_fault = as_written.with_fault(advice);
-    let mut assessment = run(as_written, advice, simulator)?;
+    let mut assessment = run_trial(as_written, advice, simulator)?;
     let Some(with_fault) = with_fault.filter(|_| assessment.rating == Rating::Neutral) else {
         return Ok(assessment);
     };
-    let mut faulty = run(with_fault, advice, simulator)?;
-    // The injected fault is hypothetical. Shedding load under it is the purpose of many changes, so only net harm counts against one.
-    if faulty.rating == Rating::Harmful {
+    let mut under_fault = run_trial(with_fault, advice, simulator)?;
+    // The injected fault is hypothetical, and many fixes are meant to shed load during a fault, so only a net regression counts against the fix.
+    if under_fault.rating == Rating::Harmful {
         assessment.rating = Rating::Harmful;
-        assessment.warning = faulty
+        assessment.warning = under_fault
             .warning
             .map(|reason| format!("under an injected fault, {reason}"));
-    } else if faulty.benefit > 0.0 {
+    } else if under_fault.benefit > 0.0 {
         assessment.rating = Rating::Protects;
     }
-    assessment.benefit = faulty.benefit;
-    assessment.trials.append(&mut faulty.trials);
+    assessment.benefit = under_fault.benefit;
+    assessment.trials.append(&mut under_fault.trials);
     Ok(assessment)
 }
 
-fn run(trial: Trial, advice: &Advice, simulator: &Simulator<'_>) -> Result<Assessment, Issues> {
+fn run_trial(
+    trial: Trial,
+    advice: &Advice,
+    simulator: &Simulator<'_>,
+) -> Result<Assessment, Issues> {
     let before = simulator.sample(&trial.scenarios[0])?;
     if before.is_truncated() {
         return Ok(Assessment::new(advice, &Effect::of(&before, &before, &[])));

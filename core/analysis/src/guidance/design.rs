@@ -22,7 +22,7 @@ use super::guide::{Answers, Decision, Guide};
 /// The crash times of the server and of the database.
 const CRASHES: [&str; 2] = ["6s", "14s"];
 
-const ZONE_LATENCY: &str = "network.zones";
+const ZONE_LATENCY_PATH: &str = "network.zones";
 
 /// Generates a scenario named `title` from `given`, the user's answers to the design questionnaire `guide`.
 ///
@@ -41,12 +41,12 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
         workload: Map::new(),
         faults: Vec::new(),
     };
-    design.fill(&answers["place"]);
+    design.add_cells(&answers["place"]);
     let requests = design.requests();
     let objectives: Vec<_> = design
         .objectives(&answers)
         .into_iter()
-        .map(|want| json!({ "want": want }))
+        .map(|slo| json!({ "want": slo }))
         .collect();
     let controls = design.controls();
     let mut document = Document::from_value(json!({
@@ -63,10 +63,13 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
         "objectives": objectives,
         "story": design.story(),
     }))?;
-    // A design with one zone in each region has no link between zones.
+    // With one zone per region, the latency between zones is unused, so remove the setting.
     let notices = crate::experiment::plan(&document)?.notices;
-    if notices.iter().any(|notice| notice.path == ZONE_LATENCY) {
-        document.set(ZONE_LATENCY, Value::Null)?;
+    if notices
+        .iter()
+        .any(|notice| notice.path == ZONE_LATENCY_PATH)
+    {
+        document.set(ZONE_LATENCY_PATH, Value::Null)?;
     }
     Ok(document)
 }
@@ -80,13 +83,13 @@ struct Design<'a> {
     faults: Vec<Value>,
 }
 
-/// A part of the design with a database of its own.
+/// An independent copy of the application stack, with its own database.
 struct Cell {
-    /// The suffix of its node names.
+    /// The suffix of the cell's node names.
     suffix: String,
-    /// Zones of its processes.
+    /// The zones in which the cell's processes run.
     zones: Vec<String>,
-    /// The zone and name suffix of each of its clients.
+    /// The zone and name suffix of each client of the cell.
     users: Vec<(String, String)>,
 }
 
@@ -102,7 +105,7 @@ impl Cell {
     }
 
     /// A single cell that spans all regions.
-    fn spread(regions: &[&str]) -> Self {
+    fn multi_region(regions: &[&str]) -> Self {
         Self {
             suffix: String::new(),
             zones: regions.iter().map(|region| format!("{region}/a")).collect(),
@@ -135,7 +138,7 @@ impl Design<'_> {
             .any(|(id, decision)| *id == topic && decision.id == choice)
     }
 
-    /// The scenario fragment of the decision on a topic.
+    /// The scenario fragment that implements the decision made on a topic.
     fn part(&self, topic: &str) -> Option<&Value> {
         let mut choices = self.choices.iter();
         let (_, choice) = choices.find(|(id, _)| *id == topic)?;
@@ -156,16 +159,16 @@ impl Design<'_> {
         self.has_choice("model", "cqrs") || self.has_choice("model", "events-and-views")
     }
 
-    fn fill(&mut self, place: &str) {
-        let apart =
+    fn add_cells(&mut self, placement: &str) {
+        let is_per_region =
             self.has_choice("partitioning", "regions") || self.has_choice("partitioning", "home");
-        let cells = match place {
+        let cells = match placement {
             "one" => vec![Cell::regional("home", "")],
-            _ if apart => vec![Cell::regional("eu", "-eu"), Cell::regional("us", "-us")],
-            _ => vec![Cell::spread(&["asia", "eu", "us"])],
+            _ if is_per_region => vec![Cell::regional("eu", "-eu"), Cell::regional("us", "-us")],
+            _ => vec![Cell::multi_region(&["asia", "eu", "us"])],
         };
         for cell in &cells {
-            self.add_front(cell);
+            self.add_front_end(cell);
             self.add_data(cell);
             self.add_cache(cell);
             self.add_saga(cell);
@@ -192,20 +195,20 @@ impl Design<'_> {
     }
 
     /// Adds the clients, the application, and any load balancer between them.
-    fn add_front(&mut self, cell: &Cell) {
+    fn add_front_end(&mut self, cell: &Cell) {
         let (app, balancer) = (cell.name("app"), cell.name("lb"));
-        let nearest = if cell.is_multi_region() {
+        let balance = if cell.is_multi_region() {
             "nearest"
         } else {
             "least-outstanding"
         };
-        let direct = !self.has_choice("discovery", "balancer");
-        let entry = if direct { &app } else { &balancer };
+        let is_direct = !self.has_choice("discovery", "balancer");
+        let entry = if is_direct { &app } else { &balancer };
         // Outlier detection ejects an instance that refuses connections after a few failures.
-        let resilient = json!({
-            "timeout": "3s", "propagate": true, "balance": nearest, "eject": outlier_detection(3)
+        let app_policies = json!({
+            "timeout": "3s", "propagate": true, "balance": balance, "eject": outlier_detection(3)
         });
-        // Reports come on top of the other requests.
+        // Double the rate with a read model, because report requests add to the other traffic.
         let rate = if self.has_read_model() { 180 } else { 90 } / cell.users.len();
         for (zone, suffix) in &cell.users {
             let users = format!("users{suffix}");
@@ -214,14 +217,14 @@ impl Design<'_> {
                 json!({ "kind": "client", "zone": zone }),
                 &label("Users", suffix),
             );
-            let sent: Vec<_> = self.types().into_iter().map(|(name, _)| name).collect();
-            let load = json!({ "loop": "open", "to": entry, "rate": format!("{rate}/s"), "mix": { "requests": sent } });
+            let type_names: Vec<_> = self.types().into_iter().map(|(name, _)| name).collect();
+            let load = json!({ "loop": "open", "to": entry, "rate": format!("{rate}/s"), "mix": { "requests": type_names } });
             self.workload.insert(users.clone(), load);
-            let mut policies = if direct {
-                resilient.clone()
+            let mut policies = if is_direct {
+                app_policies.clone()
             } else {
-                // Healthy balancers pass on the failures of a lost server, so it takes more failures to eject one.
-                json!({ "timeout": "4s", "propagate": true, "balance": nearest, "eject": outlier_detection(4) })
+                // Healthy balancers relay a crashed server's errors, so require more failures before ejecting a balancer.
+                json!({ "timeout": "4s", "propagate": true, "balance": balance, "eject": outlier_detection(4) })
             };
             if cell.is_multi_region() {
                 // DNS failover: users leave a region that stops responding.
@@ -229,7 +232,7 @@ impl Design<'_> {
             }
             self.add_call(&users, entry, policies);
         }
-        if !direct {
+        if !is_direct {
             let replicas = cell.zones.len();
             let node = json!({ "kind": "balancer", "replicas": replicas, "zones": cell.zones });
             self.add(
@@ -237,9 +240,9 @@ impl Design<'_> {
                 node,
                 &label("Load balancers", &cell.suffix),
             );
-            let mut checked = resilient;
-            checked["health_check"] = json!({ "check": "http", "interval": "1s", "fall": 2 });
-            self.add_call(&balancer, &app, checked);
+            let mut lb_policies = app_policies;
+            lb_policies["health_check"] = json!({ "check": "http", "interval": "1s", "fall": 2 });
+            self.add_call(&balancer, &app, lb_policies);
         }
         let replicas = if cell.is_multi_region() { 6 } else { 3 };
         let node = json!({
@@ -251,28 +254,28 @@ impl Design<'_> {
         self.add(app, node, &label("App", &cell.suffix));
     }
 
-    /// The handlers of the application, by type of requests.
+    /// The application's handlers, keyed by request type.
     fn handlers(&self, cell: &Cell) -> Value {
         let work = json!({ "work": "exp(4ms)" });
-        let data = json!({ "call": cell.name("db") });
-        let data = match self.part("cache") {
+        let db_step = json!({ "call": cell.name("db") });
+        let data_step = match self.part("cache") {
             Some(_) if self.has_inline_cache() => json!({ "call": cell.name("cache") }),
-            Some(_) => json!({ "cached": cell.name("cache"), "load": [data] }),
-            None => data,
+            Some(_) => json!({ "cached": cell.name("cache"), "load": [db_step] }),
+            None => db_step,
         };
-        let order = if self.has_choice("transactions", "saga") {
+        let order_node = if self.has_choice("transactions", "saga") {
             "checkout"
         } else {
             "orders"
         };
-        let order = json!({ "call": cell.name(order) });
+        let order_step = json!({ "call": cell.name(order_node) });
         let mut handlers = Map::new();
         for (name, _) in self.types() {
             let step = match name {
-                "order" => order.clone(),
+                "order" => order_step.clone(),
                 "record" => json!({ "call": cell.name("history") }),
                 "report" => json!({ "call": cell.name("reports") }),
-                _ => data.clone(),
+                _ => data_step.clone(),
             };
             handlers.insert(name.to_owned(), json!([work, step]));
         }
@@ -296,23 +299,27 @@ impl Design<'_> {
 
     fn requests(&self) -> Value {
         let types = self.types().into_iter();
-        let types = types.map(|(name, share)| {
+        let types = types.map(|(name, weight)| {
             let is_read = matches!(name, "look" | "report");
             let verb = if is_read { "read" } else { "write" };
-            let request_type = json!({ "does": verb, "share": share, "keys": 300, "skew": 0.6 });
+            let request_type = json!({ "does": verb, "share": weight, "keys": 300, "skew": 0.6 });
             (name.to_owned(), request_type)
         });
         Value::Object(types.collect())
     }
 
     fn objectives(&self, answers: &Answers) -> Vec<&'static str> {
-        let wide = answers["place"] == "several";
+        let is_global = answers["place"] == "several";
         let mut slos = vec![
             "availability >= 99%",
-            if wide { "p99 <= 1s" } else { "p99 <= 500ms" },
+            if is_global {
+                "p99 <= 1s"
+            } else {
+                "p99 <= 500ms"
+            },
         ];
-        let may_be_stale = ["followers", "bounded", "quorum"];
-        let may_be_stale = may_be_stale
+        let stale_modes = ["followers", "bounded", "quorum"];
+        let may_be_stale = stale_modes
             .iter()
             .any(|mode| self.has_choice("replication", mode));
         slos.push(match () {
@@ -339,25 +346,25 @@ impl Design<'_> {
             .workload
             .keys()
             .map(|name| format!("workload.{name}.rate"));
-        let (path, also) = (rates.next(), rates.collect::<Vec<_>>());
-        let down = |name: &str, label: &str| {
+        let (path, other_paths) = (rates.next(), rates.collect::<Vec<_>>());
+        let downtime_control = |name: &str, label: &str| {
             let path = format!("faults.{name}.lasts");
             json!({ "name": name, "label": label, "path": path, "from": "100ms", "to": "6s" })
         };
         json!([
-            { "name": "rate", "label": "Request rate per user group", "path": path, "also": also, "from": "5/s", "to": "400/s" },
-            down("server", "Server downtime"),
-            down("database", "Database replica downtime"),
+            { "name": "rate", "label": "Request rate per user group", "path": path, "also": other_paths, "from": "5/s", "to": "400/s" },
+            downtime_control("server", "Server downtime"),
+            downtime_control("database", "Database replica downtime"),
         ])
     }
 
-    /// Describes the effect of a zone outage. An event store has one process, and so has a cache that writes to the database.
+    /// Describes the effect of a zone outage. Event stores and inline caches run as a single instance, so they do not survive the loss of their zone.
     fn zone_loss(&self) -> String {
-        let single = self.nodes.iter().filter_map(|(name, node)| {
+        let single_instances = self.nodes.iter().filter_map(|(name, node)| {
             let zone = node["zone"].as_str()?;
             (node["kind"] != "client").then(|| format!("{name} ({zone})"))
         });
-        match single.collect::<Vec<_>>().join(", ").as_str() {
+        match single_instances.collect::<Vec<_>>().join(", ").as_str() {
             "" => "The design also survives the loss of any one zone.".to_owned(),
             names => format!(
                 "The design also survives the loss of a zone, except for requests that need one of these single-instance nodes: {names}."
@@ -386,7 +393,8 @@ impl Design<'_> {
     }
 }
 
-/// Outlier detection after `failures` consecutive failures. The ejection is long, since each return to a lost zone costs requests.
+/// Outlier detection that ejects an instance after `failures` consecutive failures. The ejection is long, because requests fail whenever traffic
+/// returns to a failed zone.
 fn outlier_detection(failures: u32) -> Value {
     json!({ "failures": failures, "lasts": "30s", "most": "50%" })
 }

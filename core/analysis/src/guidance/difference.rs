@@ -1,6 +1,6 @@
 //! Measures a fix on paired seeds: first on the scenario as written, then with a fault that exposes the mistake.
 //!
-//! [`super::effect`] decides which differences count.
+//! [`super::effect`] decides which differences are significant.
 
 use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
@@ -50,20 +50,20 @@ pub fn worth(
     advice: &Advice,
     run: impl Fn(&Trial) -> Runs,
 ) -> Result<Vec<(Trial, Difference)>, Issues> {
-    let measured = |trial: Trial| {
+    let measure = |trial: Trial| {
         let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
         let effect = Effect::between(&before, &after, trial.designs[0].plan(), advice.key_metrics);
         let difference = trial.difference(&effect, after.len() as u32);
         (trial, difference)
     };
-    let as_written = measured(Trial::of(document, advice)?);
+    let as_written = measure(Trial::of(document, advice)?);
     let with_fault = as_written
         .0
         .with_fault(advice)
         .filter(|_| as_written.1.better.is_empty());
     Ok([as_written]
         .into_iter()
-        .chain(with_fault.map(measured))
+        .chain(with_fault.map(measure))
         .collect())
 }
 
@@ -82,26 +82,30 @@ impl Trial {
         })
     }
 
-    /// The scenario as written, without and with the change.
+    /// Creates a trial of the scenario without and with the advised fix.
     pub(super) fn of(document: &Document, advice: &Advice) -> Result<Self, Issues> {
         Self::new([document.clone(), advice.mend(document)?])
     }
 
-    /// This trial with the fault that exposes the mistake, for a quarter of the measurement window; `None` if there is no such fault.
+    /// Returns a copy of this trial with the fault that exposes the mistake, lasting a quarter of the measurement window. `None` if there is no such
+    /// fault.
     pub(super) fn with_fault(&self, advice: &Advice) -> Option<Self> {
         let (from, to) = self.designs[0].plan().window;
-        let lasts = to.since(from).scaled(0.25);
+        let duration = to.since(from).scaled(0.25);
         let mut fault = advice.exposing_fault.as_object()?.clone();
-        fault.insert("at".to_owned(), json!(Span((from + lasts).0).to_string()));
-        fault.insert("lasts".to_owned(), json!(lasts.to_string()));
+        fault.insert(
+            "at".to_owned(),
+            json!(Span((from + duration).0).to_string()),
+        );
+        fault.insert("lasts".to_owned(), json!(duration.to_string()));
         let mut scenarios = self.scenarios.clone();
         for scenario in &mut scenarios {
             scenario.intervene(Value::Object(fault.clone()));
         }
         let mut trial = Self::new(scenarios).ok()?;
         let fault = trial.designs[0].plan().faults.last()?;
-        let lasts = Unit::Seconds.print(lasts.as_secs());
-        trial.condition = Some(format!("{} for {lasts}", fault.label));
+        let duration = Unit::Seconds.print(duration.as_secs());
+        trial.condition = Some(format!("{} for {duration}", fault.label));
         Some(trial)
     }
 

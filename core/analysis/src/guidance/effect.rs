@@ -14,60 +14,69 @@ use crate::experiment::seeds::{Answers, Estimate};
 
 /// How a regression of a metric is treated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Class {
-    /// Requests served: must not regress.
+enum MetricClass {
+    /// Measures the requests served. It must not regress.
     Service,
-    /// Data anomalies: must not regress, and are zero in a design that cannot have them.
+    /// Counts data anomalies. It must not regress, and counts as zero if the design does not report it.
     Anomaly,
-    /// Must not regress, unless the change passes a failed objective by serving more requests: failing fast has low latency.
+    /// Latency must not regress, unless the change fixes an SLO by serving more requests. The original latency was then low only because requests
+    /// failed fast.
     Latency,
-    /// Must not regress, unless the change passes a failed objective.
+    /// Resource use must not regress, unless the change fixes a failed SLO.
     Resource,
-    /// Only reported.
+    /// The metric is reported, but may regress.
     Detail,
 }
 
 /// The compared metrics, in the order in which they are reported.
-const METRICS: [(&str, &str, Class); 26] = [
-    ("availability", "availability", Class::Service),
-    ("stale_reads", "stale reads", Class::Anomaly),
-    ("stale_answers", "stale responses", Class::Anomaly),
-    ("stale_cost", "cost of stale responses", Class::Anomaly),
-    ("writes_lost", "lost writes", Class::Anomaly),
-    ("updates_lost", "lost updates", Class::Anomaly),
-    ("events_lost", "lost events", Class::Anomaly),
-    ("dead_letters", "dead letters", Class::Anomaly),
-    ("duplicates", "duplicates", Class::Anomaly),
-    ("events_twice", "duplicate events", Class::Anomaly),
-    ("anomalies", "isolation anomalies", Class::Anomaly),
-    ("fallbacks", "fallback responses", Class::Anomaly),
-    ("goodput", "goodput", Class::Service),
-    ("p50", "median latency", Class::Latency),
-    ("p99", "p99 latency", Class::Latency),
-    ("event_p99", "p99 event latency", Class::Latency),
-    ("cost", "monthly cost", Class::Resource),
-    ("amplification", "retry amplification", Class::Resource),
-    ("messages", "messages per request", Class::Resource),
-    ("wasted", "wasted work", Class::Detail),
-    ("peak", "peak attempt rate", Class::Detail),
-    ("recovery", "recovery time", Class::Detail),
-    ("leaderless", "time without a leader", Class::Detail),
-    ("backlog", "consumer lag", Class::Detail),
-    ("aborts", "aborted transactions", Class::Detail),
-    ("hit_ratio", "cache hit ratio", Class::Detail),
+const METRICS: [(&str, &str, MetricClass); 26] = [
+    ("availability", "availability", MetricClass::Service),
+    ("stale_reads", "stale reads", MetricClass::Anomaly),
+    ("stale_answers", "stale responses", MetricClass::Anomaly),
+    (
+        "stale_cost",
+        "cost of stale responses",
+        MetricClass::Anomaly,
+    ),
+    ("writes_lost", "lost writes", MetricClass::Anomaly),
+    ("updates_lost", "lost updates", MetricClass::Anomaly),
+    ("events_lost", "lost events", MetricClass::Anomaly),
+    ("dead_letters", "dead letters", MetricClass::Anomaly),
+    ("duplicates", "duplicates", MetricClass::Anomaly),
+    ("events_twice", "duplicate events", MetricClass::Anomaly),
+    ("anomalies", "isolation anomalies", MetricClass::Anomaly),
+    ("fallbacks", "fallback responses", MetricClass::Anomaly),
+    ("goodput", "goodput", MetricClass::Service),
+    ("p50", "median latency", MetricClass::Latency),
+    ("p99", "p99 latency", MetricClass::Latency),
+    ("event_p99", "p99 event latency", MetricClass::Latency),
+    ("cost", "monthly cost", MetricClass::Resource),
+    (
+        "amplification",
+        "retry amplification",
+        MetricClass::Resource,
+    ),
+    ("messages", "messages per request", MetricClass::Resource),
+    ("wasted", "wasted work", MetricClass::Detail),
+    ("peak", "peak attempt rate", MetricClass::Detail),
+    ("recovery", "recovery time", MetricClass::Detail),
+    ("leaderless", "time without a leader", MetricClass::Detail),
+    ("backlog", "consumer lag", MetricClass::Detail),
+    ("aborts", "aborted transactions", MetricClass::Detail),
+    ("hit_ratio", "cache hit ratio", MetricClass::Detail),
 ];
 
 /// The maximum numbers of checks and of metrics in a list of improvements or regressions.
 const MAX_CHECKS: usize = 2;
 const MAX_METRICS: usize = 3;
 
-/// Weights in the benefit of passing an objective and a verdict on every seed, and of going from no availability to full availability.
-/// The relative change of another metric has weight 1, or a quarter if it is not about requests or data.
+/// Weights in the benefit score for fixing an SLO on every seed, fixing a verdict on every seed, and raising availability from 0 to 100 %. The
+/// relative change in any other metric has weight 1, or 0.25 if the metric is not about requests or data.
 const OBJECTIVE_WEIGHT: f64 = 10.0;
 const VERDICT_WEIGHT: f64 = 2.0;
 const AVAILABILITY_WEIGHT: f64 = 10.0;
 
-/// The worst kind of regression, in ascending order.
+/// The severity of a regression, from least to most severe.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub(super) enum Harm {
     #[default]
@@ -90,7 +99,7 @@ pub(super) struct Effect {
     pub(super) regressions: Vec<String>,
     /// Reasons why harm cannot be ruled out.
     pub(super) doubts: Vec<String>,
-    /// Weighted improvements less weighted regressions.
+    /// Weighted improvements minus weighted regressions.
     pub(super) benefit: f64,
     /// True if an objective passes on more seeds.
     helps_objective: bool,
@@ -99,7 +108,8 @@ pub(super) struct Effect {
 /// True for a metric that counts data anomalies.
 pub(super) fn is_anomaly(id: &str) -> bool {
     let mut metrics = METRICS.iter();
-    id != "fallbacks" && metrics.any(|(known, _, class)| *known == id && *class == Class::Anomaly)
+    id != "fallbacks"
+        && metrics.any(|(metric_id, _, class)| *metric_id == id && *class == MetricClass::Anomaly)
 }
 
 /// True for a metric of request latency, of all requests or of one type.
@@ -109,13 +119,13 @@ pub(super) fn is_latency(id: &str) -> bool {
         .next()
         .unwrap_or(id)
         .trim_end_matches("_success");
-    let rank = name.strip_prefix('p');
-    ["mean", "max"].contains(&name) || rank.is_some_and(|rank| rank.parse::<u32>().is_ok())
+    let percentile = name.strip_prefix('p');
+    ["mean", "max"].contains(&name) || percentile.is_some_and(|rank| rank.parse::<u32>().is_ok())
 }
 
 impl Effect {
-    /// Compares two samples of the same seeds. `first` names the metrics to report first.
-    pub(super) fn of(before: &Sample, after: &Sample, first: &[&str]) -> Self {
+    /// Compares two samples that ran on the same seeds. `key_metrics` are reported first.
+    pub(super) fn of(before: &Sample, after: &Sample, key_metrics: &[&str]) -> Self {
         if before.is_truncated() || after.is_truncated() {
             return Self::unknown("a run was truncated".to_owned());
         }
@@ -125,7 +135,7 @@ impl Effect {
                 run.metrics.retain(|metric| metric.id != "stale_answers");
             }
         }
-        Self::between(&answers[0], &answers[1], &before.plan, first)
+        Self::between(&answers[0], &answers[1], &before.plan, key_metrics)
     }
 
     /// An effect that could not be measured.
@@ -140,11 +150,11 @@ impl Effect {
         before: &[Answers],
         after: &[Answers],
         plan: &Plan,
-        first: &[&str],
+        key_metrics: &[&str],
     ) -> Self {
         let (goals, assumptions) = (&plan.goals, Assumptions::of(plan));
         let mut effect = Self::default();
-        let availability = Shift::of("availability", Class::Service, before, after);
+        let availability = Shift::of("availability", MetricClass::Service, before, after);
         let fails_more = availability
             .as_ref()
             .is_some_and(|shift| shift.gain < 0.0 && shift.is_large());
@@ -152,48 +162,48 @@ impl Effect {
         for name in distinct(checks.map(|(name, _)| name.as_str())) {
             let goal = goals.iter().find(|(want, _)| want == name);
             // A latency SLO that passes because requests fail fast is no improvement.
-            let is_hollow = fails_more
+            let is_fail_fast_pass = fails_more
                 && matches!(goal, Some((_, Goal::Metric { id, .. })) if is_latency(id))
-                && passes(after, name) > passes(before, name);
-            if !is_hollow {
+                && pass_count(after, name) > pass_count(before, name);
+            if !is_fail_fast_pass {
                 effect.add_check(name, plan, before, after);
             }
         }
         effect.better.truncate(MAX_CHECKS);
         effect.worse.truncate(MAX_CHECKS);
         let limits = [effect.better.len(), effect.worse.len()].map(|used| used + MAX_METRICS);
-        // The metric of an objective that is still missed must not move further from its bound.
-        let missed = goals.iter().filter_map(|(want, goal)| match goal {
-            Goal::Metric { id, .. } if passes(after, want) < after.len() => Some(id.as_str()),
+        // If an SLO still fails, its metric must not move further from the threshold.
+        let unmet_ids = goals.iter().filter_map(|(want, goal)| match goal {
+            Goal::Metric { id, .. } if pass_count(after, want) < after.len() => Some(id.as_str()),
             Goal::Metric { .. } | Goal::Verdict(_) => None,
         });
-        let missed: Vec<_> = missed.collect();
+        let unmet_ids: Vec<_> = unmet_ids.collect();
         let serves_more = availability.is_some_and(|shift| shift.is_improvement());
-        let ids = first.iter().chain(&missed).copied();
+        let ids = key_metrics.iter().chain(&unmet_ids).copied();
         for id in distinct(ids.chain(METRICS.map(|(id, ..)| id))) {
-            let known = METRICS.iter().find(|(known, ..)| *known == id);
-            let class = known.map_or(Class::Detail, |(.., class)| *class);
+            let entry = METRICS.iter().find(|(known, ..)| *known == id);
+            let class = entry.map_or(MetricClass::Detail, |(.., class)| *class);
             let harm = match class {
-                _ if missed.contains(&id) => Harm::Loss,
-                Class::Service | Class::Anomaly => Harm::Loss,
-                Class::Latency if !(effect.helps_objective && serves_more) => Harm::Overhead,
-                Class::Resource if !effect.helps_objective => Harm::Overhead,
-                Class::Latency | Class::Resource | Class::Detail => Harm::None,
+                _ if unmet_ids.contains(&id) => Harm::Loss,
+                MetricClass::Service | MetricClass::Anomaly => Harm::Loss,
+                MetricClass::Latency if !(effect.helps_objective && serves_more) => Harm::Overhead,
+                MetricClass::Resource if !effect.helps_objective => Harm::Overhead,
+                MetricClass::Latency | MetricClass::Resource | MetricClass::Detail => Harm::None,
             };
-            let is_harmless_latency = class == Class::Latency && harm == Harm::None;
+            let is_harmless_latency = class == MetricClass::Latency && harm == Harm::None;
             let shift = Shift::of(id, class, before, after);
             let is_shown = |shift: &Shift| {
                 !is_harmless_latency || shift.gain >= 0.0 || slows_successes(id, before, after)
             };
             if let Some(shift) = shift.filter(is_shown) {
-                let name = known.map_or(id, |(_, name, _)| name);
-                let is_guess = is_cost(id) && assumptions.prices.is_some();
-                let mark = if is_guess {
+                let name = entry.map_or(id, |(_, name, _)| name);
+                let is_assumed_cost = is_cost(id) && assumptions.prices.is_some();
+                let suffix = if is_assumed_cost {
                     " (placeholder prices)"
                 } else {
                     ""
                 };
-                effect.add_metric(&format!("{name}{mark}"), &shift, harm);
+                effect.add_metric(&format!("{name}{suffix}"), &shift, harm);
             }
         }
         effect.better.truncate(limits[0]);
@@ -209,15 +219,16 @@ impl Effect {
             format!("\"{name}\"")
         };
         let pairs = before.iter().zip(after);
-        // A verdict that does not apply to a design cannot fail in it.
+        // Treat a verdict that does not apply to a design as passed.
         let result = |run| outcome(run, name).unwrap_or(Holds::Yes);
         let pairs: Vec<_> = pairs.map(|(old, new)| (result(old), result(new))).collect();
-        let count =
-            |wanted: fn(&(Holds, Holds)) -> bool| pairs.iter().copied().filter(wanted).count();
+        let count = |predicate: fn(&(Holds, Holds)) -> bool| {
+            pairs.iter().copied().filter(predicate).count()
+        };
         let failed_before = count(|(old, _)| *old == Holds::No);
         let failed_after = count(|(_, new)| *new == Holds::No);
         let passed_before = count(|(old, _)| *old == Holds::Yes);
-        let passed_after = passes(after, name);
+        let passed_after = pass_count(after, name);
         let (weight, harm) = if is_objective {
             (OBJECTIVE_WEIGHT, Harm::Objective)
         } else {
@@ -239,10 +250,10 @@ impl Effect {
                 "{label} passes on {passed_after} of {seeds} seeds instead of {passed_before}"
             ));
         }
-        let is_open = |(old, new): &(Holds, Holds)| {
+        let is_inconclusive = |(old, new): &(Holds, Holds)| {
             *new == Holds::Undecided && (is_objective || *old != Holds::Undecided)
         };
-        if pairs.iter().any(is_open) {
+        if pairs.iter().any(is_inconclusive) {
             self.doubts
                 .push(format!("{label} is inconclusive with the change"));
         } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
@@ -258,11 +269,11 @@ impl Effect {
             self.doubts
                 .push(format!("{name} can no longer be measured after the change"));
         } else if shift.is_improvement() {
-            self.benefit += shift.weighted();
+            self.benefit += shift.weighted_gain();
             self.better.push(text);
         } else if shift.gain < 0.0 && shift.is_large() {
             if shift.is_significant {
-                self.benefit += shift.weighted();
+                self.benefit += shift.weighted_gain();
                 self.add_regression(text, harm);
             } else if harm != Harm::None {
                 self.doubts
@@ -282,11 +293,16 @@ impl Effect {
 
 /// False if a latency metric rose only because fewer requests fail fast.
 fn slows_successes(id: &str, before: &[Answers], after: &[Answers]) -> bool {
-    let shift = Shift::of(&format!("{id}_success"), Class::Latency, before, after);
+    let shift = Shift::of(
+        &format!("{id}_success"),
+        MetricClass::Latency,
+        before,
+        after,
+    );
     shift.is_none_or(|shift| shift.gain < 0.0 && shift.is_large())
 }
 
-/// True if a database from traces is replicated. Its transactions store no data, so every read of a written key would count as stale.
+/// True if a database imported from traces is replicated. Its transactions store no data, so every read of a written key would wrongly count as stale.
 fn replicates_traced_database(sample: &Sample) -> bool {
     let mut nodes = sample.plan.shape.topology.nodes.iter();
     nodes.any(|node| {
@@ -306,42 +322,45 @@ fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
 }
 
 fn outcome(run: &Answers, name: &str) -> Option<Holds> {
-    let check = run.holds.iter().find(|(known, _)| known == name);
+    let check = run.holds.iter().find(|(check_name, _)| check_name == name);
     check.map(|(_, holds)| *holds)
 }
 
-fn passes(runs: &[Answers], name: &str) -> usize {
-    let passed = |run: &&Answers| outcome(run, name) == Some(Holds::Yes);
-    runs.iter().filter(passed).count()
+fn pass_count(runs: &[Answers], name: &str) -> usize {
+    let has_passed = |run: &&Answers| outcome(run, name) == Some(Holds::Yes);
+    runs.iter().filter(has_passed).count()
 }
 
 /// The change of a metric's mean.
 struct Shift {
     unit: Unit,
-    class: Class,
+    class: MetricClass,
     better: Better,
     before: f64,
     after: f64,
     /// The difference of the means, positive for an improvement.
     gain: f64,
-    /// The 95 % confidence interval excludes zero. A single seed has no interval and is taken at face value.
+    /// True if the 95 % confidence interval excludes zero, or if there is only one seed and therefore no interval.
     is_significant: bool,
-    /// On some seed the metric has a value only without the change.
+    /// True if, on some seed, the metric has a value before the change but not after it.
     is_lost: bool,
 }
 
 impl Shift {
-    fn of(id: &str, class: Class, before: &[Answers], after: &[Answers]) -> Option<Self> {
+    fn of(id: &str, class: MetricClass, before: &[Answers], after: &[Answers]) -> Option<Self> {
         let mut metrics = before.iter().chain(after).flat_map(|run| &run.metrics);
         let Metric { unit, better, .. } = *metrics.find(|metric| metric.id == id)?;
-        let value = |run: &Answers| run.value(id).or((class == Class::Anomaly).then_some(0.0));
+        let value = |run: &Answers| {
+            run.value(id)
+                .or((class == MetricClass::Anomaly).then_some(0.0))
+        };
         let pairs = || before.iter().zip(after);
         let is_lost = pairs().any(|(old, new)| {
-            let applies = new.metrics.iter().any(|metric| metric.id == id);
-            applies && value(old).is_some() && value(new).is_none()
+            let is_reported = new.metrics.iter().any(|metric| metric.id == id);
+            is_reported && value(old).is_some() && value(new).is_none()
         });
-        let paired = pairs().filter_map(|(old, new)| value(old).zip(value(new)));
-        let (old, new): (Vec<_>, Vec<_>) = paired.unzip();
+        let value_pairs = pairs().filter_map(|(old, new)| value(old).zip(value(new)));
+        let (old, new): (Vec<_>, Vec<_>) = value_pairs.unzip();
         let differences: Vec<_> = old.iter().zip(&new).map(|(old, new)| new - old).collect();
         let mean = |values: &[f64]| Estimate::of(values).map_or(0.0, |estimate| estimate.mean);
         Some(Self {
@@ -361,14 +380,14 @@ impl Shift {
         })
     }
 
-    /// True beyond the tolerance: 5 % of the value, or 1 % of goodput. For ratios of requests it is 5 % of the bad ones and at most 0.1
-    /// percentage points, so a design with 100 % availability tolerates no loss.
+    /// True if the change exceeds the tolerance, which is 5 % of the value, or 1 % for goodput. For request ratios it is 5 % of the bad requests,
+    /// capped at 0.1 percentage points, so a design with 100 % availability tolerates no loss.
     fn is_large(&self) -> bool {
         let tolerance = match (self.unit, self.class, self.better) {
-            (Unit::Share, Class::Detail, _) => 0.001,
+            (Unit::Share, MetricClass::Detail, _) => 0.001,
             (Unit::Share, _, Better::Higher) => (0.05 * (1.0 - self.before)).min(0.001),
             (Unit::Share, ..) => (0.05 * self.before).min(0.001),
-            (_, Class::Service, _) => 0.01 * self.before,
+            (_, MetricClass::Service, _) => 0.01 * self.before,
             _ => 0.05 * self.before.abs().max(self.after.abs()),
         };
         self.gain.abs() > tolerance
@@ -379,12 +398,12 @@ impl Shift {
         self.gain > 0.0 && self.is_significant && self.is_large() && is_visible
     }
 
-    fn weighted(&self) -> f64 {
-        let relative = self.gain / self.before.abs().max(self.after.abs());
+    fn weighted_gain(&self) -> f64 {
+        let relative_gain = self.gain / self.before.abs().max(self.after.abs());
         match self.class {
-            Class::Service if self.unit == Unit::Share => AVAILABILITY_WEIGHT * self.gain,
-            Class::Service | Class::Anomaly | Class::Latency => relative,
-            Class::Resource | Class::Detail => relative / 4.0,
+            MetricClass::Service if self.unit == Unit::Share => AVAILABILITY_WEIGHT * self.gain,
+            MetricClass::Service | MetricClass::Anomaly | MetricClass::Latency => relative_gain,
+            MetricClass::Resource | MetricClass::Detail => relative_gain / 4.0,
         }
     }
 

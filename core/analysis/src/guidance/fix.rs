@@ -44,42 +44,42 @@ pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issu
         failures: Vec::new(),
     };
     for _ in 0..MAX_PASSES {
-        let applied = fixed.applied.len();
+        let count_before = fixed.applied.len();
         fixed.skipped.clear();
         fixed.apply_cure(original, simulator)?;
-        if fixed.applied.len() == applied {
+        if fixed.applied.len() == count_before {
             break;
         }
     }
     let skipped_cures = std::mem::take(&mut fixed.skipped);
-    let cured = fixed.applied.len();
+    let count_before_advice = fixed.applied.len();
     for _ in 0..MAX_PASSES {
-        let applied = fixed.applied.len();
+        let count_before = fixed.applied.len();
         fixed.skipped.clear();
         fixed.apply_advice(original, simulator)?;
-        if fixed.applied.len() == applied {
+        if fixed.applied.len() == count_before {
             break;
         }
     }
-    if fixed.applied.len() > cured {
-        // Advice may have cured a check, but it cannot have broken one.
+    if fixed.applied.len() > count_before_advice {
+        // Drop the failures that the advice has fixed. Safe advice cannot have caused new failures.
         let sample = simulator.sample(&fixed.document)?;
         fixed
             .failures
             .retain(|failure| !failure.is_passed_by(&sample));
     }
-    let is_open = |cure: &Assessment| {
+    let still_fails = |cure: &Assessment| {
         let mut failures = fixed.failures.iter();
         failures.any(|failure| failure.path == cure.advice.path)
     };
     fixed
         .skipped
-        .splice(0..0, skipped_cures.into_iter().filter(is_open));
+        .splice(0..0, skipped_cures.into_iter().filter(still_fails));
     Ok(fixed)
 }
 
 impl Fixed {
-    /// Applies the first safe cure.
+    /// Applies the first safe fix for a failed check.
     fn apply_cure(&mut self, original: &Document, simulator: &Simulator<'_>) -> Result<(), Issues> {
         self.failures = diagnose(&self.document, simulator)?;
         let cures = self
@@ -87,27 +87,27 @@ impl Fixed {
             .iter()
             .filter_map(|failure| failure.cure.clone());
         for cure in cures.collect::<Vec<_>>() {
-            let is_known = |known: &Assessment| known.advice.fix == cure.advice.fix;
-            if !self.skipped.iter().any(is_known) && self.apply(cure, original, simulator)? {
+            let is_same_fix = |other: &Assessment| other.advice.fix == cure.advice.fix;
+            if !self.skipped.iter().any(is_same_fix) && self.apply(cure, original, simulator)? {
                 break;
             }
         }
         Ok(())
     }
 
-    /// One pass over the advice, by measured benefit.
+    /// Makes one pass over the advice, applying the safe fixes in order of measured benefit.
     fn apply_advice(
         &mut self,
         original: &Document,
         simulator: &Simulator<'_>,
     ) -> Result<(), Issues> {
-        let applied = self.applied.len();
+        let count_before = self.applied.len();
         for mut assessment in ranked(&self.document, simulator)? {
-            if self.applied.len() > applied {
+            if self.applied.len() > count_before {
                 let Advice { rule, path, .. } = &assessment.advice;
-                let mut current = advisor::advise(&self.document)?.into_iter();
+                let mut current_advice = advisor::advise(&self.document)?.into_iter();
                 let Some(advice) =
-                    current.find(|advice| advice.rule == *rule && advice.path == *path)
+                    current_advice.find(|advice| advice.rule == *rule && advice.path == *path)
                 else {
                     continue;
                 };
@@ -118,7 +118,7 @@ impl Fixed {
         Ok(())
     }
 
-    /// Applies a change if it is safe, and says whether it was.
+    /// Applies a change if it is safe. Returns true if it was applied.
     fn apply(
         &mut self,
         change: Assessment,
@@ -129,19 +129,19 @@ impl Fixed {
             self.skipped.push(change);
             return Ok(false);
         }
-        let changed = change.advice.mend(&self.document)?;
+        let new_document = change.advice.mend(&self.document)?;
         let effect = Effect::of(
             &simulator.sample(original)?,
-            &simulator.sample(&changed)?,
+            &simulator.sample(&new_document)?,
             &[],
         );
-        let mut total = Assessment::new(&change.advice, &effect);
-        if let Some(reason) = &total.warning {
-            total.warning = Some(format!("combined with the fixes already applied, {reason}"));
-            self.skipped.push(total);
+        let mut cumulative = Assessment::new(&change.advice, &effect);
+        if let Some(reason) = &cumulative.warning {
+            cumulative.warning = Some(format!("combined with the fixes already applied, {reason}"));
+            self.skipped.push(cumulative);
             return Ok(false);
         }
-        self.document = changed;
+        self.document = new_document;
         self.applied.push(change);
         Ok(true)
     }

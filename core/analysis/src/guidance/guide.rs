@@ -118,7 +118,7 @@ impl Guide {
     /// If a question or an answer is unknown.
     pub fn complete(&self, given: &Answers) -> Result<Answers, Issues> {
         let mut issues = Issues::default();
-        let mut add = |id: &str, problem: String| {
+        let mut add_issue = |id: &str, problem: String| {
             issues.0.push(Issue {
                 path: shorten(id),
                 problem,
@@ -126,7 +126,7 @@ impl Guide {
         };
         for (id, answer) in given {
             let Some(question) = self.questions.iter().find(|question| question.id == *id) else {
-                add(
+                add_issue(
                     id,
                     unknown(
                         "question",
@@ -137,14 +137,14 @@ impl Guide {
                 continue;
             };
             let options = question.options.iter().map(|option| option.id.as_str());
-            if !options.clone().any(|known| known == answer) {
-                add(id, unknown("answer", answer, options));
+            if !options.clone().any(|option| option == answer) {
+                add_issue(id, unknown("answer", answer, options));
             }
         }
         let answer = |question: &Question| {
-            let usual = question.options.first().map(|option| option.id.clone());
-            let chosen = given.get(&question.id).cloned();
-            Some((question.id.clone(), chosen.or(usual)?))
+            let default_option = question.options.first().map(|option| option.id.clone());
+            let chosen_option = given.get(&question.id).cloned();
+            Some((question.id.clone(), chosen_option.or(default_option)?))
         };
         issues.or(self.questions.iter().filter_map(answer).collect())
     }
@@ -152,7 +152,7 @@ impl Guide {
     /// Selects, for each design topic (such as replication), the first decision whose conditions match `answers`. Fill in unanswered questions
     /// with [`Self::complete`] first.
     pub fn decide(&self, answers: &Answers) -> Vec<(&Topic, &Decision)> {
-        let decision = |topic: &'_ Topic| {
+        let decision_index = |topic: &'_ Topic| {
             topic
                 .choices
                 .iter()
@@ -160,7 +160,7 @@ impl Guide {
         };
         let topics = self.topics.iter();
         topics
-            .filter_map(|topic| Some((topic, &topic.choices[decision(topic)?])))
+            .filter_map(|topic| Some((topic, &topic.choices[decision_index(topic)?])))
             .collect()
     }
 
@@ -172,8 +172,8 @@ impl Guide {
     pub fn path(&self, id: &str) -> Result<&GoldenPath, Issues> {
         let template = self.paths.iter().find(|path| path.id == id);
         template.ok_or_else(|| {
-            let known = listed(self.paths.iter().map(|path| path.id.as_str()));
-            let problem = format!("expected one of {known}, found \"{}\"", shorten(id));
+            let valid_ids = listed(self.paths.iter().map(|path| path.id.as_str()));
+            let problem = format!("expected one of {valid_ids}, found \"{}\"", shorten(id));
             Issue::whole(problem).into()
         })
     }
@@ -181,12 +181,12 @@ impl Guide {
 
 impl Decision {
     fn matches_answers(&self, answers: &Answers) -> bool {
-        let met = |(question, allowed): (&String, &Vec<String>)| {
+        let is_met = |(question, allowed): (&String, &Vec<String>)| {
             answers
                 .get(question)
                 .is_some_and(|answer| allowed.contains(answer))
         };
-        self.when.iter().all(met)
+        self.when.iter().all(is_met)
     }
 }
 
@@ -198,7 +198,7 @@ pub(super) mod tests {
 
     use super::*;
 
-    /// Every way to answer all questions.
+    /// Returns every combination of answers.
     pub(in crate::guidance) fn all_answers(guide: &Guide) -> Vec<Answers> {
         let mut combinations = vec![Answers::new()];
         for question in &guide.questions {
@@ -218,12 +218,12 @@ pub(super) mod tests {
     #[test]
     fn all_answers_lead_to_a_decision_on_each_topic_and_each_decision_is_reached() {
         let guide = read().unwrap_or_else(|issues| panic!("{issues}"));
-        let mut reached = BTreeSet::new();
+        let mut reached_decisions = BTreeSet::new();
         for answers in all_answers(&guide) {
             assert_eq!(guide.complete(&answers).unwrap(), answers);
             let decisions = guide.decide(&answers);
             assert_eq!(decisions.len(), guide.topics.len(), "{answers:?}");
-            reached.extend(
+            reached_decisions.extend(
                 decisions
                     .iter()
                     .map(|(topic, decision)| (&topic.id, &decision.id)),
@@ -232,7 +232,7 @@ pub(super) mod tests {
         for topic in &guide.topics {
             for choice in &topic.choices {
                 assert!(
-                    reached.contains(&(&topic.id, &choice.id)),
+                    reached_decisions.contains(&(&topic.id, &choice.id)),
                     "{} is never reached",
                     choice.id
                 );
@@ -280,7 +280,7 @@ pub(super) mod tests {
             let decisions = guide.decide(&guide.complete(&answers.collect()).unwrap());
             let (_, decision) = decisions
                 .iter()
-                .find(|(decided, _)| decided.id == topic)
+                .find(|(other, _)| other.id == topic)
                 .unwrap();
             assert_eq!((&*decision.id, &*decision.lab), (id, lab), "{given}");
         }
@@ -289,26 +289,27 @@ pub(super) mod tests {
     #[test]
     fn conditions_and_templates_name_existing_questions() {
         let guide = guide();
-        let known = |question: &str, answer: &str| {
+        let assert_valid = |question: &str, answer: &str| {
             let answers = Answers::from([(question.to_owned(), answer.to_owned())]);
             assert!(guide.complete(&answers).is_ok(), "{question}: {answer}");
         };
         for choice in guide.topics.iter().flat_map(|topic| &topic.choices) {
             for (question, answers) in &choice.when {
                 for answer in answers {
-                    known(question, answer);
+                    assert_valid(question, answer);
                 }
             }
         }
         for path in &guide.paths {
             path.answers
                 .iter()
-                .for_each(|(question, answer)| known(question, answer));
+                .for_each(|(question, answer)| assert_valid(question, answer));
             assert_eq!(guide.path(&path.id).unwrap(), path);
         }
-        let wrong = [("colour", "red"), ("data", "gold")];
-        let wrong = wrong.map(|(question, answer)| (question.to_owned(), answer.to_owned()));
-        let issues = guide.complete(&wrong.into()).unwrap_err();
+        let invalid_answers = [("colour", "red"), ("data", "gold")];
+        let invalid_answers =
+            invalid_answers.map(|(question, answer)| (question.to_owned(), answer.to_owned()));
+        let issues = guide.complete(&invalid_answers.into()).unwrap_err();
         assert_eq!(issues.0.len(), 2, "{issues}");
         assert!(
             guide

@@ -11,7 +11,7 @@ use netsplit_model::internal::may_cost_more;
 
 use crate::experiment::backlog::{self, Backlog};
 
-/// The reported quantiles: name, rank, and the requests needed to estimate it.
+/// The reported quantiles, as (name, quantile, minimum number of requests).
 pub(super) const QUANTILES: [(&str, f64, u32); 3] =
     [("p99", 0.99, 200), ("p90", 0.9, 20), ("median", 0.5, 0)];
 
@@ -28,7 +28,7 @@ pub(super) struct Measurements {
     pub(super) may_cost_more: bool,
 }
 
-/// What clients and consumers saw in a time range.
+/// The request results and the backlog in a time range.
 #[derive(Debug, Default)]
 pub(super) struct Period {
     /// The endpoints that got requests.
@@ -40,13 +40,13 @@ pub(super) struct Period {
 /// The requests of one type from one client. Without request types, reads and writes are the types.
 #[derive(Debug)]
 pub(super) struct Endpoint {
-    /// A plural noun phrase: `checkout requests from users-eu`.
+    /// A description of the requests, such as `checkout requests from users-eu`.
     pub(super) name: String,
     /// The index of its request type in the plan, if it has one.
     pub(super) request_type: Option<usize>,
     pub(super) requests: u32,
     pub(super) failed: u32,
-    /// Seconds, in the order of [`QUANTILES`]. An unfinished request counts until the end of the run.
+    /// Latency quantiles in seconds, in the order of [`QUANTILES`]. An unfinished request's latency extends to the end of the run.
     pub(super) latencies: [f64; 3],
 }
 
@@ -55,7 +55,7 @@ pub(super) struct Endpoint {
 pub(super) struct NodeLoad {
     /// True if the node exchanged a request or message with another node in the middle third.
     pub(super) is_reached: bool,
-    /// The thread pool of its busiest instance.
+    /// The thread pool utilisation of the node's busiest instance.
     pub(super) threads: Option<Utilisation>,
     pub(super) cpu: Option<Utilisation>,
 }
@@ -67,19 +67,19 @@ pub(super) type Utilisation = [f64; 3];
 pub(super) fn thirds(plan: &Plan) -> [Range<Instant>; 3] {
     const MILLISECOND: u64 = 1_000_000;
     let (from, to) = plan.window;
-    let at =
+    let boundary =
         |third: u64| Instant((from.0 + to.since(from).0 * third / 3).next_multiple_of(MILLISECOND));
-    [from..at(1), at(1)..at(2), at(2)..to]
+    [from..boundary(1), boundary(1)..boundary(2), boundary(2)..to]
 }
 
 impl Measurements {
     pub(super) fn of(plan: &Plan, recording: &Recording, summary: &Summary) -> Self {
         let [first, middle, last] = thirds(plan);
-        let counts = summary
+        let backlog_charts = summary
             .charts
             .iter()
             .filter(|chart| backlog::CHARTS.contains(&&*chart.id));
-        let clipped: Vec<_> = counts.map(|chart| clip(chart, &middle)).collect();
+        let middle_charts: Vec<_> = backlog_charts.map(|chart| clip(chart, &middle)).collect();
         let overflow = backlog::overflowing(plan, recording);
         let nodes = 0..summary.nodes.len() as u16;
         Self {
@@ -89,7 +89,7 @@ impl Measurements {
             },
             middle: Period {
                 endpoints: endpoints(plan, recording, &middle),
-                backlog: backlog::growing(&clipped).or(overflow),
+                backlog: backlog::growing(&middle_charts).or(overflow),
             },
             nodes: nodes.map(|node| load(plan, recording, node)).collect(),
             may_cost_more: may_cost_more(&Facts::new(plan, recording)),
@@ -99,7 +99,7 @@ impl Measurements {
 
 fn clip(chart: &Chart, range: &Range<Instant>) -> Chart {
     let [from, to] = [range.start, range.end].map(|at| chart.place(at.as_secs()).unwrap_or(0));
-    let line = |line: &Line| Line::new(&line.name, within(&line.values, &(from..to)).to_vec());
+    let line = |line: &Line| Line::new(&line.name, slice_bins(&line.values, &(from..to)).to_vec());
     Chart {
         id: chart.id.clone(),
         title: chart.title.clone(),
@@ -108,40 +108,40 @@ fn clip(chart: &Chart, range: &Range<Instant>) -> Chart {
     }
 }
 
-/// A series ends with its last change, so it may be shorter than the range.
-fn within<'a, T>(series: &'a [T], bins: &Range<usize>) -> &'a [T] {
+/// Returns the part of `series` that lies in `bins`. A series ends at its last change, so the result may be shorter than the range.
+fn slice_bins<'a, T>(series: &'a [T], bins: &Range<usize>) -> &'a [T] {
     let range = bins.start..bins.end.min(series.len());
     series.get(range).unwrap_or_default()
 }
 
 fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<Endpoint> {
-    let (nodes, types) = (&plan.shape.topology.nodes, plan.request_types.len() + 2);
-    let mut groups: Vec<Vec<&ClientRequest>> = vec![Vec::new(); nodes.len() * types];
+    let (nodes, type_count) = (&plan.shape.topology.nodes, plan.request_types.len() + 2);
+    let mut groups: Vec<Vec<&ClientRequest>> = vec![Vec::new(); nodes.len() * type_count];
     for (index, request) in recording.operations.iter().enumerate() {
         let kind = match recording.kinds.get(index).map_or(0, |kind| kind.0 as usize) {
             0 => usize::from(request.kind.mutates()),
             kind => kind + 1,
         };
-        if range.contains(&request.arrived) && kind < types {
-            groups[usize::from(request.client) * types + kind].push(request);
+        if range.contains(&request.arrived) && kind < type_count {
+            groups[usize::from(request.client) * type_count + kind].push(request);
         }
     }
-    let clients = plan.shape.client_routes.iter().flatten().count();
+    let client_count = plan.shape.client_routes.iter().flatten().count();
     let name = |group: usize| {
-        let name = match group % types {
+        let name = match group % type_count {
             0 => "reads".to_owned(),
             1 => "writes".to_owned(),
             kind => format!("{} requests", plan.request_types[kind - 2]),
         };
-        match clients {
+        match client_count {
             1 => name,
-            _ => format!("{name} from {}", nodes[group / types].name),
+            _ => format!("{name} from {}", nodes[group / type_count].name),
         }
     };
-    // A request from the last third may just be in flight when the run ends.
-    let recent = thirds(plan)[2].start;
+    // An unanswered request from the last third is not a failure, because it may still be in flight when the run ends.
+    let last_third_start = thirds(plan)[2].start;
     let has_failed = |request: &&&ClientRequest| {
-        !request.is_success() && (request.outcome.is_some() || request.arrived < recent)
+        !request.is_success() && (request.outcome.is_some() || request.arrived < last_third_start)
     };
     let endpoint = |(group, requests): (usize, &Vec<&ClientRequest>)| {
         let latencies = requests
@@ -152,47 +152,50 @@ fn endpoints(plan: &Plan, recording: &Recording, range: &Range<Instant>) -> Vec<
         let quantile = |rank: f64| latencies[(rank * latencies.len() as f64).ceil() as usize - 1];
         Endpoint {
             name: name(group),
-            request_type: (group % types).checked_sub(2),
+            request_type: (group % type_count).checked_sub(2),
             requests: requests.len() as u32,
             failed: requests.iter().filter(has_failed).count() as u32,
             latencies: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),
         }
     };
-    let used = groups
+    let non_empty_groups = groups
         .iter()
         .enumerate()
         .filter(|(_, requests)| !requests.is_empty());
-    used.map(endpoint).collect()
+    non_empty_groups.map(endpoint).collect()
 }
 
 fn load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
-    let (index, width) = (usize::from(node), recording.bin.0.max(1));
-    let bin = |at: Instant| (at.0 / width) as usize;
+    let (index, bin_width) = (usize::from(node), recording.bin.0.max(1));
+    let bin = |at: Instant| (at.0 / bin_width) as usize;
     let thirds = thirds(plan).map(|third| bin(third.start)..bin(third.end));
     let mut routes = plan.shape.routes.iter().zip(&recording.routes);
     let is_reached = routes.any(|(route, series)| {
         (route.from == node) != (route.to == node)
-            && within(&series.attempts, &thirds[1]).iter().any(|n| *n > 0)
+            && slice_bins(&series.attempts, &thirds[1])
+                .iter()
+                .any(|n| *n > 0)
     });
     let busy_threads = |bins: &Range<usize>| {
         let areas = plan.shape.topology.nodes[index].processes().map(|process| {
-            let bins = within(&recording.processes[process as usize].bins, bins);
+            let bins = slice_bins(&recording.processes[process as usize].bins, bins);
             bins.iter().map(|bin| bin.slot_area as f64).sum::<f64>()
         });
-        areas.fold(0.0, f64::max) / (bins.len().max(1) as f64 * width as f64)
+        areas.fold(0.0, f64::max) / (bins.len().max(1) as f64 * bin_width as f64)
     };
-    let slots = plan.settings[0].nodes[index].pool.slots.map(f64::from);
+    let thread_count = plan.settings[0].nodes[index].pool.slots.map(f64::from);
     NodeLoad {
         is_reached,
-        threads: slots.map(|slots| thirds.each_ref().map(|bins| busy_threads(bins) / slots)),
+        threads: thread_count.map(|count| thirds.each_ref().map(|bins| busy_threads(bins) / count)),
         cpu: recording.cpus.get(&node).map(|cpu| {
             thirds.each_ref().map(|bins| {
-                let bins = within(&cpu.bins, bins).iter();
-                let used: f64 = bins.clone().map(|bin| bin.used.as_secs()).sum();
-                used / bins
-                    .map(|bin| bin.available.as_secs())
-                    .sum::<f64>()
-                    .max(1e-9)
+                let bins = slice_bins(&cpu.bins, bins).iter();
+                let used_time: f64 = bins.clone().map(|bin| bin.used.as_secs()).sum();
+                used_time
+                    / bins
+                        .map(|bin| bin.available.as_secs())
+                        .sum::<f64>()
+                        .max(1e-9)
             })
         }),
     }

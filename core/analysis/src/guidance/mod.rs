@@ -1,6 +1,7 @@
 //! Design guidance for any scenario: an advisor that finds weaknesses, and a questionnaire that generates a starting design.
 //!
-//! Advice is measured. Designs run through a caching simulator, and a fix is offered only after a comparison with the original on the same seeds.
+//! Advice is verified by simulation: a fix is offered only after it is compared with the original design on the same seeds. The simulator caches these
+//! runs.
 
 pub mod advisor;
 mod assessment;

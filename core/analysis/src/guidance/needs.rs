@@ -1,4 +1,4 @@
-//! The guide's quick reference: from a need to the patterns that meet it.
+//! The guide's quick reference, which maps each non-functional requirement to the patterns that address it.
 
 use netsplit_base::params::{listed, shorten};
 use serde::Serialize;
@@ -33,10 +33,10 @@ impl Need {
     /// # Errors
     /// If `id` is unknown. The message lists the valid ids.
     pub fn find(id: &str) -> Result<Self, String> {
-        let found = NEEDS.iter().find(|need| need.id == id.replace(' ', "-"));
-        found.copied().ok_or_else(|| {
-            let known = listed(NEEDS.iter().map(|need| need.id));
-            format!("expected one of {known}, found \"{}\"", shorten(id))
+        let matching_need = NEEDS.iter().find(|need| need.id == id.replace(' ', "-"));
+        matching_need.copied().ok_or_else(|| {
+            let valid_ids = listed(NEEDS.iter().map(|need| need.id));
+            format!("expected one of {valid_ids}, found \"{}\"", shorten(id))
         })
     }
 }

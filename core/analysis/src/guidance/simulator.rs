@@ -1,4 +1,4 @@
-//! Runs scenarios for lint: every design on the same seeds, and no run twice.
+//! Runs scenarios for lint. Every design uses the same seeds, and results are cached.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -19,7 +19,7 @@ use super::measurements::Measurements;
 use crate::experiment::{self, seeds::Answers};
 
 /// The cache is cleared when it holds more summaries than this.
-const MAX_CACHED: usize = 4000;
+const MAX_CACHED_RUNS: usize = 4000;
 
 /// A scenario as text, and a seed.
 type RunKey = (String, u32);
@@ -29,7 +29,7 @@ type RunKey = (String, u32);
 pub struct Job {
     plan: Arc<Plan>,
     seed: u32,
-    /// Set by [`Job::run`], whose caller returns only the summary.
+    /// Filled in by [`Job::run`]. It is shared because the caller-supplied runner returns only the summary.
     measurements: Arc<OnceLock<Arc<Measurements>>>,
 }
 
@@ -38,7 +38,7 @@ pub(super) struct Run {
     summary: Summary,
     pub(super) seed: u32,
     pub(super) measurements: Arc<Measurements>,
-    /// The indices of the SLOs that were met, but on assumed capacity.
+    /// The indices of the SLOs that were met, but whose result depends on an assumed capacity.
     pub(super) unconfirmed: Vec<usize>,
 }
 
@@ -51,7 +51,7 @@ impl std::ops::Deref for Run {
 }
 
 impl Run {
-    /// The text and result of each SLO, if the assumed capacity is taken to be right.
+    /// The text and result of each SLO, treating any assumed capacity as correct.
     pub(super) fn slos(&self) -> impl Iterator<Item = (&str, Holds)> {
         self.objectives.iter().enumerate().map(|(index, slo)| {
             let is_met = self.unconfirmed.contains(&index);
@@ -124,7 +124,7 @@ impl<'a> Simulator<'a> {
         self.seeds
     }
 
-    /// Events that the search for one cure may simulate.
+    /// The number of events that the search for one fix may simulate.
     pub(super) fn budget(&self) -> f64 {
         self.budget
     }
@@ -144,10 +144,10 @@ impl<'a> Simulator<'a> {
 
     /// Runs designs on one seed; `None` for each invalid design.
     pub(super) fn probe(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
-        let planned = documents
+        let planned_samples = documents
             .iter()
             .map(|document| Sample::planned(document).ok());
-        let mut samples: Vec<_> = planned.collect();
+        let mut samples: Vec<_> = planned_samples.collect();
         let jobs: Vec<_> = samples
             .iter()
             .flatten()
@@ -160,16 +160,16 @@ impl<'a> Simulator<'a> {
         samples
     }
 
-    fn summaries(&self, wanted: &[(&Sample, u32)]) -> Vec<Rc<Run>> {
+    fn summaries(&self, requests: &[(&Sample, u32)]) -> Vec<Rc<Run>> {
         let mut cache = self.cache.borrow_mut();
-        if cache.len() > MAX_CACHED {
+        if cache.len() > MAX_CACHED_RUNS {
             cache.clear();
         }
         let key = |(sample, seed): &(&Sample, u32)| (sample.document.text(), *seed);
-        let keys: Vec<_> = wanted.iter().map(key).collect();
-        let missing = keys.iter().zip(wanted);
-        let missing = missing.filter(|(key, _)| !cache.contains_key(*key));
-        let (missing, jobs): (Vec<_>, Vec<_>) = missing
+        let keys: Vec<_> = requests.iter().map(key).collect();
+        let keyed_requests = keys.iter().zip(requests);
+        let cache_misses = keyed_requests.filter(|(key, _)| !cache.contains_key(*key));
+        let (missing_keys, jobs): (Vec<_>, Vec<_>) = cache_misses
             .map(|(key, (sample, seed))| {
                 let (plan, seed) = (Arc::clone(&sample.plan), *seed);
                 (
@@ -182,11 +182,11 @@ impl<'a> Simulator<'a> {
                 )
             })
             .unzip();
-        for ((key, job), summary) in missing.into_iter().zip(&jobs).zip((self.run)(&jobs)) {
+        for ((key, job), summary) in missing_keys.into_iter().zip(&jobs).zip((self.run)(&jobs)) {
             self.events.set(self.events.get() + summary.events);
-            let slos = 0..summary.objectives.len();
+            let slo_indices = 0..summary.objectives.len();
             let run = Run {
-                unconfirmed: slos
+                unconfirmed: slo_indices
                     .filter(|index| is_unconfirmed_pass(&job.plan, &summary, *index))
                     .collect(),
                 summary: without_series(summary),
@@ -199,7 +199,7 @@ impl<'a> Simulator<'a> {
     }
 }
 
-/// Drops the bulk of a summary, which lint does not read.
+/// Removes the charts, curves, timelines and topology from a summary. They are large, and lint does not read them.
 fn without_series(summary: Summary) -> Summary {
     Summary {
         charts: Vec::new(),
@@ -210,7 +210,7 @@ fn without_series(summary: Summary) -> Summary {
     }
 }
 
-/// The checks of a run: its objectives, then the verdicts that are not objectives. A truncated run passes none.
+/// Lists a run's SLOs, then its other verdicts, as (name, outcome, message). In a truncated run, a pass becomes inconclusive.
 pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
@@ -225,12 +225,12 @@ pub(super) fn checks(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)>
         .filter(move |verdict| !is_objective(&verdict.id));
     let verdicts =
         verdicts.map(|verdict| (verdict.id.as_str(), verdict.holds, verdict.says.as_str()));
-    objectives.chain(verdicts).map(|(name, holds, says)| {
+    objectives.chain(verdicts).map(|(name, holds, message)| {
         let is_unproven = holds == Holds::Yes && run.truncated.is_some();
         (
             name,
             if is_unproven { Holds::Undecided } else { holds },
-            says,
+            message,
         )
     })
 }
@@ -244,7 +244,7 @@ impl Sample {
         })
     }
 
-    /// The run on one seed, of a sample of all seeds.
+    /// Returns a sample with only the run for `seed`. `self` must contain the runs of all seeds.
     pub(super) fn on_seed(&self, seed: u32) -> Self {
         Self {
             document: self.document.clone(),

@@ -14,7 +14,7 @@ use crate::workers::optimization::{Over, Request};
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::variables::{Suggestions, Variables};
 
-/// The percentages of runs that must pass, to choose from.
+/// The options for the percentage of runs that must pass.
 const PASS_PERCENTS: [u32; 4] = [100, 95, 90, 80];
 
 /// The metrics to minimize, with their labels.
@@ -25,7 +25,7 @@ const METRICS: [(&str, &str); 4] = [
     ("p99", "p99 latency"),
 ];
 
-/// The SLOs that a scenario without any is offered.
+/// The SLOs offered when the scenario has none.
 const STARTER_SLOS: &str = r#"[{ "want": "availability >= 99.9%" }, { "want": "p99 <= 250ms" }]"#;
 
 /// The request in the form, which may not have been submitted yet.
@@ -47,7 +47,7 @@ impl Form {
     }
 }
 
-/// The form, and below it the last search.
+/// Renders the search form, followed by the results of the last search.
 #[component]
 pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
     let scenario = props.design.text().to_owned();
@@ -69,7 +69,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
         event.prevent_default();
         dispatch.dispatch(Action::Study(Some(Topic::Cheapest(Some(request.clone())))));
     });
-    let add = form.edit(|request, _: MouseEvent| request.over.push(Over::default()));
+    let add_parameter = form.edit(|request, _: MouseEvent| request.over.push(Over::default()));
     let rows = (0..form.request.over.len()).map(|index| row(&form, index, &suggestions));
     html! {
         <>
@@ -83,7 +83,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
                     { for suggestions.all.iter().map(|(over, label)| html! { <option value={over.name.clone()}>{ label }</option> }) }
                 </datalist>
                 <div class="tools">
-                    <button type="button" onclick={add}>{ "Add a parameter" }</button>
+                    <button type="button" onclick={add_parameter}>{ "Add a parameter" }</button>
                     { options(&form) }
                     <button type="submit" class="primary" disabled={form.request.over.is_empty()}>{ "Search" }</button>
                 </div>
@@ -95,7 +95,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
     }
 }
 
-/// Says what the scenario lacks for a search, and how to add it.
+/// Renders a warning for each missing prerequisite of the search (SLOs and prices), with how to add it.
 fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| {
@@ -123,8 +123,8 @@ fn prerequisites(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
 /// The fields of one parameter. Choosing a known parameter fills in its suggested values.
 fn row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     let Over { name, values } = form.request.over[index].clone();
-    let known = suggestions.all.iter().find(|(over, _)| over.name == name);
-    let caption = known.map_or_else(
+    let suggestion = suggestions.all.iter().find(|(over, _)| over.name == name);
+    let caption = suggestion.map_or_else(
         || "Parameter".to_owned(),
         |(_, label)| format!("Parameter: {label}"),
     );

@@ -23,7 +23,7 @@ use crate::workers::pool::Task;
 /// Height of the chart in pixels.
 const HEIGHT: f64 = 230.0;
 
-/// Maximum number of inconclusive designs, and of invalid ones, that are listed.
+/// The maximum number of designs in each of the inconclusive and invalid lists.
 const MAX_LISTED: usize = 5;
 
 #[derive(Properties, PartialEq)]
@@ -38,10 +38,11 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
     let study = &card.study;
     let links = use_links(study);
     let axes = request.over.iter().filter_map(|over| over.axis().ok());
-    let varied = axes.filter_map(|axis| Some((axis.name, axis.values.into_iter().next()?)));
-    let current = use_is_current_except(card, varied.collect());
-    let begin = || Trials::new(study.spec(ExperimentKind::Cheapest(request.clone())));
-    let work = use_task(study.number, begin, current);
+    let varied_settings =
+        axes.filter_map(|axis| Some((axis.name, axis.values.into_iter().next()?)));
+    let is_current = use_is_current_except(card, varied_settings.collect());
+    let new_trials = || Trials::new(study.spec(ExperimentKind::Cheapest(request.clone())));
+    let work = use_task(study.number, new_trials, is_current);
     let trials = work.task.borrow();
     let optimum = trials.report.optimum.as_ref();
     let node_ref = use_scroll_into_view(study.number, optimum.is_some());
@@ -54,7 +55,7 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
                     if !trials.is_over() {
                         <button type="button" onclick={work.cancel.reform(|_: MouseEvent| ())}>{ "Cancel" }</button>
                     }
-                    { status(&work, current) }
+                    { status(&work, is_current) }
                 </div>
             }
             if let Some(optimum) = optimum {
@@ -74,8 +75,8 @@ pub(crate) fn Results(props: &ResultsProps) -> Html {
 
 fn command(link: &str, request: &Request) -> String {
     let mut words = vec![format!("netsplit optimize {}", quoted(link))];
-    let over = request.over.iter();
-    words.extend(over.map(|over| format!("--over {}", quoted(&over.argument()))));
+    let axes = request.over.iter();
+    words.extend(axes.map(|axis| format!("--over {}", quoted(&axis.argument()))));
     words.push(format!(
         "--minimize {} --pass-rate {}%",
         request.minimize, request.pass_percent
@@ -83,7 +84,7 @@ fn command(link: &str, request: &Request) -> String {
     words.join(" ")
 }
 
-/// The winner and its evidence, or else the closest design.
+/// Renders the winner and its confirmation runs, or else the design that came closest to passing.
 fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let Optimum { outcome, slos, .. } = optimum;
     let headline = match (&outcome.winner, outcome.holds) {
@@ -94,7 +95,10 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
     let mut lines = vec![format!("SLOs: {}.", slos.join(", "))];
     if let Some(design) = &outcome.closest {
-        lines.push(format!("Closest design: {}", record(optimum, design)));
+        lines.push(format!(
+            "Closest design: {}",
+            rejection_text(optimum, design)
+        ));
     }
     if let Some(design) = best {
         let [cost, latency] = measurements(outcome, design);
@@ -119,11 +123,12 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// Reasons to doubt the conclusion, and the designs that it does not cover.
+/// Renders the caveats on the result, and the inconclusive and invalid designs.
 fn caveats(optimum: &Optimum) -> Html {
     let outcome = &optimum.outcome;
-    let verdicts = outcome.confirmation.as_ref();
-    let verdicts = verdicts.map_or(&[][..], |confirmation| &confirmation.failed_verdicts);
+    let confirmed_runs = outcome.confirmation.as_ref();
+    let failed_checks =
+        confirmed_runs.map_or(&[][..], |confirmation| &confirmation.failed_verdicts);
     let inconclusive = outcome.inconclusive.iter().collect();
     let invalid = outcome.designs.iter();
     let invalid = invalid
@@ -135,25 +140,25 @@ fn caveats(optimum: &Optimum) -> Html {
             if outcome.has_equal_costs() {
                 <p class="caution">{ "All designs cost the same, so the first design that meets the SLOs wins. To rank the designs, also vary a replica count, or minimize a metric other than cost." }</p>
             }
-            { notes("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", verdicts) }
-            { listed(optimum, "Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
-            { listed(optimum, "Invalid combinations that were skipped", invalid) }
+            { notes("Checks that failed in some runs of this design (the optimizer enforces a check only if you add it as an SLO)", failed_checks) }
+            { design_list(optimum, "Designs that might be the cheapest, but whose results were inconclusive", inconclusive) }
+            { design_list(optimum, "Invalid combinations that were skipped", invalid) }
         </>
     }
 }
 
-fn listed(optimum: &Optimum, heading: &str, designs: Vec<&DesignResult>) -> Html {
+fn design_list(optimum: &Optimum, heading: &str, designs: Vec<&DesignResult>) -> Html {
     let heading = format!("{heading} ({})", designs.len());
     let lines: Vec<_> = designs
         .into_iter()
         .take(MAX_LISTED)
-        .map(|design| record(optimum, design))
+        .map(|design| rejection_text(optimum, design))
         .collect();
     notes(&heading, &lines)
 }
 
 /// A rejected design with the reason.
-fn record(optimum: &Optimum, design: &DesignResult) -> String {
+fn rejection_text(optimum: &Optimum, design: &DesignResult) -> String {
     let reason = design.reason.as_deref().unwrap_or_default();
     format!("{}: {reason}.", optimum.label(design))
 }
@@ -195,7 +200,7 @@ fn Frontier(props: &FrontierProps) -> Html {
     }
 }
 
-/// The points of the chart as text.
+/// Renders the designs on the frontier as a table.
 fn table(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let outcome = &optimum.outcome;
     let row = |design: &DesignResult| {

@@ -6,9 +6,9 @@ const MIN_SCALE: f64 = 0.05;
 const MAX_SCALE: f64 = 3.0;
 
 /// Fitting enlarges a small diagram by at most this factor.
-const MAX_FIT: f64 = 1.15;
+const MAX_FIT_SCALE: f64 = 1.15;
 
-/// Pixels between a revealed node and the edge of the canvas.
+/// The margin, in pixels, between the canvas edge and a node that is panned into view.
 const MARGIN: f64 = 12.0;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -23,7 +23,7 @@ impl Camera {
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
         let scale = (width / area.width)
             .min(height / area.height)
-            .clamp(MIN_SCALE, MAX_FIT);
+            .clamp(MIN_SCALE, MAX_FIT_SCALE);
         let centre = area.center();
         let origin = Point::new(
             width / 2.0 - centre.x * scale,
@@ -62,11 +62,11 @@ impl Camera {
 
     /// Pans as little as possible to show an area of the diagram.
     pub(super) fn revealing(self, area: Rect, (width, height): (f64, f64)) -> Self {
-        let seen = self.project(area).grown(MARGIN);
+        let screen_rect = self.project(area).grown(MARGIN);
         let shift = |from: f64, to: f64, length: f64| (length - to).min(0.0).max(-from);
         self.panned(
-            shift(seen.x, seen.right(), width),
-            shift(seen.y, seen.bottom(), height),
+            shift(screen_rect.x, screen_rect.right(), width),
+            shift(screen_rect.y, screen_rect.bottom(), height),
         )
     }
 }

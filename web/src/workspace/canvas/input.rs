@@ -16,21 +16,21 @@ use crate::workspace::zones::outage;
 /// Pixels that a pointer must move to start a drag.
 const DRAG_THRESHOLD: f64 = 6.0;
 
-/// Pixels by which an arrow key moves a node; it pans three times as far.
+/// The distance in pixels that an arrow key moves a node. Panning with an arrow key moves three times as far.
 const KEY_STEP: f64 = 20.0;
 
 pub(super) const ZOOM_STEP: f64 = 1.25;
 
-/// The part of the canvas's state that is not in the design.
+/// The canvas's interaction state, which is not saved in the design.
 #[derive(Default)]
 pub(super) struct Interaction {
     /// `None` while the camera fits the whole diagram.
     pub camera: Option<Camera>,
-    /// The fitted camera, if it was frozen by moving a node and not by panning or zooming.
+    /// The camera at the time when moving a node suspended auto-fit. It still equals `camera` unless the user has since panned or zoomed.
     frozen: Option<Camera>,
     /// The positions of all nodes while one is dragged.
     pub dragged: Option<Positions>,
-    /// The node that a drop would connect to.
+    /// The node that the dragged node would connect to if it were dropped now.
     pub target: Option<usize>,
     /// The node whose name is being edited.
     pub renamed: Option<usize>,
@@ -46,10 +46,10 @@ impl Interaction {
             self.cancel();
             self.has_moved = false;
         }
-        // The secondary button opens the context menu.
+        // Ignore the secondary button, which opens the context menu.
         if event.button() < 2 {
-            let grabs = self.pointers.is_empty() && event.button() == 0;
-            self.pressed_node = view.node_of(event).filter(|_| grabs);
+            let can_grab_node = self.pointers.is_empty() && event.button() == 0;
+            self.pressed_node = view.node_of(event).filter(|_| can_grab_node);
             (self.dragged, self.target) = (None, None);
             self.pointers.push((event.pointer_id(), view.pixel(event)));
         }
@@ -67,20 +67,20 @@ impl Interaction {
         if !self.has_moved && from.distance(to) < DRAG_THRESHOLD {
             return;
         }
-        // Capturing on the press would send the click to the canvas instead of the node.
+        // Capture the pointer only once a drag starts. Capturing it on pointer down would send clicks to the canvas instead of the node.
         pointer::capture(event, ".viewport");
         (self.has_moved, self.pointers[index].1) = (true, to);
         let (dx, dy) = (to.x - from.x, to.y - from.y);
         self.freeze(view);
         let camera = self.camera.get_or_insert(view.camera);
         if let [(_, first), (_, second)] = self.pointers[..] {
-            let resting = if index == 0 { second } else { first };
-            let factor = to.distance(resting) / from.distance(resting).max(1.0);
+            let other_pointer = if index == 0 { second } else { first };
+            let factor = to.distance(other_pointer) / from.distance(other_pointer).max(1.0);
             *camera = camera
                 .panned(dx / 2.0, dy / 2.0)
-                .zoomed(factor, to.towards(resting, 0.5));
+                .zoomed(factor, to.towards(other_pointer, 0.5));
         } else if let Some(node) = self.pressed_node {
-            shift(
+            move_node(
                 self.dragged.get_or_insert_with(|| view.positions()),
                 node,
                 dx / camera.scale,
@@ -95,8 +95,8 @@ impl Interaction {
     pub(super) fn release(&mut self, view: &View, event: &PointerEvent) {
         self.pointers.retain(|(id, _)| *id != event.pointer_id());
         let name = |node: Option<usize>| Some(view.props.topology.nodes.get(node?)?.name.clone());
-        let ends = name(self.pressed_node.take()).zip(name(self.target.take()));
-        match (self.dragged.take(), ends) {
+        let connection = name(self.pressed_node.take()).zip(name(self.target.take()));
+        match (self.dragged.take(), connection) {
             (_, Some((from, to))) => view
                 .props
                 .dispatch
@@ -106,7 +106,7 @@ impl Interaction {
         }
     }
 
-    /// Stops fitting, so that the diagram does not shift under a node that is moved.
+    /// Suspends auto-fit, so that the diagram stays still while a node is moved.
     fn freeze(&mut self, view: &View) {
         if self.camera.is_none() {
             (self.camera, self.frozen) = (Some(view.camera), Some(view.camera));
@@ -136,15 +136,18 @@ impl Interaction {
         }
     }
 
-    /// The wheel pans. With Ctrl, which a pinch on a touchpad also sets, it zooms.
+    /// Pans on a wheel event, or zooms if Ctrl or Cmd is held. Browsers report a touchpad pinch as a wheel event with Ctrl.
     pub(super) fn wheel(&mut self, view: &View, event: &WheelEvent) {
         event.prevent_default();
-        let unit = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL {
+        let pixels_per_unit = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL {
             1.0
         } else {
             KEY_STEP
         };
-        let (dx, dy) = (event.delta_x() * unit, event.delta_y() * unit);
+        let (dx, dy) = (
+            event.delta_x() * pixels_per_unit,
+            event.delta_y() * pixels_per_unit,
+        );
         self.camera = Some(if event.ctrl_key() || event.meta_key() {
             view.camera
                 .zoomed(libm::exp(-dy.clamp(-25.0, 25.0) / 100.0), view.pixel(event))
@@ -169,28 +172,29 @@ impl Interaction {
     }
 
     pub(super) fn key(&mut self, view: &View, event: &KeyboardEvent) {
-        let is_on_part = event.target_dyn_into::<Element>() != view.element.cast();
-        let mut arrow = |dx: f64, dy: f64| match view.node_of(event).filter(|_| event.shift_key()) {
-            Some(node) => {
-                let mut positions = view.positions();
-                shift(&mut positions, node, dx, dy);
-                self.freeze(view);
-                view.save(positions);
-            }
-            None if is_on_part => move_focus(event, "[data-diagram] [role=button]"),
-            None => self.camera = Some(view.camera.panned(-3.0 * dx, -3.0 * dy)),
-        };
+        let is_on_item = event.target_dyn_into::<Element>() != view.element.cast();
+        let mut on_arrow =
+            |dx: f64, dy: f64| match view.node_of(event).filter(|_| event.shift_key()) {
+                Some(node) => {
+                    let mut positions = view.positions();
+                    move_node(&mut positions, node, dx, dy);
+                    self.freeze(view);
+                    view.save(positions);
+                }
+                None if is_on_item => move_focus(event, "[data-diagram] [role=button]"),
+                None => self.camera = Some(view.camera.panned(-3.0 * dx, -3.0 * dy)),
+            };
         match event.key().as_str() {
             _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
-            "ArrowLeft" => arrow(-KEY_STEP, 0.0),
-            "ArrowRight" => arrow(KEY_STEP, 0.0),
-            "ArrowUp" => arrow(0.0, -KEY_STEP),
-            "ArrowDown" => arrow(0.0, KEY_STEP),
+            "ArrowLeft" => on_arrow(-KEY_STEP, 0.0),
+            "ArrowRight" => on_arrow(KEY_STEP, 0.0),
+            "ArrowUp" => on_arrow(0.0, -KEY_STEP),
+            "ArrowDown" => on_arrow(0.0, KEY_STEP),
             "+" | "=" => self.zoom(view, ZOOM_STEP),
             "-" => self.zoom(view, 1.0 / ZOOM_STEP),
             "0" => self.camera = None,
             "F2" => self.renamed = view.node_of(event),
-            "Enter" | " " if is_on_part => select(view, event),
+            "Enter" | " " if is_on_item => select(view, event),
             "Escape" if self.dragged.is_some() => self.cancel(),
             _ => return,
         }
@@ -209,7 +213,7 @@ fn select(view: &View, event: &Event) {
     view.props.dispatch.dispatch(Action::Select(selection));
 }
 
-fn shift(positions: &mut Positions, node: usize, dx: f64, dy: f64) {
+fn move_node(positions: &mut Positions, node: usize, dx: f64, dy: f64) {
     if let Some((_, [x, y])) = positions.get_mut(node) {
         (*x, *y) = (*x + dx, *y + dy);
     }

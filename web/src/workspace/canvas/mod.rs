@@ -96,20 +96,20 @@ fn Canvas(props: &CanvasProps) -> Html {
         .selection
         .as_ref()
         .and_then(|selection| view.index_of(selection));
-    let thaw = handlers.on(|canvas, _, (): &()| canvas.thaw());
+    let resume_auto_fit = handlers.on(|canvas, _, (): &()| canvas.thaw());
     use_effect_with(
         (props.topology.nodes.len(), view.size, view.spacing),
         move |_| {
-            thaw.emit(());
+            resume_auto_fit.emit(());
         },
     );
     let reveal = handlers.on(|canvas, view, node| canvas.reveal(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
     let drag = handlers.on(Interaction::drag);
-    let corner = view.camera.project(view.bounds);
+    let screen_bounds = view.camera.project(view.bounds);
     let style = format!(
         "transform:translate({:.1}px,{:.1}px) scale({:.4})",
-        corner.x, corner.y, view.camera.scale
+        screen_bounds.x, screen_bounds.y, view.camera.scale
     );
     html! {
         <>
@@ -174,17 +174,17 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<View> {
 /// The highlight of a drop target, and the field that renames a node.
 fn overlays(handlers: &Handlers) -> Html {
     let (view, interaction) = (&handlers.view, handlers.interaction.borrow());
-    let over = |index: usize| {
+    let overlay_for = |index: usize| {
         view.style_over(index)
             .zip(view.props.topology.nodes.get(index))
     };
     let on_close = handlers.on(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>
-            if let Some((style, node)) = interaction.target.and_then(over) {
+            if let Some((style, node)) = interaction.target.and_then(overlay_for) {
                 <div class="drop-target" {style}><span>{ "Connect to " }{ &node.label }</span></div>
             }
-            if let Some((style, node)) = interaction.renamed.and_then(over) {
+            if let Some((style, node)) = interaction.renamed.and_then(overlay_for) {
                 <div class="rename" {style}>
                     <InlineField label="New name" path={format!("nodes.{}.label", node.name)} value={node.label.clone()} {on_close} dispatch={view.props.dispatch.clone()} />
                 </div>
@@ -229,11 +229,11 @@ fn Picture(props: &PictureProps) -> Html {
         interactive: true,
         ..Marks::default()
     };
-    let drawn = diagram::draw(&props.topology, &props.layout, &props.frame, &marks);
+    let diagram_scene = diagram::draw(&props.topology, &props.layout, &props.frame, &marks);
     let attributes = vec![
         ("data-diagram", String::new()),
-        ("width", drawn.width.to_string()),
-        ("height", drawn.height.to_string()),
+        ("width", diagram_scene.width.to_string()),
+        ("height", diagram_scene.height.to_string()),
     ];
-    scene::draw(&drawn, attributes)
+    scene::draw(&diagram_scene, attributes)
 }

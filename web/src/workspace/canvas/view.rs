@@ -31,7 +31,7 @@ pub(super) fn scaled(mut positions: Positions, factor: f64) -> Positions {
     positions
 }
 
-/// The area of a layout in diagram coordinates. A layout starts at 0, so it is shifted against the positions.
+/// The area of a layout in diagram coordinates. A layout's own coordinates start at 0, so its offset is derived from a node's saved position.
 pub(super) fn bounds(layout: &Layout, props: &CanvasProps, positions: &Positions) -> Rect {
     let mut nodes = props.topology.nodes.iter().zip(&layout.boxes);
     let corner = nodes.find_map(|(node, shape)| {
@@ -54,7 +54,7 @@ impl View {
         )
     }
 
-    /// The centres of all nodes. Saving them all keeps the others in place when one moves.
+    /// The centres of all nodes. Saving every position keeps the other nodes in place when one node moves.
     pub(super) fn positions(&self) -> Positions {
         let nodes = self.props.topology.nodes.iter().enumerate();
         let centres = nodes.filter_map(|(index, node)| {
@@ -65,14 +65,14 @@ impl View {
     }
 
     pub(super) fn save(&self, positions: Positions) {
-        let rounded = |(name, [x, y]): (String, [f64; 2])| {
+        let round_position = |(name, [x, y]): (String, [f64; 2])| {
             (name, json!([x.round() as i64, y.round() as i64]))
         };
         self.props.dispatch.dispatch(Action::Set {
             name: POSITIONS.to_owned(),
             text: scaled(positions, 1.0 / self.spacing)
                 .into_iter()
-                .map(rounded)
+                .map(round_position)
                 .collect::<Value>()
                 .to_string(),
             dragging: false,
@@ -81,11 +81,11 @@ impl View {
 
     /// The position of a pointer on the canvas.
     pub(super) fn pixel(&self, event: &MouseEvent) -> Point {
-        let frame = self
+        let canvas_rect = self
             .element
             .cast::<Element>()
             .map(|element| element.get_bounding_client_rect());
-        let (left, top) = frame.map_or((0.0, 0.0), |frame| (frame.left(), frame.top()));
+        let (left, top) = canvas_rect.map_or((0.0, 0.0), |rect| (rect.left(), rect.top()));
         Point::new(
             f64::from(event.client_x()) - left,
             f64::from(event.client_y()) - top,

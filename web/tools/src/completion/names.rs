@@ -1,4 +1,4 @@
-//! The names that a document defines, and the places that refer to them.
+//! Completes user-defined names, such as nodes and topics, at the paths that can refer to them.
 
 use serde_json::Value;
 
@@ -7,10 +7,10 @@ use super::schema::{entries, step};
 /// Names, each with a short description.
 type Names = Vec<(String, String)>;
 
-/// The keys whose values name the nodes that a node or a workload calls.
+/// The keys whose values are the names of callee nodes.
 const CALLEE_KEYS: &str = "call to parallel async read compare_and_set cached fan_out locked at store shards follows debit credit action";
 
-fn names_callee(key: &str) -> bool {
+fn is_callee_key(key: &str) -> bool {
     CALLEE_KEYS.split(' ').any(|callee_key| callee_key == key)
 }
 
@@ -26,47 +26,47 @@ pub(super) fn keys(document: &Value, path: &[String]) -> Names {
                 ["any", "read", "write"].map(|name| (name.to_owned(), "operation".to_owned()));
             [
                 operations.to_vec(),
-                defined(&document["requests"], "request type"),
+                names_in(&document["requests"], "request type"),
                 topics(document),
             ]
             .concat()
         }
         ["nodes", node, "transactions", _, _, "write"] => {
-            defined(&document["nodes"][node]["values"], "column")
+            names_in(&document["nodes"][node]["values"], "column")
         }
         ["claims" | "story", .., "set" | "than"] => controls(document),
         _ => Vec::new(),
     }
 }
 
-/// The names that may be the string at a canonical path.
+/// The names that are valid values at a canonical path.
 pub(super) fn values(document: &Value, path: &[String]) -> Names {
     let mut path: Vec<_> = path.iter().map(String::as_str).collect();
     path.pop_if(|last| last.parse::<usize>().is_ok());
     let parent = path[..path.len().saturating_sub(1)]
         .iter()
         .fold(document, |value, part| step(value, part));
-    let node_in = |key: &str| &document["nodes"][parent[key].as_str().unwrap_or_default()];
+    let node_named_by = |key: &str| &document["nodes"][parent[key].as_str().unwrap_or_default()];
     match path[..] {
         ["faults", _, "target" | "targets" | "from" | "to"] => nodes(document, |_| true),
         ["nodes", node, "transactions", ..] => {
-            defined(&document["nodes"][node]["values"], "column")
+            names_in(&document["nodes"][node]["values"], "column")
         }
         ["challenge", "editable", _, "path"] => editable_paths(document),
         [.., "registry"] | [.., "registers", "at"] => nodes(document, |kind| kind == "registry"),
         [.., "select"] => [nodes(document, |_| true), calls(document)].concat(),
         [.., "publish" | "takes" | "confirms" | "returns"] => topics(document),
         [.., "endpoint" | "compensate_endpoint"] => {
-            defined(&node_in("call")["handlers"], "endpoint")
+            names_in(&node_named_by("call")["handlers"], "endpoint")
         }
-        [.., "transaction"] => defined(&node_in("at")["transactions"], "transaction"),
+        [.., "transaction"] => names_in(&node_named_by("at")["transactions"], "transaction"),
         [.., "requests" | "everywhere" | "neighbours" | "pairs"] => {
-            defined(&document["requests"], "request type")
+            names_in(&document["requests"], "request type")
         }
         [.., "at_most" | "embed_controls"] | ["default_sliders" | "immune_to"] => {
             controls(document)
         }
-        ["nodes" | "workload", owner, .., key] if names_callee(key) => {
+        ["nodes" | "workload", owner, .., key] if is_callee_key(key) => {
             let mut callees = nodes(document, |kind| kind != "client");
             callees.retain(|(name, _)| name != owner);
             callees
@@ -75,7 +75,7 @@ pub(super) fn values(document: &Value, path: &[String]) -> Names {
     }
 }
 
-fn defined(map: &Value, description: &str) -> Names {
+fn names_in(map: &Value, description: &str) -> Names {
     entries(map)
         .map(|(name, _)| (name.to_owned(), description.to_owned()))
         .collect()
@@ -106,7 +106,7 @@ fn editable_paths(document: &Value) -> Names {
 
 fn topics(document: &Value) -> Names {
     entries(&document["nodes"])
-        .flat_map(|(_, node)| defined(&node["topics"], "topic"))
+        .flat_map(|(_, node)| names_in(&node["topics"], "topic"))
         .collect()
 }
 
@@ -117,7 +117,7 @@ fn controls(document: &Value) -> Names {
         .collect()
 }
 
-/// The calls that a draft mentions. The planner's list would need a valid scenario.
+/// Lists the calls that a draft mentions. The planner cannot be used, because the draft may be invalid.
 fn calls(document: &Value) -> Names {
     let mut routes = Vec::new();
     for (caller, settings) in entries(&document["workload"]).chain(entries(&document["nodes"])) {
@@ -145,7 +145,7 @@ fn calls(document: &Value) -> Names {
 
 fn each_callee(key: &str, value: &Value, visit: &mut dyn FnMut(&str)) {
     match value {
-        Value::String(name) if names_callee(key) => visit(name),
+        Value::String(name) if is_callee_key(key) => visit(name),
         Value::Array(items) => items.iter().for_each(|item| each_callee(key, item, visit)),
         Value::Object(weights) if key == "to" => weights.keys().for_each(|name| visit(name)),
         _ => entries(value).for_each(|(key, value)| each_callee(key, value, visit)),

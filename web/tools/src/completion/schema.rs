@@ -1,4 +1,4 @@
-//! Follows a path through a document and the schema together.
+//! Walks a document and the scenario schema in parallel along a path.
 
 use std::sync::LazyLock;
 
@@ -8,13 +8,13 @@ use serde_json::Value;
 
 static SCHEMA: LazyLock<Value> = LazyLock::new(annotated_schema);
 
-/// A place in a document.
+/// A location in a document, with the schemas that apply to it.
 pub(super) struct Item<'a> {
     /// The path in canonical spelling.
     pub(super) path: Vec<String>,
     /// The value in the document; `null` if there is none yet.
     pub(super) value: &'a Value,
-    /// The declarations that may apply; several while the parent's variant is undecided.
+    /// The schemas that may apply. There are several if the parent's variant is not yet known.
     pub(super) schemas: Vec<&'static Value>,
     pub(super) description: &'static str,
 }
@@ -32,7 +32,7 @@ impl<'a> Item<'a> {
     pub(super) fn child(&self, part: &str) -> Self {
         let value = step(self.value, part);
         let forms = self.forms();
-        // A tag may take the word of any variant.
+        // A tag key (such as `kind`) selects the variant, so consider every variant rather than only the current one.
         let is_tag = forms
             .iter()
             .any(|form| tag(form).is_some_and(|(key, _)| key == part));
@@ -42,9 +42,9 @@ impl<'a> Item<'a> {
                 canonical = key;
                 schemas.push(schema);
             } else {
-                let inner = [&form["items"], &form["additionalProperties"]];
+                let element_schemas = [&form["items"], &form["additionalProperties"]];
                 schemas.extend(
-                    inner
+                    element_schemas
                         .into_iter()
                         .filter(|schema| schema.is_object() || **schema == true),
                 );
@@ -61,11 +61,11 @@ impl<'a> Item<'a> {
         child.description = match child.schemas.first() {
             None => "",
             Some(_) if is_tag => {
-                let chosen = child
+                let selected_option = child
                     .schemas
                     .iter()
-                    .find(|option| is_spelled(option, value));
-                chosen.map_or(
+                    .find(|option| matches_option(option, value));
+                selected_option.map_or(
                     "Selects the variant, which decides the other keys.",
                     |option| description(option),
                 )
@@ -79,7 +79,7 @@ impl<'a> Item<'a> {
         child
     }
 
-    /// Every form that the item may have.
+    /// Every schema alternative that the item may match.
     pub(super) fn forms(&self) -> Vec<&'static Value> {
         self.schemas
             .iter()
@@ -87,22 +87,22 @@ impl<'a> Item<'a> {
             .collect()
     }
 
-    /// The forms that fit the item's tag, or else the most of its keys.
+    /// The alternatives that match the item's tag. For untagged alternatives, those that match the largest number of its keys.
     fn variants(&self) -> Vec<&'static Value> {
-        let fit = |form: &'static Value| match tag(form) {
-            Some((key, word)) => usize::from(is_spelled(word, &self.value[key])),
+        let match_score = |form: &'static Value| match tag(form) {
+            Some((key, word)) => usize::from(matches_option(word, &self.value[key])),
             None => entries(self.value)
                 .filter(|(key, _)| property(form, key).is_some())
                 .count(),
         };
         let mut forms = self.forms();
-        let best = forms.iter().map(|form| fit(form)).max();
-        forms.retain(|form| Some(fit(form)) == best);
+        let best_score = forms.iter().map(|form| match_score(form)).max();
+        forms.retain(|form| Some(match_score(form)) == best_score);
         forms
     }
 
-    /// The keys to offer, each with its schema and whether it is required. An undecided variant offers the keys that decide it,
-    /// and those that all variants share.
+    /// The keys to suggest, each with its schema and whether it is required. If the variant is not yet known, suggests the keys that select a variant
+    /// and the keys that all variants share.
     pub(super) fn properties(&self) -> Vec<(&'static str, &'static Value, bool)> {
         let mut variants = self.variants();
         variants.retain(|form| form["properties"].is_object());
@@ -111,19 +111,23 @@ impl<'a> Item<'a> {
                 .as_array()
                 .is_some_and(|required_keys| required_keys.iter().any(|required| required == key))
         };
-        let mut offered = Vec::new();
+        let mut suggestions = Vec::new();
         for form in &variants {
-            let is_started = entries(self.value).any(|(key, _)| property(form, key).is_some());
+            let has_any_key = entries(self.value).any(|(key, _)| property(form, key).is_some());
             for (key, schema) in entries(&form["properties"]) {
                 let is_shared = variants
                     .iter()
                     .all(|other| other["properties"].get(key).is_some());
-                if is_shared || tag(form).is_none() && (is_started || form["required"][0] == key) {
-                    offered.push((key, schema, variants.iter().all(|form| requires(form, key))));
+                if is_shared || tag(form).is_none() && (has_any_key || form["required"][0] == key) {
+                    suggestions.push((
+                        key,
+                        schema,
+                        variants.iter().all(|form| requires(form, key)),
+                    ));
                 }
             }
         }
-        offered
+        suggestions
     }
 }
 
@@ -149,20 +153,20 @@ pub(super) fn spellings<'a>(canonical: &'a str, schema: &'a Value) -> Vec<&'a st
     }
 }
 
-fn is_spelled(option: &Value, found: &Value) -> bool {
-    let (Some(word), Some(found)) = (option["const"].as_str(), found.as_str()) else {
+fn matches_option(option: &Value, value: &Value) -> bool {
+    let (Some(word), Some(actual)) = (option["const"].as_str(), value.as_str()) else {
         return false;
     };
     spellings(word, option)
         .iter()
-        .any(|spelling| is_same_term(spelling, found))
+        .any(|spelling| is_same_term(spelling, actual))
 }
 
 fn property(form: &'static Value, name: &str) -> Option<(&'static str, &'static Value)> {
     entries(&form["properties"]).find(|(key, schema)| key_spellings(key, schema).contains(&name))
 }
 
-/// The spellings of a key. Those that a tag lists belong to its word.
+/// The spellings of a key. A tag key has no aliases, because the `spellings` in its schema apply to its value.
 pub(super) fn key_spellings<'a>(key: &'a str, schema: &'a Value) -> Vec<&'a str> {
     spellings(
         key,
@@ -199,7 +203,7 @@ pub(super) fn step<'a>(value: &'a Value, part: &str) -> &'a Value {
     item.unwrap_or(&value[part])
 }
 
-/// A scalar without quotes.
+/// Formats a scalar value without quotes.
 pub(super) fn text(value: &Value) -> String {
     value
         .as_str()

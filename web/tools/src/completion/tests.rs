@@ -17,7 +17,7 @@ const DRAFT: &str = r#"{
     "faults": [{ "fault": "partition", "lasts": "1s" }]
 }"#;
 
-fn at(path: &str) -> Value {
+fn describe_at(path: &str) -> Value {
     let parts = path
         .split_terminator('.')
         .map(|part| part.parse::<u32>().map_or(json!(part), Value::from));
@@ -34,7 +34,7 @@ fn labels(list: &Value) -> Vec<&str> {
 
 #[test]
 fn a_draft_gets_the_keys_and_values_of_its_variant() {
-    for (path, list, offered, withheld) in [
+    for (path, list, expected, unexpected) in [
         ("", "keys", "slos v", "objectives nodes"),
         ("nodes.new", "keys", "kind", "replicas"),
         ("challenge", "keys", "editable hints", "path"),
@@ -88,15 +88,15 @@ fn a_draft_gets_the_keys_and_values_of_its_variant() {
         ("faults.0", "keys", "one_way", "duration target"),
         ("faults.0.from.0", "values", "users bus", "orders"),
     ] {
-        let described = at(path);
-        let found = labels(&described[list]);
+        let description = describe_at(path);
+        let actual = labels(&description[list]);
         assert!(
-            offered.split(' ').all(|label| found.contains(&label)),
-            "{path}: {found:?}"
+            expected.split(' ').all(|label| actual.contains(&label)),
+            "{path}: {actual:?}"
         );
         assert!(
-            !withheld.split(' ').any(|label| found.contains(&label)),
-            "{path}: {found:?}"
+            !unexpected.split(' ').any(|label| actual.contains(&label)),
+            "{path}: {actual:?}"
         );
     }
 }
@@ -104,19 +104,27 @@ fn a_draft_gets_the_keys_and_values_of_its_variant() {
 #[test]
 fn help_has_the_range_and_the_default() {
     assert_eq!(
-        at("duration")["help"],
+        describe_at("duration")["help"],
         "Simulated duration of the run. Range: 1ms to 86400s. Default: 30s."
     );
-    assert_eq!(at("nodes.max.threads"), at("nodes.max.concurrency"));
     assert_eq!(
-        at("nodes.max.colour.x"),
+        describe_at("nodes.max.threads"),
+        describe_at("nodes.max.concurrency")
+    );
+    assert_eq!(
+        describe_at("nodes.max.colour.x"),
         json!({ "help": "", "keys": [], "values": [] })
     );
     assert!(describe_path("{", "?").contains("\"nodes\""));
 }
 
-/// Checks the keys below an item, once for each declaration, and returns their number.
-fn check_keys(document: &Value, item: &Item<'_>, seen: &mut BTreeSet<*const Value>) -> usize {
+/// Checks that every key under an item has help and is suggested, testing each declaration's suggestion only once. Returns the number of declared
+/// keys.
+fn check_keys(
+    document: &Value,
+    item: &Item<'_>,
+    seen_schemas: &mut BTreeSet<*const Value>,
+) -> usize {
     let path: Vec<_> = item.path.iter().map(String::as_str).collect();
     let is_declared = item
         .forms()
@@ -127,40 +135,40 @@ fn check_keys(document: &Value, item: &Item<'_>, seen: &mut BTreeSet<*const Valu
         let child = item.child(key);
         assert_ne!(child.description, "", "{path:?} {key}");
         count += usize::from(is_declared);
-        if is_declared && seen.insert(std::ptr::from_ref(child.schemas[0])) {
+        if is_declared && seen_schemas.insert(std::ptr::from_ref(child.schemas[0])) {
             assert_ne!(schema::description(child.schemas[0]), "", "{path:?} {key}");
-            let mut without = item.value.clone();
-            without.as_object_mut().unwrap().remove(key);
+            let mut without_key = item.value.clone();
+            without_key.as_object_mut().unwrap().remove(key);
             let draft = Item {
-                value: &without,
+                value: &without_key,
                 path: item.path.clone(),
                 schemas: item.schemas.clone(),
                 description: "",
             };
-            let offered = Value::from(keys(document, &draft));
+            let suggestions = Value::from(keys(document, &draft));
             let is_key = |label: &&str| canonical_key(document, &path, label) == key;
-            assert!(labels(&offered).iter().any(is_key), "{path:?} {key}");
+            assert!(labels(&suggestions).iter().any(is_key), "{path:?} {key}");
         }
-        // The value of a setting is free-form.
+        // Skip values without a declared type, such as a setting's free-form value.
         if child.forms().iter().any(|form| form["type"].is_string()) {
-            count += check_keys(document, &child, seen);
+            count += check_keys(document, &child, seen_schemas);
         }
     }
     let items = 0..item.value.as_array().map_or(0, Vec::len);
     count
         + items
-            .map(|index| check_keys(document, &item.child(&index.to_string()), seen))
+            .map(|index| check_keys(document, &item.child(&index.to_string()), seen_schemas))
             .sum::<usize>()
 }
 
 #[test]
 fn every_key_of_every_lab_is_offered_and_has_help() {
-    let mut seen = BTreeSet::new();
+    let mut seen_schemas = BTreeSet::new();
     for lab in presets::all() {
         let document = lab.document();
         let document = document.value();
         assert!(
-            check_keys(document, &Item::root(document), &mut seen) > 30,
+            check_keys(document, &Item::root(document), &mut seen_schemas) > 30,
             "{}",
             lab.id
         );

@@ -39,32 +39,34 @@ fn each_call<'a>(
 
 pub(super) fn no_timeout(system: &System<'_>) -> Vec<Finding> {
     each_call(system, |call| {
-        let waits = !system.has_time_limit(call) && system.is_waited_for(call.route);
-        waits.then(|| {
+        let waits_forever = !system.has_time_limit(call) && system.is_waited_for(call.route);
+        waits_forever.then(|| {
             let callee = &system.node(call.to).name;
             // The timeout must also cover the callee's downstream calls.
-            let below = system.below(call).filter_map(|below| below.longest());
-            let timeout = below.fold(Span::from_millis(1000), |max, below| max.max(below * 2));
-            let harm = if system.traits(call.from).sends {
+            let downstream_times = system.below(call).filter_map(|below| below.longest());
+            let timeout =
+                downstream_times.fold(Span::from_millis(1000), |max, below| max.max(below * 2));
+            let consequence = if system.traits(call.from).sends {
                 "the request waits forever"
             } else if system.is_relayed(call.route) {
                 "the outbox relay waits forever and publishes no further events"
             } else {
                 "a thread of the caller blocks forever"
             };
-            let problem = format!("the call has no timeout: if {callee} does not respond, {harm}");
-            let change = |factor: u64| {
+            let problem =
+                format!("the call has no timeout: if {callee} does not respond, {consequence}");
+            let scaled_timeout = |factor: u64| {
                 let timeout = (timeout * factor).min(Span::from_millis(3_600_000));
                 let fix = vec![(call.path("timeout"), json!(timeout.to_string()))];
                 Change::new(format!("Set a timeout of {}", readable(timeout)), fix)
             };
-            let Change { remedy, fix } = change(1);
+            let Change { remedy, fix } = scaled_timeout(1);
             Finding {
                 path: call.path(""),
                 problem,
                 remedy,
                 fix,
-                milder: [5, 30, 300].map(change).into(),
+                milder: [5, 30, 300].map(scaled_timeout).into(),
                 exposing_fault: host_crash(callee),
             }
         })
@@ -77,11 +79,11 @@ pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
         let timeout = call
             .longest_attempt()
             .filter(|_| !call.settings.propagate)?;
-        let outlives = |below: Call<'_>| {
-            let longest = below.longest().filter(|longest| *longest > timeout)?;
-            Some((below.name.to_owned(), below.to, longest))
+        let outlives_timeout = |downstream: Call<'_>| {
+            let longest = downstream.longest().filter(|longest| *longest > timeout)?;
+            Some((downstream.name.to_owned(), downstream.to, longest))
         };
-        let (name, to, longest) = system.below(call).find_map(outlives)?;
+        let (name, to, longest) = system.below(call).find_map(outlives_timeout)?;
         let problem = format!(
             "the call times out after {}, but {name} may continue processing the request for {}: that work is wasted",
             readable(timeout),
@@ -102,15 +104,15 @@ pub(super) fn timeout_outlived(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
     each_call(system, |call| {
         let attempts = call.settings.retry.attempts;
-        let (below, end) = system.attempts_below(call.to);
-        let amplification = attempts.saturating_mul(below);
+        let (inner_attempts, leaf) = system.attempts_below(call.to);
+        let amplification = attempts.saturating_mul(inner_attempts);
         (attempts > 1 && amplification > attempts).then(|| {
-            let end = &system.node(end).name;
+            let leaf = &system.node(leaf).name;
             let problem = format!(
-                "retry amplification: this call makes {attempts} attempts and downstream calls also retry, so one request can become {attempts} x {below} = {amplification} attempts at {end}"
+                "retry amplification: this call makes {attempts} attempts and downstream calls also retry, so one request can become {attempts} x {inner_attempts} = {amplification} attempts at {leaf}"
             );
             let remedy = "Retry only in the layer closest to the failing dependency";
-            finding(call, problem, remedy, &[("retry.attempts", json!(1))], fault_on("slow", end))
+            finding(call, problem, remedy, &[("retry.attempts", json!(1))], fault_on("slow", leaf))
         })
     })
 }
@@ -118,13 +120,14 @@ pub(super) fn retry_storm(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn retry_waves(system: &System<'_>) -> Vec<Finding> {
     each_call(system, |call| {
         let retry = &call.settings.retry;
-        let together = retry.backoff.growth == Growth::None || retry.backoff.jitter == Jitter::None;
-        (retry.attempts > 1 && together).then(|| {
+        let is_synchronized =
+            retry.backoff.growth == Growth::None || retry.backoff.jitter == Jitter::None;
+        (retry.attempts > 1 && is_synchronized).then(|| {
             let problem = "retries have no jitter: clients that fail together retry together (thundering herd)";
             let remedy = "Use exponential backoff with jitter";
             let fix = [
                 ("retry.backoff", json!("exponential")),
-                // The shortest waits of full jitter use up the attempts before the callee is back.
+                // Avoid full jitter: its shortest waits use up the attempts before the callee recovers.
                 ("retry.jitter", json!("decorrelated")),
             ];
             finding(call, problem, remedy, &fix, fault_on("crash", &system.node(call.to).name))
@@ -170,7 +173,7 @@ pub(super) fn retry_twice(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// False if a static response could report a write that never happened, or make up a payment or a stock level.
+/// True if a static fallback is safe: it cannot acknowledge a write that never happened, or invent data such as a payment or a stock level.
 pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
     let callee = system.node(call.to);
     let changes_data = |downstream: Call<'_>| {
@@ -184,7 +187,7 @@ pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
             .all(|name| words::precious(name).is_none())
 }
 
-/// The change that makes a node recognise a repeated write, if it can.
+/// Returns the change that enables idempotency keys at a node, if the node supports them and does not use them yet.
 pub(super) fn deduplication(system: &System<'_>, node: u16) -> Option<Change> {
     let (name, parameters) = (&system.node(node).name, system.parameters(node));
     let mut replication = parameters["replication"].clone();
@@ -207,7 +210,7 @@ pub(super) fn deduplication(system: &System<'_>, node: u16) -> Option<Change> {
     ))
 }
 
-/// Client errors with their HTTP status. The same request fails in the same way again.
+/// Client errors with their HTTP status. Retrying the same request gives the same error.
 const CLIENT_ERRORS: [(Outcome, &str); 5] = [
     (Outcome::BadRequest, "400"),
     (Outcome::Unauthorized, "401"),
@@ -222,20 +225,20 @@ pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
             call.settings.retried.contain(*outcome)
                 && (*outcome != Outcome::Conflict || !has_transient_conflicts(system, call))
         };
-        let futile: Vec<_> = CLIENT_ERRORS.into_iter().filter(is_futile).collect();
-        (call.settings.retry.attempts > 1 && !futile.is_empty()).then(|| {
-            let statuses: Vec<_> = futile.iter().map(|(_, status)| *status).collect();
+        let futile_errors: Vec<_> = CLIENT_ERRORS.into_iter().filter(is_futile).collect();
+        (call.settings.retry.attempts > 1 && !futile_errors.is_empty()).then(|| {
+            let statuses: Vec<_> = futile_errors.iter().map(|(_, status)| *status).collect();
             let statuses = statuses.join(", ");
             let problem = format!(
                 "the call retries client errors (HTTP {statuses}): the same request fails again, so these retries only add load and latency"
             );
-            let listed = system.expanded["calls"][call.name]["retry"]["on"].as_array();
-            let is_kept = |word: &&Value| futile.iter().all(|(outcome, _)| **word != outcome.word());
-            let kept: Vec<_> = listed.into_iter().flatten().filter(is_kept).collect();
-            let fix = if kept.is_empty() {
+            let retry_on = system.expanded["calls"][call.name]["retry"]["on"].as_array();
+            let is_kept = |word: &&Value| futile_errors.iter().all(|(outcome, _)| **word != outcome.word());
+            let kept_outcomes: Vec<_> = retry_on.into_iter().flatten().filter(is_kept).collect();
+            let fix = if kept_outcomes.is_empty() {
                 ("retry.attempts", json!(1))
             } else {
-                ("retry.on", json!(kept))
+                ("retry.on", json!(kept_outcomes))
             };
             let remedy = format!("Do not retry HTTP {statuses}");
             finding(call, problem, remedy, &[fix], fault_on("slow", &system.node(call.to).name))
@@ -243,17 +246,17 @@ pub(super) fn retry_client_errors(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// True if a conflict on this call can come from a compare-and-set, a transaction or an idempotency key in use, so that a retry can succeed.
+/// True if a retry after a conflict can succeed, because the conflict may come from a compare-and-set, a transaction or an idempotency key in use.
 fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
-    let mut reached = vec![call.to];
-    let mut next = 0;
-    while let Some(node) = reached.get(next).copied() {
-        for below in system.calls().filter(|below| below.from == node) {
-            if !reached.contains(&below.to) {
-                reached.push(below.to);
+    let mut reachable_nodes = vec![call.to];
+    let mut next_index = 0;
+    while let Some(node) = reachable_nodes.get(next_index).copied() {
+        for downstream in system.calls().filter(|below| below.from == node) {
+            if !reachable_nodes.contains(&downstream.to) {
+                reachable_nodes.push(downstream.to);
             }
         }
-        next += 1;
+        next_index += 1;
     }
     let has_transactions = |node: &u16| {
         let handlers = &system.plan.settings[0].nodes[*node as usize].handlers;
@@ -269,10 +272,15 @@ fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
             )
         })
     };
-    let mut flows = reached.iter().flat_map(|node| system.arrivals(*node));
+    let mut flows = reachable_nodes
+        .iter()
+        .flat_map(|node| system.arrivals(*node));
     call.settings.knows_repetitions
         || flows.any(|((.., verb), _)| verb == Verb::CompareAndSet)
-        || reached.iter().chain([&call.from]).any(has_transactions)
+        || reachable_nodes
+            .iter()
+            .chain([&call.from])
+            .any(has_transactions)
 }
 
 pub(super) fn hedge_unlimited(system: &System<'_>) -> Vec<Finding> {
@@ -298,16 +306,17 @@ struct Exhaustion {
 
 fn exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<Exhaustion> {
     let threads = system.slots(call.from)?;
-    let (calling, others) = system.split_by(call.route);
-    let longest = call.longest().unwrap_or(system.plan.duration).as_secs();
-    (calling * longest >= threads && !call.settings.has_gates()).then(|| Exhaustion {
+    let (call_rate, other_rate) = system.split_by(call.route);
+    let max_wait = call.longest().unwrap_or(system.plan.duration).as_secs();
+    (call_rate * max_wait >= threads && !call.settings.has_gates()).then(|| Exhaustion {
         threads,
-        within: Span::from_secs(threads / calling),
-        is_shared: others >= 0.1 * calling && others > 0.0,
+        within: Span::from_secs(threads / call_rate),
+        is_shared: other_rate >= 0.1 * call_rate && other_rate > 0.0,
     })
 }
 
-/// A caller keeps waiting for a callee that hangs. It matters if other requests suffer, or if the scenario's faults hit the callee.
+/// Finds calls without a circuit breaker whose caller runs out of threads if the callee hangs. Reports them only if other requests share those
+/// threads, or if a fault in the scenario targets the callee.
 pub(super) fn no_breaker(system: &System<'_>) -> Vec<Finding> {
     each_call(system, |call| {
         // Without a timeout, a breaker would never see the failures.
@@ -331,7 +340,7 @@ pub(super) fn no_breaker(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// The change that adds a circuit breaker which soon tries its callee again.
+/// Returns the change that adds a circuit breaker with a short open period.
 pub(super) fn brief_breaker(call: &Call<'_>) -> Change {
     let remedy = format!(
         "Add a circuit breaker to {} that stays open for 2 s",
@@ -344,16 +353,16 @@ pub(super) fn brief_breaker(call: &Call<'_>) -> Change {
     Change::new(remedy, fix)
 }
 
-/// A callee that hangs takes every thread of a caller that has other requests to serve.
+/// Finds calls whose callee, if it hangs, would block all the threads that the caller also needs for other requests.
 pub(super) fn no_bulkhead(system: &System<'_>) -> Vec<Finding> {
     each_call(system, |call| {
         let pool = exhaustion(system, call)?;
-        let slots = pool.threads;
+        let threads = pool.threads;
         pool.is_shared.then(|| {
             let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
-            let permits = (slots / f64::from(system.initial_replicas(call.from)) / 2.0).max(1.0);
+            let permits = (threads / f64::from(system.initial_replicas(call.from)) / 2.0).max(1.0);
             let problem = format!(
-                "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {slots}) within {}, which also blocks unrelated requests",
+                "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {threads}) within {}, which also blocks unrelated requests",
                 readable(pool.within)
             );
             let remedy = format!("Add a bulkhead that limits the call to half of the caller's threads ({permits:.0} per instance)");

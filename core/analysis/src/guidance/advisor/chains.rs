@@ -12,20 +12,20 @@ use super::system::{MAX_DEPTH, System, fault_on, path};
 use super::words;
 use super::{Change, Finding};
 
-/// The number of sequential service calls in a write handler at which an event is suggested.
+/// An event is suggested if a write handler makes at least this many sequential service calls.
 const MIN_CALLS_FOR_EVENT: usize = 3;
 
-/// The number of sequential calls at which parallel calls are suggested.
+/// Parallel calls are suggested if a handler makes at least this many sequential calls.
 const MIN_SEQUENTIAL_CALLS: usize = 5;
 
-/// The number of services at which a call chain is too long.
+/// A call chain with at least this many services is reported as too long.
 const MIN_CHAIN_LENGTH: usize = 5;
 
-/// A handler of a node, or a step list nested in one.
+/// A node's handler, or a step list nested in a handler.
 struct Handler<'a> {
     node: &'a NodeShape,
     block: Block<'a>,
-    /// The handler's writes and other requests per second.
+    /// The handler's request rates per second, as (writes, other requests).
     rates: (f64, f64),
 }
 
@@ -34,15 +34,15 @@ impl Handler<'_> {
         self.block.path.clone()
     }
 
-    /// The handler's steps, with a single `step` in place of all that match `is_replaced`.
+    /// Returns the handler's steps, with all the steps that match `is_replaced` replaced by a single `step`.
     fn replace_steps(&self, step: Value, is_replaced: impl Fn(&Step) -> bool) -> Value {
         let mut steps = Vec::new();
         let mut step = Some(step);
-        for old in self.block.steps {
-            if is_replaced(old) {
+        for old_step in self.block.steps {
+            if is_replaced(old_step) {
                 steps.extend(step.take());
             } else {
-                steps.push(old.write());
+                steps.push(old_step.write());
             }
         }
         steps.into()
@@ -51,7 +51,7 @@ impl Handler<'_> {
 
 /// Every handler that gets requests.
 fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
-    let mut reached = Vec::new();
+    let mut active_handlers = Vec::new();
     for (index, node, kind) in system.nodes() {
         let Some(handlers) = kind.handlers() else {
             continue;
@@ -71,15 +71,15 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
             if rates != (0.0, 0.0) {
                 let path = path("nodes", &node.name, &format!("handlers.{name}"));
                 let blocks = steps::blocks(path, steps).into_iter();
-                reached.extend(blocks.map(|block| Handler { node, block, rates }));
+                active_handlers.extend(blocks.map(|block| Handler { node, block, rates }));
             }
         }
     }
-    reached
+    active_handlers
 }
 
 /// The callee, if the step is a plain `call` to a service.
-fn service<'a>(system: &System<'a>, step: &'a Step) -> Option<&'a str> {
+fn called_service<'a>(system: &System<'a>, step: &'a Step) -> Option<&'a str> {
     let Step::Call(callee) = step else {
         return None;
     };
@@ -94,22 +94,22 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
         .iter()
         .filter(|handler| handler.rates.1 == 0.0 && !handler.block.is_guarded)
     {
-        let called: Vec<_> = handler
+        let callees: Vec<_> = handler
             .block
             .steps
             .iter()
-            .filter_map(|step| service(system, step))
+            .filter_map(|step| called_service(system, step))
             .collect();
-        let listens = |name: &&str| {
+        let is_subscriber = |name: &&str| {
             let label = system.scenario.nodes[*name].common.label.as_deref();
             words::listens(name) || label.is_some_and(words::listens)
         };
-        let subscribers: Vec<_> = if called.len() >= MIN_CALLS_FOR_EVENT {
-            called
+        let subscribers: Vec<_> = if callees.len() >= MIN_CALLS_FOR_EVENT {
+            callees
         } else {
-            called.into_iter().filter(listens).collect()
+            callees.into_iter().filter(is_subscriber).collect()
         };
-        let Some(last) = subscribers.last() else {
+        let Some(last_subscriber) = subscribers.last() else {
             continue;
         };
         let (caller, subscriber_list) = (&handler.node.name, subscribers.join(", "));
@@ -121,7 +121,7 @@ pub(super) fn calls_for_events(system: &System<'_>) -> Vec<Finding> {
             remedy: format!("Publish an event instead, and let {subscriber_list} consume it asynchronously"),
             fix: publish(system, handler, &subscribers),
             milder: Vec::new(),
-            exposing_fault: fault_on("crash", last),
+            exposing_fault: fault_on("crash", last_subscriber),
         });
     }
     findings
@@ -135,7 +135,7 @@ fn publish(
 ) -> Vec<(String, Value)> {
     let document = system.document;
     let caller = &handler.node.name;
-    let delivers = |topic: &Value| {
+    let reaches_all = |topic: &Value| {
         let to = topic["to"].as_array();
         to.is_some_and(|to| {
             subscribers
@@ -144,17 +144,17 @@ fn publish(
         })
     };
     let nodes = document.get("nodes").and_then(Value::as_object);
-    let known = nodes.into_iter().flatten().find_map(|(name, node)| {
+    let existing_topic = nodes.into_iter().flatten().find_map(|(name, node)| {
         let mut topics = node.get("topics")?.as_object()?.iter();
         topics
-            .find(|(_, topic)| delivers(topic))
+            .find(|(_, topic)| reaches_all(topic))
             .map(|(topic, _)| (name.clone(), topic.clone()))
     });
     let mut fix = Vec::new();
-    let (broker, topic) = known.unwrap_or_else(|| {
-        let taken = |name: &str| system.scenario.nodes.contains_key(name);
+    let (broker, topic) = existing_topic.unwrap_or_else(|| {
+        let is_taken = |name: &str| system.scenario.nodes.contains_key(name);
         let broker = format!("{caller}-events");
-        let broker = if taken("events") {
+        let broker = if is_taken("events") {
             broker
         } else {
             "events".to_owned()
@@ -175,7 +175,7 @@ fn publish(
         (broker, topic)
     });
     let is_notified =
-        |step: &Step| service(system, step).is_some_and(|name| subscribers.contains(&name));
+        |step: &Step| called_service(system, step).is_some_and(|name| subscribers.contains(&name));
     let event = json!({ "publish": topic, "to": broker });
     fix.push((handler.path(), handler.replace_steps(event, is_notified)));
     let timeout = path("calls", &format!("{caller}->{broker}"), "timeout");
@@ -186,12 +186,15 @@ fn publish(
     let kind = node_kinds::of(&system.scenario.nodes[caller]);
     let handlers = kind.handlers().into_iter().flatten();
     let calls: Vec<_> = handlers.flat_map(|(_, body)| steps::calls(body)).collect();
-    let unused = subscribers.iter().filter(|name| {
-        let replaced = handler.block.steps.iter();
-        let replaced = replaced.filter(|step| service(system, step) == Some(**name));
-        replaced.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
+    let unused_callees = subscribers.iter().filter(|name| {
+        let block_steps = handler.block.steps.iter();
+        let replaced_steps =
+            block_steps.filter(|step| called_service(system, step) == Some(**name));
+        replaced_steps.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
     });
-    fix.extend(unused.map(|name| (path("calls", &format!("{caller}->{name}"), ""), Value::Null)));
+    fix.extend(
+        unused_callees.map(|name| (path("calls", &format!("{caller}->{name}"), ""), Value::Null)),
+    );
     fix
 }
 
@@ -202,43 +205,46 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
         let is_call =
             |step: &Step| matches!(step, Step::Call(_) | Step::Endpoint(_) | Step::FanOut(_));
         findings.extend(sequential_repeats(&handler));
-        let row: Vec<_> = handler
+        let call_steps: Vec<_> = handler
             .block
             .steps
             .iter()
             .filter(|step| is_call(step))
             .collect();
-        let callees: Vec<_> = row.iter().flat_map(|step| step.callees()).collect();
-        if row.len() < MIN_SEQUENTIAL_CALLS {
+        let callees: Vec<_> = call_steps.iter().flat_map(|step| step.callees()).collect();
+        if call_steps.len() < MIN_SEQUENTIAL_CALLS {
             continue;
         }
-        let calls = |step: &&&Step| match step {
+        let calls_in_step = |step: &&&Step| match step {
             Step::FanOut(fan_out) => fan_out.calls as usize,
             _ => 1,
         };
-        let call_count: usize = row.iter().map(|step| calls(&step)).sum();
-        let together = match row.as_slice() {
+        let call_count: usize = call_steps.iter().map(|step| calls_in_step(&step)).sum();
+        let parallel_step = match call_steps.as_slice() {
             [Step::FanOut(fan_out), ..]
                 if callees.iter().all(|callee| *callee == fan_out.fan_out) =>
             {
                 json!({ "fan_out": fan_out.fan_out, "calls": call_count })
             }
-            _ if row.iter().all(|step| matches!(step, Step::Call(_))) => {
+            _ if call_steps.iter().all(|step| matches!(step, Step::Call(_))) => {
                 json!({ "parallel": callees })
             }
             _ => {
-                let lists: Vec<_> = row.iter().map(|step| [step.write()]).collect();
+                let lists: Vec<_> = call_steps.iter().map(|step| [step.write()]).collect();
                 json!({ "parallel": lists })
             }
         };
         let (caller, callee) = (&handler.node.name, callees[0]);
-        let mut fix = vec![(handler.path(), handler.replace_steps(together, is_call))];
+        let mut fix = vec![(
+            handler.path(),
+            handler.replace_steps(parallel_step, is_call),
+        )];
         let zones = |name: &str| node_kinds::of(&system.scenario.nodes[name]).hosting().zones;
-        let is_far = zones(caller) != zones(callee);
-        if is_far {
+        let is_cross_zone = zones(caller) != zones(callee);
+        if is_cross_zone {
             fix.push((path("nodes", caller, "zones"), json!(zones(callee))));
         }
-        let near = if is_far {
+        let zone_advice = if is_cross_zone {
             format!(", from the same zone as {callee}")
         } else {
             String::new()
@@ -247,9 +253,9 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
             path: handler.path(),
             problem: format!(
                 "{caller} makes {call_count} calls per request in {} sequential round trips, so their latencies add up",
-                row.len()
+                call_steps.len()
             ),
-            remedy: format!("Make the calls in parallel{near} (backend for frontend)"),
+            remedy: format!("Make the calls in parallel{zone_advice} (backend for frontend)"),
             fix,
             milder: Vec::new(),
             exposing_fault: fault_on("slow", callee),
@@ -258,9 +264,9 @@ pub(super) fn calls_in_a_row(system: &System<'_>) -> Vec<Finding> {
     findings
 }
 
-/// Loops that make one call after the other: the N+1 query pattern.
+/// Finds loops that make sequential calls (the N+1 query pattern).
 fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
-    let find = |(index, step): (usize, &Step)| {
+    let check_step = |(index, step): (usize, &Step)| {
         let Step::Repeat(repeat) = step else {
             return None;
         };
@@ -292,14 +298,14 @@ fn sequential_repeats(handler: &Handler<'_>) -> Vec<Finding> {
         .steps
         .iter()
         .enumerate()
-        .filter_map(find)
+        .filter_map(check_step)
         .collect()
 }
 
 /// Finds long synchronous call chains.
 pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
-    let clients = system.calls().filter(|call| system.traits(call.from).sends);
-    let chains = clients.filter_map(|call| {
+    let client_calls = system.calls().filter(|call| system.traits(call.from).sends);
+    let chains = client_calls.filter_map(|call| {
         let chain = longest_chain(system, call.to);
         (chain.len() >= MIN_CHAIN_LENGTH).then_some(chain)
     });
@@ -309,14 +315,14 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
             .iter()
             .map(|node| system.node(*node).name.as_str())
             .collect();
-        let (before, after) = (names[MIN_CHAIN_LENGTH - 3], names[MIN_CHAIN_LENGTH - 2]);
-        let call = path("calls", &format!("{before}->{after}"), "");
-        if findings.iter().any(|known| known.path == call) {
+        let (caller, callee) = (names[MIN_CHAIN_LENGTH - 3], names[MIN_CHAIN_LENGTH - 2]);
+        let call_path = path("calls", &format!("{caller}->{callee}"), "");
+        if findings.iter().any(|finding| finding.path == call_path) {
             continue;
         }
-        let Change { remedy, fix } = match system.calls().find(|edge| edge.path("") == call) {
+        let Change { remedy, fix } = match system.calls().find(|edge| edge.path("") == call_path) {
             Some(edge) if allows_fallback(system, &edge) => Change::new(
-                format!("Use a fallback response in {before} when {after} fails"),
+                format!("Use a fallback response in {caller} when {callee} fails"),
                 vec![(edge.path("fallback"), json!("static"))],
             ),
             Some(edge) if !edge.settings.has_gates() => brief_breaker(&edge),
@@ -330,30 +336,30 @@ pub(super) fn long_chain(system: &System<'_>) -> Vec<Finding> {
 remedy, fix,
             milder: Vec::new(),
             exposing_fault: fault_on("crash", names[names.len() - 1]),
-            path: call,
+            path: call_path,
         });
     }
     findings
 }
 
 /// The longest chain of hard service dependencies that starts at a node.
-fn longest_chain(system: &System<'_>, first: u16) -> Vec<u16> {
-    let mut longest: Vec<Vec<u16>> = vec![Vec::new(); system.plan.shape.traits.len()];
+fn longest_chain(system: &System<'_>, start_node: u16) -> Vec<u16> {
+    let mut chains: Vec<Vec<u16>> = vec![Vec::new(); system.plan.shape.traits.len()];
     for _ in 0..MAX_DEPTH {
-        let before = longest.clone();
+        let previous_chains = chains.clone();
         for (node, _, kind) in system.nodes() {
             if kind.handlers().is_none() {
                 continue;
             }
-            let needed = system.forward_calls().filter(|call| {
+            let hard_dependencies = system.forward_calls().filter(|call| {
                 call.from == node && !call.settings.fallback && system.is_waited_for(call.route)
             });
-            let below = needed
-                .map(|call| &before[call.to as usize])
+            let longest_tail = hard_dependencies
+                .map(|call| &previous_chains[call.to as usize])
                 .max_by_key(|chain| chain.len());
-            let below = below.into_iter().flatten().copied();
-            longest[node as usize] = [node].into_iter().chain(below).collect();
+            let tail = longest_tail.into_iter().flatten().copied();
+            chains[node as usize] = [node].into_iter().chain(tail).collect();
         }
     }
-    longest.swap_remove(first as usize)
+    chains.swap_remove(start_node as usize)
 }

@@ -1,11 +1,11 @@
-//! Cycles among services, which named endpoints allow.
+//! Finds call cycles among services. Such cycles are valid when the calls use named endpoints.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::plan::Shape;
 
-/// The back edges of a depth-first search that starts at the clients. Without them, synchronous calls form no cycle.
+/// Returns the back edges of a depth-first search from the clients. Removing them makes the synchronous call graph acyclic.
 pub(super) fn back_edges(shape: &Shape) -> SortedSet<u16> {
-    let mut search = Search {
+    let mut search = DepthFirstSearch {
         shape,
         stack: Vec::new(),
         visited: SortedSet::new(),
@@ -17,14 +17,14 @@ pub(super) fn back_edges(shape: &Shape) -> SortedSet<u16> {
     search.back_edges
 }
 
-struct Search<'a> {
+struct DepthFirstSearch<'a> {
     shape: &'a Shape,
     stack: Vec<u16>,
     visited: SortedSet<u16>,
     back_edges: SortedSet<u16>,
 }
 
-impl Search<'_> {
+impl DepthFirstSearch<'_> {
     fn visit(&mut self, node: u16) {
         let shape = self.shape;
         if !self.visited.insert(node) || shape.traits[usize::from(node)].calls_later {

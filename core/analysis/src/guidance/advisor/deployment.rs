@@ -8,13 +8,13 @@ use serde_json::{Value, json};
 use super::system::{Call, System, fault_on, path, readable, typed};
 use super::{Change, Finding, steps};
 
-/// The longest liveness timeout, in seconds, that a queue of ordinary requests easily exceeds.
-const SHORT_PROBE: f64 = 2.0;
+/// A liveness timeout of at most this many seconds is too short, because ordinary queueing can exceed it.
+const SHORT_TIMEOUT_SECS: f64 = 2.0;
 
-/// The longest overload, in seconds, that a liveness probe should tolerate. Kubernetes' defaults tolerate no more.
-const BRIEF_OVERLOAD: f64 = 30.0;
+/// A liveness probe is fragile if it tolerates an overload for at most this many seconds, as the Kubernetes defaults do.
+const BRIEF_OVERLOAD_SECS: f64 = 30.0;
 
-/// Applies a rule to each service, given by its index, its name and its parameters.
+/// Applies a rule to each service. The rule receives the service's index, name and parameters.
 fn each_service(
     system: &System<'_>,
     rule: impl Fn(u16, &str, &Value) -> Option<Finding>,
@@ -29,12 +29,13 @@ fn each_service(
 
 /// A finding on a node. The paths of `fix` are relative to the node.
 fn finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]) -> Finding {
-    let absolute = |(field, value): &(&str, Value)| (path("nodes", name, field), value.clone());
+    let with_full_path =
+        |(field, value): &(&str, Value)| (path("nodes", name, field), value.clone());
     Finding {
         path: path("nodes", name, ""),
         problem,
         remedy: remedy.to_owned(),
-        fix: fix.iter().map(absolute).collect(),
+        fix: fix.iter().map(with_full_path).collect(),
         milder: Vec::new(),
         exposing_fault: Value::Null,
     }
@@ -55,7 +56,7 @@ fn has_health_check(system: &System<'_>, call: &Call<'_>) -> bool {
     !system.policies(call)["health_check"].is_null()
 }
 
-/// The change that adds health checks to a call to several replicas of a service, if it has none.
+/// Returns the change that adds a health check to a call, if the call has none and its callee has several replicas.
 pub(super) fn health_check(system: &System<'_>, call: &Call<'_>) -> Option<Change> {
     let applies = system.handlers(call.to).is_some()
         && system.node(call.to).members() > 1
@@ -70,16 +71,16 @@ pub(super) fn health_check(system: &System<'_>, call: &Call<'_>) -> Option<Chang
 }
 
 pub(super) fn no_health_check(system: &System<'_>) -> Vec<Finding> {
-    let retries = |call: &Call<'_>| {
+    let retries_elsewhere = |call: &Call<'_>| {
         call.settings.retry.attempts > 1 && system.policies(call)["retry"]["host"] != "same"
     };
-    let find = |call: Call<'_>| {
-        let mut callers = system.calls().filter(|above| above.to == call.from);
+    let check_call = |call: Call<'_>| {
+        let mut callers = system.calls().filter(|upstream| upstream.to == call.from);
         let avoids_failed = call.settings.leaves_out()
-            || retries(&call)
+            || retries_elsewhere(&call)
             || !system.policies(&call)["reconnect"].is_null()
             || !system.parameters(call.to)["readiness"].is_null()
-            || callers.all(|above| above.settings.retry.attempts > 1);
+            || callers.all(|upstream| upstream.settings.retry.attempts > 1);
         let is_balancer = system.parameters(call.from)["kind"] == "balancer";
         let Change { remedy, fix } =
             health_check(system, &call).filter(|_| is_balancer && !avoids_failed)?;
@@ -95,11 +96,11 @@ pub(super) fn no_health_check(system: &System<'_>) -> Vec<Finding> {
             exposing_fault: fault_on("crash", &format!("{callee}/1")),
         })
     };
-    system.calls().filter_map(find).collect()
+    system.calls().filter_map(check_call).collect()
 }
 
 pub(super) fn eject_all(system: &System<'_>) -> Vec<Finding> {
-    let find = |call: Call<'_>| {
+    let check_call = |call: Call<'_>| {
         let eject = &system.policies(&call)["eject"];
         let (max_ejected, panic) = (
             typed::<Share>(&eject["most"])?,
@@ -118,7 +119,7 @@ pub(super) fn eject_all(system: &System<'_>) -> Vec<Finding> {
             exposing_fault: fault_on("crash", &callee.name),
         })
     };
-    system.calls().filter_map(find).collect()
+    system.calls().filter_map(check_call).collect()
 }
 
 pub(super) fn fragile_liveness(system: &System<'_>) -> Vec<Finding> {
@@ -128,12 +129,14 @@ pub(super) fn fragile_liveness(system: &System<'_>) -> Vec<Finding> {
             .filter(|probe| probe["check"] == "http")?;
         let dependency = probed_dependency(system, index, probe);
         let timeout: Span = typed(&probe["timeout"])?;
-        let tolerated = typed::<Span>(&probe["period"])? * probe["failures"].as_u64()?;
+        let time_to_restart = typed::<Span>(&probe["period"])? * probe["failures"].as_u64()?;
         let problem = if let Some(dependency) = dependency {
             format!(
                 "the liveness probe of {name} calls {dependency}: if that dependency fails, every replica is restarted, which cannot fix it"
             )
-        } else if timeout.as_secs() <= SHORT_PROBE && tolerated.as_secs() <= BRIEF_OVERLOAD {
+        } else if timeout.as_secs() <= SHORT_TIMEOUT_SECS
+            && time_to_restart.as_secs() <= BRIEF_OVERLOAD_SECS
+        {
             format!(
                 "the liveness probe of {name} waits in the request queue and times out after {}: an overload restarts busy replicas, which overloads the others (cascading failure)",
                 readable(timeout)
@@ -153,7 +156,7 @@ pub(super) fn fragile_liveness(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// The first node whose failure fails a probe.
+/// Returns the first dependency that a probe's handler waits for. If that dependency fails, so does the probe.
 fn probed_dependency<'a>(system: &'a System<'_>, node: u16, probe: &Value) -> Option<&'a str> {
     let handler = system.handlers(node)?.get(probe["endpoint"].as_str()?)?;
     Some(steps::awaited_calls(handler).first()?.0)
@@ -197,19 +200,19 @@ pub(super) fn deep_readiness(system: &System<'_>) -> Vec<Finding> {
 
 /// The mean CPU time of steps, in seconds, while nothing fails.
 fn cpu_time(steps: &[Step]) -> f64 {
-    let of_step = |step: &Step| match step {
+    let step_time = |step: &Step| match step {
         Step::Work(time) => time.mean().unwrap_or(0.0),
         Step::CorrelatedWork(correlated) => correlated.work.mean().unwrap_or(0.0),
         Step::Repeat(repeat) => f64::from(repeat.repeat) * cpu_time(&repeat.r#do.0),
         Step::Try(guarded) => cpu_time(&guarded.r#try.0),
         Step::Branch(arms) => {
             let total: f64 = arms.iter().map(|arm| arm.weight).sum();
-            let weighted = arms.iter().map(|arm| arm.weight * cpu_time(&arm.r#do.0));
-            weighted.sum::<f64>() / total.max(f64::MIN_POSITIVE)
+            let weighted_times = arms.iter().map(|arm| arm.weight * cpu_time(&arm.r#do.0));
+            weighted_times.sum::<f64>() / total.max(f64::MIN_POSITIVE)
         }
         other => other.bodies().iter().map(|(_, body)| cpu_time(body)).sum(),
     };
-    steps.iter().map(of_step).sum()
+    steps.iter().map(step_time).sum()
 }
 
 /// The CPU time, in seconds, that one replica needs in a busy period: the mean plus three standard deviations, for Poisson arrivals
@@ -230,9 +233,9 @@ pub(super) fn cpu_throttling(system: &System<'_>) -> Vec<Finding> {
     each_service(system, |index, name, parameters| {
         let cpu = &parameters["cpu"];
         let (limit, period) = (cpu["limit"].as_f64()?, typed::<Span>(&cpu["period"])?);
-        let usable = [&cpu["cores"], &parameters["concurrency"]];
-        let usable = usable.into_iter().filter_map(Value::as_f64);
-        let can_exceed = usable.fold(f64::INFINITY, f64::min) > limit;
+        let core_limits = [&cpu["cores"], &parameters["concurrency"]];
+        let core_limits = core_limits.into_iter().filter_map(Value::as_f64);
+        let can_exceed = core_limits.fold(f64::INFINITY, f64::min) > limit;
         let (quota, demand) = (
             period.scaled(limit),
             busy_demand(system, index, period.as_secs())?,
@@ -262,9 +265,10 @@ fn replica_changer(parameters: &Value) -> Option<&'static str> {
 
 pub(super) fn no_graceful_shutdown(system: &System<'_>) -> Vec<Finding> {
     each_service(system, |_, name, parameters| {
-        let changer = replica_changer(parameters).filter(|_| parameters["shutdown"].is_null())?;
+        let controller =
+            replica_changer(parameters).filter(|_| parameters["shutdown"].is_null())?;
         let problem = format!(
-            "{name} has no graceful shutdown: when {changer} removes a replica, its requests in flight fail"
+            "{name} has no graceful shutdown: when {controller} removes a replica, its requests in flight fail"
         );
         let remedy = "Shut down gracefully: accept requests for another 5 s, then drain";
         Some(finding(
@@ -278,14 +282,14 @@ pub(super) fn no_graceful_shutdown(system: &System<'_>) -> Vec<Finding> {
 
 pub(super) fn no_readiness(system: &System<'_>) -> Vec<Finding> {
     each_service(system, |index, name, parameters| {
-        let gates = [&parameters["readiness"], &parameters["rollout"]["analysis"]];
+        let checks = [&parameters["readiness"], &parameters["rollout"]["analysis"]];
         let mut callers = system.calls().filter(|call| call.to == index);
-        let is_checked = gates.iter().any(|gate| !gate.is_null())
+        let is_checked = checks.iter().any(|check| !check.is_null())
             || parameters["startup"].is_object() && parameters["startup"]["probe"] != false
             || callers.all(|call| has_health_check(system, &call));
-        let changer = replica_changer(parameters).filter(|_| !is_checked)?;
+        let controller = replica_changer(parameters).filter(|_| !is_checked)?;
         let problem = format!(
-            "{name} has no readiness probe: a replica that {changer} starts gets requests even if it cannot serve them"
+            "{name} has no readiness probe: a replica that {controller} starts gets requests even if it cannot serve them"
         );
         let fix = [("readiness", json!({ "period": "2s" }))];
         Some(Finding {
@@ -300,7 +304,7 @@ pub(super) fn no_readiness(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// The extra replicas that a rollout of a service starts, at its maximum size.
+/// The number of extra replicas that a rollout starts when the service is at its maximum size.
 fn surge(system: &System<'_>, node: u16) -> u64 {
     let (rollout, replicas) = (
         &system.parameters(node)["rollout"],
@@ -310,12 +314,12 @@ fn surge(system: &System<'_>, node: u16) -> u64 {
         None | Some("recreate") => 0,
         Some("blue-green") => replicas,
         Some(_) => {
-            let stated =
+            let max_surge =
                 system
                     .document
                     .get(&path("nodes", &system.node(node).name, "rollout.max_surge"));
-            stated.and_then(Value::as_u64).unwrap_or_else(|| {
-                let ratio = stated
+            max_surge.and_then(Value::as_u64).unwrap_or_else(|| {
+                let ratio = max_surge
                     .and_then(typed::<Share>)
                     .map_or(0.25, |share| share.0);
                 (ratio * replicas as f64 - 1e-9).ceil() as u64
@@ -325,7 +329,7 @@ fn surge(system: &System<'_>, node: u16) -> u64 {
 }
 
 pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
-    let find = |index: u16, name: &str| {
+    let check_node = |index: u16, name: &str| {
         let limit = system.parameters(index)["connections"]["most"].as_u64()?;
         let pools = system
             .calls()
@@ -340,17 +344,17 @@ pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
             });
         let pools: Vec<_> = pools.collect();
         let is_autoscaled = |call: &Call<'_>| system.parameters(call.from)["autoscale"].is_object();
-        let (replicas, size, scaled) = pools
+        let (replicas, size, scaled_call) = pools
             .iter()
             .find(|(.., call)| is_autoscaled(call) || surge(system, call.from) > 0)?;
-        let when = if surge(system, scaled.from) > 0 {
+        let when = if surge(system, scaled_call.from) > 0 {
             "during a rollout"
         } else {
             "when the load is highest"
         };
         // A shared pool spreads its connections over the callee's instances, and each instance has its own limit.
         let is_spread = system.handlers(index).is_some()
-            && system.policies(scaled)["connections"]["per_instance"] != true;
+            && system.policies(scaled_call)["connections"]["per_instance"] != true;
         let limit = limit
             * if is_spread {
                 system.max_replicas(index)
@@ -361,7 +365,7 @@ pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
             .iter()
             .map(|(replicas, size, _)| replicas * size)
             .sum();
-        let share = limit
+        let max_pool_size = limit
             / pools
                 .iter()
                 .map(|(replicas, ..)| replicas)
@@ -370,24 +374,24 @@ pub(super) fn connection_limit(system: &System<'_>) -> Vec<Finding> {
         (total > limit).then(|| {
             let problem = format!(
                 "{} can run {replicas} replicas with a pool of {size} connections each, so {name} can get {total} connections but accepts {limit}: new replicas cannot connect {when}",
-                system.node(scaled.from).name
+                system.node(scaled_call.from).name
             );
             let remedy = format!("Raise the connection limit of {name} to {total}");
-            let raised = finding(name, problem, &remedy, &[("connections.most", json!(total))]);
-            if share == 0 {
-                return raised;
+            let raise_limit = finding(name, problem, &remedy, &[("connections.most", json!(total))]);
+            if max_pool_size == 0 {
+                return raise_limit;
             }
             Finding {
-                remedy: format!("Limit each connection pool to {share} connections"),
-                fix: pools.iter().flat_map(|(.., call)| smaller_pool(system, call, share)).collect(),
-                milder: vec![Change::new(remedy, raised.fix.clone())],
-                ..raised
+                remedy: format!("Limit each connection pool to {max_pool_size} connections"),
+                fix: pools.iter().flat_map(|(.., call)| smaller_pool(system, call, max_pool_size)).collect(),
+                milder: vec![Change::new(remedy, raise_limit.fix.clone())],
+                ..raise_limit
             }
         })
     };
     let nodes = system.nodes();
     nodes
-        .filter_map(|(index, node, _)| find(index, &node.name))
+        .filter_map(|(index, node, _)| check_node(index, &node.name))
         .collect()
 }
 

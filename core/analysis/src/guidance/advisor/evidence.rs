@@ -8,7 +8,7 @@ use super::resources::Resource;
 use super::system::System;
 use super::{Advice, apply_rules};
 
-/// False if a finding rests on a value that no imported file shows.
+/// False if a finding depends on a value that was assumed rather than read from an imported file.
 pub(super) fn supports(system: &System<'_>, advice: &Advice) -> bool {
     let field = match advice.rule {
         "no-timeout" | "timeout-outlived" => "timeout",
@@ -52,8 +52,8 @@ pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     let system = System::new(document)?;
     let mut sentences = Assumptions::of(&system.plan).caveats();
     let advice = apply_rules(&system);
-    let unsupported = advice.iter().filter(|advice| !supports(&system, advice));
-    let mut rules: Vec<_> = unsupported.map(|advice| advice.rule).collect();
+    let skipped_advice = advice.iter().filter(|advice| !supports(&system, advice));
+    let mut rules: Vec<_> = skipped_advice.map(|advice| advice.rule).collect();
     rules.dedup();
     if !rules.is_empty() {
         sentences.push(format!(

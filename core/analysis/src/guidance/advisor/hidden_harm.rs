@@ -1,4 +1,5 @@
-//! Harm that the requests of a stress test do not show: writes that fail unnoticed, and probes that fail after the fault would have ended.
+//! Finds problems that a stress test's request results do not reveal: writes that fail silently, and health probes that would fail only in a longer
+//! outage.
 
 use netsplit_base::time::Span;
 use netsplit_engine::plan::MixSettings;
@@ -13,12 +14,12 @@ pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u
     let Ok(system) = System::new(document) else {
         return;
     };
-    let background = async_routes(&system.plan);
-    // Without request types, the share of writes is only a default.
+    let background_routes = async_routes(&system.plan);
+    // Without request types, the write ratio is only a default and cannot be trusted.
     let nodes = system.plan.settings[0].nodes.iter();
     let mut workloads = nodes.filter_map(|node| node.workload.as_ref());
-    let is_typed = workloads.all(|workload| matches!(workload.mix, MixSettings::Types(_)));
-    let is_stored = |call: &Call<'_>| {
+    let has_request_types = workloads.all(|workload| matches!(workload.mix, MixSettings::Types(_)));
+    let targets_store = |call: &Call<'_>| {
         let traits = system.traits(call.to);
         traits.keeps_writes && !traits.grants_locks
     };
@@ -26,18 +27,20 @@ pub(in crate::guidance) fn retain_writes(document: &Document, routes: &mut Vec<u
         let call = system.call(*route);
         if system.traits(call.to).calls_later {
             system.traits(call.from).takes_events
-        } else if background.contains(route) {
+        } else if background_routes.contains(route) {
             system
                 .downstream(&call)
-                .any(|downstream| is_stored(&downstream))
-                || is_typed && system.may_write(&call)
+                .any(|downstream| targets_store(&downstream))
+                || has_request_types && system.may_write(&call)
         } else {
-            (is_stored(&call) || is_typed && call.settings.fallback) && system.writes(&call)
+            (targets_store(&call) || has_request_types && call.settings.fallback)
+                && system.writes(&call)
         }
     });
 }
 
-/// A probe that calls one of `nodes`, and needs longer than `outage` to reach its failure threshold. Returns its description and that time.
+/// Finds a health probe that calls one of `nodes` and takes longer than `outage` to reach its failure threshold. Returns the probe's description and
+/// that duration.
 pub(in crate::guidance) fn slow_probe(
     document: &Document,
     nodes: &[u16],
@@ -53,14 +56,14 @@ pub(in crate::guidance) fn slow_probe(
             call.from == node && callees.iter().any(|(name, _)| name == callee)
         };
         let mut calls = system.calls().filter(is_probed);
-        let is_hit = calls.any(|call| {
+        let is_affected = calls.any(|call| {
             system
                 .downstream(&call)
                 .any(|downstream| nodes.contains(&downstream.to))
         });
-        let time = typed::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
+        let time_to_fail = typed::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
         let name = format!("{kind} probe of {}", system.node(node).name);
-        (is_hit && time > outage).then_some((name, time))
+        (is_affected && time_to_fail > outage).then_some((name, time_to_fail))
     };
     let mut probed_nodes = system.nodes();
     probed_nodes.find_map(|(node, ..)| check(node, "readiness").or_else(|| check(node, "liveness")))

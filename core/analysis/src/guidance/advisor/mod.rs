@@ -49,7 +49,7 @@ pub struct Advice {
     pub lab: &'static str,
     /// A citation for the lint rule, such as a book chapter.
     pub source: &'static str,
-    /// Less restrictive changes, to try in order if the first one does harm.
+    /// Less restrictive alternatives, tried in order if `fix` causes a regression.
     #[serde(skip)]
     milder: Vec<Change>,
     /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
@@ -293,17 +293,17 @@ const RULES: [Rule; 27] = [
 /// # Errors
 /// Every validation error in the scenario.
 pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
-    Ok(supported(&System::new(document)?))
+    Ok(supported_advice(&System::new(document)?))
 }
 
-fn supported(system: &System<'_>) -> Vec<Advice> {
+fn supported_advice(system: &System<'_>) -> Vec<Advice> {
     let mut advice = apply_rules(system);
     advice.retain(|advice| evidence::supports(system, advice));
     advice
 }
 
 /// The minimum number of findings of one rule that form a group.
-const MIN_GROUP: usize = 3;
+const MIN_GROUP_SIZE: usize = 3;
 
 /// Groups the findings of [`advise`] by lint rule, as `(representative, other findings)` pairs.
 ///
@@ -314,7 +314,7 @@ const MIN_GROUP: usize = 3;
 /// Every validation error in the scenario.
 pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
     let system = System::new(document)?;
-    let exposure = |advice: &Advice| {
+    let priority = |advice: &Advice| {
         let target = advice.exposing_fault["target"]
             .as_str()?
             .split('/')
@@ -327,24 +327,24 @@ pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues
         ))
     };
     let mut groups = Vec::new();
-    for alike in supported(&system).chunk_by(|left, right| left.rule == right.rule) {
-        let mut alike = alike.to_vec();
-        if alike.len() < MIN_GROUP {
-            groups.extend(alike.into_iter().map(|advice| (advice, Vec::new())));
+    for same_rule in supported_advice(&system).chunk_by(|left, right| left.rule == right.rule) {
+        let mut findings = same_rule.to_vec();
+        if findings.len() < MIN_GROUP_SIZE {
+            groups.extend(findings.into_iter().map(|advice| (advice, Vec::new())));
         } else {
-            let first = (0..alike.len())
+            let representative = (0..findings.len())
                 .rev()
-                .max_by_key(|index| exposure(&alike[*index]));
-            groups.push((alike.remove(first.unwrap_or(0)), alike));
+                .max_by_key(|index| priority(&findings[*index]));
+            groups.push((findings.remove(representative.unwrap_or(0)), findings));
         }
     }
     Ok(groups)
 }
 
 fn apply_rules(system: &System<'_>) -> Vec<Advice> {
-    let of_rule = |rule: &Rule| {
+    let apply_rule = |rule: &Rule| {
         let findings = (rule.find)(system).into_iter();
-        let advice = |finding: Finding| Advice {
+        let to_advice = |finding: Finding| Advice {
             rule: rule.name,
             path: finding.path,
             problem: finding.problem,
@@ -356,9 +356,9 @@ fn apply_rules(system: &System<'_>) -> Vec<Advice> {
             exposing_fault: finding.exposing_fault,
             key_metrics: rule.key_metrics,
         };
-        findings.map(advice).collect::<Vec<_>>()
+        findings.map(to_advice).collect::<Vec<_>>()
     };
-    RULES.iter().flat_map(of_rule).collect()
+    RULES.iter().flat_map(apply_rule).collect()
 }
 
 impl Advice {
@@ -369,15 +369,15 @@ impl Advice {
     /// If the scenario has changed since the advice was given, so that a path no longer exists.
     #[doc(alias = "apply_fix")]
     pub fn mend(&self, document: &Document) -> Result<Document, Issues> {
-        let mut mended = document.clone();
+        let mut fixed_document = document.clone();
         for (path, value) in &self.fix {
-            mended.set(path, value.clone())?;
+            fixed_document.set(path, value.clone())?;
         }
-        crate::experiment::drop_leftovers(&mut mended);
-        Ok(mended)
+        crate::experiment::drop_leftovers(&mut fixed_document);
+        Ok(fixed_document)
     }
 
-    /// The same advice with each of its less restrictive changes.
+    /// Returns a copy of this advice for each of its less restrictive alternatives.
     pub(super) fn milder(&self) -> impl Iterator<Item = Self> {
         self.milder.iter().map(|change| Self {
             remedy: change.remedy.clone(),
@@ -398,12 +398,12 @@ const MAX_FIXES: usize = 200;
 /// Every validation error in the scenario.
 #[doc(alias = "apply_all_fixes")]
 pub fn mend(document: &Document) -> Result<Document, Issues> {
-    let mut mended = document.clone();
+    let mut fixed_document = document.clone();
     for _ in 0..MAX_FIXES {
-        let Some(next) = advise(&mended)?.into_iter().next() else {
+        let Some(advice) = advise(&fixed_document)?.into_iter().next() else {
             break;
         };
-        mended = next.mend(&mended)?;
+        fixed_document = advice.mend(&fixed_document)?;
     }
-    Ok(mended)
+    Ok(fixed_document)
 }

@@ -8,25 +8,25 @@ use serde_json::{Value, json};
 use super::system::{System, fault_on, path};
 use super::{Change, Finding, words};
 
-/// Reports each guarantee that a node lacks, if `expects` returns a reason why the design needs it.
+/// Reports each guarantee that a node lacks, if `why_needed` returns a reason why the design needs it.
 fn missing_guarantees(
     system: &System<'_>,
-    trouble_at: fn(&NodeShape) -> Value,
-    expects: impl Fn(&NodeShape, &Weakness) -> Option<String>,
+    fault_for: fn(&NodeShape) -> Value,
+    why_needed: impl Fn(&NodeShape, &Weakness) -> Option<String>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (_, node, kind) in system.nodes() {
-        for weakness in merged(kind.weaknesses()) {
-            let Some(expected) = expects(node, &weakness) else {
+        for weakness in merge_by_field(kind.weaknesses()) {
+            let Some(reason) = why_needed(node, &weakness) else {
                 continue;
             };
             findings.push(Finding {
                 path: path("nodes", &node.name, ""),
-                problem: format!("{}{expected}", weakness.why),
+                problem: format!("{}{reason}", weakness.why),
                 remedy: remedy(&weakness.fix),
                 fix: below(node, &weakness.fix),
                 milder: Vec::new(),
-                exposing_fault: trouble_at(node),
+                exposing_fault: fault_for(node),
             });
         }
     }
@@ -38,21 +38,24 @@ fn topic_of(path: &str) -> Option<(&str, &str)> {
     path.strip_prefix("topics.")?.split_once('.')
 }
 
-/// Reports a weakness that several topics share only once.
-fn merged(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
-    let topic = |weakness: &Weakness| {
+/// Merges a weakness that several topics share into one entry.
+fn merge_by_field(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
+    let topic_field = |weakness: &Weakness| {
         let (topic, field) = topic_of(&weakness.fix.first()?.0)?;
         Some((topic.to_owned(), field.to_owned()))
     };
     let mut groups: Vec<(Weakness, Vec<String>)> = Vec::new();
     for weakness in weaknesses {
-        let same = topic(&weakness).and_then(|(name, field)| {
-            let is_same = |known: &Weakness| {
-                topic(known).is_some_and(|(_, known_field)| known_field == field)
+        let matching_group = topic_field(&weakness).and_then(|(name, field)| {
+            let has_same_field = |other: &Weakness| {
+                topic_field(other).is_some_and(|(_, known_field)| known_field == field)
             };
-            Some((groups.iter().position(|(known, _)| is_same(known))?, name))
+            Some((
+                groups.iter().position(|(known, _)| has_same_field(known))?,
+                name,
+            ))
         });
-        match same {
+        match matching_group {
             Some((index, name)) => {
                 groups[index].0.fix.extend(weakness.fix);
                 groups[index].1.push(name);
@@ -60,9 +63,9 @@ fn merged(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
             None => groups.push((weakness, Vec::new())),
         }
     }
-    let describe = |(mut weakness, others): (Weakness, Vec<String>)| {
-        if !others.is_empty() {
-            weakness.why = format!("{} (likewise {})", weakness.why, others.join(", "));
+    let describe = |(mut weakness, other_topics): (Weakness, Vec<String>)| {
+        if !other_topics.is_empty() {
+            weakness.why = format!("{} (likewise {})", weakness.why, other_topics.join(", "));
         }
         weakness
     };
@@ -71,14 +74,14 @@ fn merged(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
 
 /// Turns the node-relative paths of a fix into full paths.
 pub(super) fn below(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
-    let absolute =
+    let with_full_path =
         |(field, value): &(String, Value)| (path("nodes", &node.name, field), value.clone());
-    fix.iter().map(absolute).collect()
+    fix.iter().map(with_full_path).collect()
 }
 
-/// A change in words, by the names of the parameters.
+/// Describes a fix as a sentence that lists the parameters and their new values.
 pub(super) fn remedy(fix: &[(String, Value)]) -> String {
-    let change = |(path, value): &(String, Value)| {
+    let describe_edit = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         let value = value.get("mode").unwrap_or(value);
         let value = value
@@ -88,7 +91,10 @@ pub(super) fn remedy(fix: &[(String, Value)]) -> String {
     };
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
     for edit in fix {
-        let (setting, topic) = (change(edit), topic_of(&edit.0).map(|(topic, _)| topic));
+        let (setting, topic) = (
+            describe_edit(edit),
+            topic_of(&edit.0).map(|(topic, _)| topic),
+        );
         match settings.iter_mut().find(|(known, _)| *known == setting) {
             Some((_, topics)) => topics.extend(topic),
             None => settings.push((setting, topic.into_iter().collect())),
@@ -115,8 +121,8 @@ fn slow_first_process(node: &NodeShape) -> Value {
 
 /// The first process of a node.
 fn first_process(node: &NodeShape) -> String {
-    let number = if node.replicas > 1 { "/1" } else { "" };
-    format!("{}{number}", node.name)
+    let suffix = if node.replicas > 1 { "/1" } else { "" };
+    format!("{}{suffix}", node.name)
 }
 
 /// Describes an SLO that strictly requires this guarantee, if there is one.
@@ -139,7 +145,7 @@ fn requiring_slo(system: &System<'_>, promise: Promise) -> Option<String> {
         Promise::Spare => &[],
     };
     let mut goals = system.plan.goals.iter();
-    let asks = |goal: &Goal| match goal {
+    let requires_guarantee = |goal: &Goal| match goal {
         Goal::Verdict(id) => names.contains(&id.as_str()),
         Goal::Metric {
             id,
@@ -150,23 +156,23 @@ fn requiring_slo(system: &System<'_>, promise: Promise) -> Option<String> {
             is_strict && names.contains(&id.as_str())
         }
     };
-    let (want, _) = goals.find(|(_, goal)| asks(goal))?;
-    Some(format!("; this puts the SLO \"{want}\" at risk"))
+    let (slo, _) = goals.find(|(_, goal)| requires_guarantee(goal))?;
+    Some(format!("; this puts the SLO \"{slo}\" at risk"))
 }
 
 pub(super) fn stale_reads(system: &System<'_>) -> Vec<Finding> {
     missing_guarantees(system, slow_first_process, |node, weakness| {
-        let is_meant = matches!(weakness.promise, Promise::Fresh | Promise::InOrder);
-        let known = critical_data_evidence(system, node).is_some();
-        requiring_slo(system, weakness.promise).filter(|_| is_meant && !known)
+        let is_about_reads = matches!(weakness.promise, Promise::Fresh | Promise::InOrder);
+        let is_critical = critical_data_evidence(system, node).is_some();
+        requiring_slo(system, weakness.promise).filter(|_| is_about_reads && !is_critical)
     })
 }
 
 pub(super) fn writes_lost(system: &System<'_>) -> Vec<Finding> {
     missing_guarantees(system, crash_first_process, |node, weakness| {
-        let known = critical_data_evidence(system, node).is_some();
+        let is_critical = critical_data_evidence(system, node).is_some();
         requiring_slo(system, weakness.promise)
-            .filter(|_| weakness.promise == Promise::Kept && !known)
+            .filter(|_| weakness.promise == Promise::Kept && !is_critical)
     })
 }
 
@@ -176,21 +182,21 @@ pub(super) fn no_majority(system: &System<'_>) -> Vec<Finding> {
     })
 }
 
-/// Evidence that a store keeps money or stock: its name, or the cost of a stale answer.
+/// Returns evidence that a store holds money or stock, based on its name or on the cost of a stale response.
 fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<String> {
-    let named = words::precious(&node.name).or_else(|| words::precious(&node.label));
-    if let Some(word) = named {
+    let keyword = words::precious(&node.name).or_else(|| words::precious(&node.label));
+    if let Some(word) = keyword {
         return Some(format!("this store appears to hold critical data ({word})"));
     }
-    let place = system.plan.shape.topology.nodes.iter();
-    let place = place.take_while(|other| other.name != node.name).count() as u16;
-    let cost = system.arrivals(place).map(|((_, kind, ..), _)| {
+    let nodes = system.plan.shape.topology.nodes.iter();
+    let index = nodes.take_while(|other| other.name != node.name).count() as u16;
+    let stale_costs = system.arrivals(index).map(|((_, kind, ..), _)| {
         let cost = (kind.0 as usize)
             .checked_sub(1)
             .and_then(|kind| system.plan.stale_costs.get(kind));
         cost.copied().unwrap_or(0.0)
     });
-    let cost = cost.fold(0.0, f64::max);
+    let cost = stale_costs.fold(0.0, f64::max);
     (cost > 0.0).then(|| format!("a stale response costs ${cost:.2}"))
 }
 
@@ -208,9 +214,9 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
         else {
             continue;
         };
-        // An odd replica count, because one more replica would tolerate no extra failure.
+        // Use an odd replica count, because an even count tolerates no additional failure.
         let replicas = (node.members() | 1).max(3);
-        let strong = json!({ "mode": "raft", "replicas": replicas });
+        let raft = json!({ "mode": "raft", "replicas": replicas });
         findings.push(Finding {
             path: path("nodes", &node.name, ""),
             problem: format!(
@@ -218,7 +224,7 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
                 weakness.why
             ),
             remedy: format!("Replicate with Raft on {replicas} replicas"),
-            fix: vec![(path("nodes", &node.name, "replication"), strong)],
+            fix: vec![(path("nodes", &node.name, "replication"), raft)],
             milder: Vec::new(),
             exposing_fault: crash_first_process(node),
         });
@@ -228,18 +234,18 @@ pub(super) fn money_eventual(system: &System<'_>) -> Vec<Finding> {
 
 /// Finds unbounded queues that can grow without limit, because the concurrency of their callers is unlimited too.
 pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
-    let crowds = has_unbounded_arrivals(system);
+    let unbounded_input = has_unbounded_arrivals(system);
     let nodes = system.nodes().filter_map(|(index, node, _)| {
         let pool = &system.plan.settings[0].nodes[index as usize].pool;
-        let slots = pool.slots?;
-        let is_endless = pool.queue.is_none() && pool.codel.is_none() && crowds[index as usize];
-        is_endless.then(|| {
-            let change = |per_slot: u32| {
-                let places = slots.saturating_mul(per_slot).min(10_000_000);
-                let remedy = format!("Limit the queue to {places} requests per instance and shed the excess load");
-                Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(places))])
+        let threads = pool.slots?;
+        let is_unbounded = pool.queue.is_none() && pool.codel.is_none() && unbounded_input[index as usize];
+        is_unbounded.then(|| {
+            let limit_queue = |per_thread: u32| {
+                let queue_limit = threads.saturating_mul(per_thread).min(10_000_000);
+                let remedy = format!("Limit the queue to {queue_limit} requests per instance and shed the excess load");
+                Change::new(remedy, vec![(path("nodes", &node.name, "queue"), json!(queue_limit))])
             };
-            let Change { remedy, fix } = change(5);
+            let Change { remedy, fix } = limit_queue(5);
             Finding {
                 path: path("nodes", &node.name, ""),
                 problem: format!(
@@ -248,7 +254,7 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
                 ),
                 remedy,
                 fix,
-                milder: [50, 500].map(change).into(),
+                milder: [50, 500].map(limit_queue).into(),
                 exposing_fault: fault_on("slow", &node.name),
             }
         })
@@ -259,53 +265,57 @@ pub(super) fn endless_queue(system: &System<'_>) -> Vec<Finding> {
 /// For each node, whether open-loop traffic reaches it without passing a concurrency limit.
 fn has_unbounded_arrivals(system: &System<'_>) -> Vec<bool> {
     let settings = &system.plan.settings[0].nodes;
-    let is_open = |node: u16| {
+    let is_open_loop = |node: u16| {
         let workload = settings[node as usize].workload.as_ref();
         workload.is_some_and(|workload| matches!(workload.load, Load::Open { .. }))
     };
-    let mut crowds = vec![false; settings.len()];
+    let mut is_unbounded = vec![false; settings.len()];
     for _ in 0..super::system::MAX_DEPTH {
         for call in system.calls() {
-            let has_slots = system.slots(call.from).is_some();
-            let passes = is_open(call.from) || crowds[call.from as usize] && !has_slots;
-            crowds[call.to as usize] |= passes;
+            let has_thread_limit = system.slots(call.from).is_some();
+            let propagates =
+                is_open_loop(call.from) || is_unbounded[call.from as usize] && !has_thread_limit;
+            is_unbounded[call.to as usize] |= propagates;
         }
     }
-    crowds
+    is_unbounded
 }
 
 /// Finds a database that several independent services share.
 pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
-        let keeps = system.traits(index).is_store
+        let is_database = system.traits(index).is_store
             || !kind.transactions().is_empty()
             || words::is_database(&node.name)
             || words::is_database(&node.label);
-        let leads_on = system
+        let has_callees = system
             .plan
             .shape
             .routes
             .iter()
             .any(|route| route.from == index && route.to != index);
-        if !keeps || leads_on {
+        if !is_database || has_callees {
             continue;
         }
         let callers: Vec<_> = system.calls().filter(|call| call.to == index).collect();
-        let serves = |from: u16| system.traits(from).takes_events;
-        let related = |left: u16, right: u16| {
+        let is_service = |from: u16| system.traits(from).takes_events;
+        let are_connected = |left: u16, right: u16| {
             let mut calls = system.plan.shape.routes.iter();
             calls.any(|route| {
                 (route.from, route.to) == (left, right) || (route.to, route.from) == (left, right)
             })
         };
-        let apart = callers.iter().enumerate().all(|(place, call)| {
-            serves(call.from)
-                && callers[..place]
+        let are_independent = callers.iter().enumerate().all(|(position, call)| {
+            is_service(call.from)
+                && callers[..position]
                     .iter()
-                    .all(|earlier| !related(call.from, earlier.from))
+                    .all(|earlier| !are_connected(call.from, earlier.from))
         });
-        let Some(last_call) = callers.last().filter(|_| callers.len() > 1 && apart) else {
+        let Some(last_call) = callers
+            .last()
+            .filter(|_| callers.len() > 1 && are_independent)
+        else {
             continue;
         };
         let names: Vec<_> = callers
@@ -321,7 +331,7 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
                 node.name
             ),
             remedy: format!("Give {caller} its own database"),
-            fix: split(system, caller, &node.name),
+            fix: dedicated_copy(system, caller, &node.name),
             milder: Vec::new(),
             exposing_fault: fault_on("pause", &node.name),
         });
@@ -330,10 +340,10 @@ pub(super) fn shared_database(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// The changes that give a caller its own copy of a node, including the `set` faults on that node.
-fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
+fn dedicated_copy(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
     let document = system.document;
     let value = |path: &str| document.get(path).cloned().unwrap_or_default();
-    let (old, copy_name) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
+    let (old_call, copy_name) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
     let mut copy = value(&path("nodes", node, ""));
     if let Some(copy) = copy.as_object_mut() {
         copy.remove("place");
@@ -349,18 +359,18 @@ fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> 
             )),
         );
     }
-    let handlers = path("nodes", caller, "handlers");
+    let handlers_path = path("nodes", caller, "handlers");
     let mut fix = vec![
         (path("nodes", &copy_name, ""), copy),
         (
-            handlers.clone(),
-            renamed(&value(&handlers), node, &copy_name),
+            handlers_path.clone(),
+            replace_name(&value(&handlers_path), node, &copy_name),
         ),
         (
             path("calls", &format!("{caller}->{copy_name}"), ""),
-            value(&path("calls", &old, "")),
+            value(&path("calls", &old_call, "")),
         ),
-        (path("calls", &old, ""), Value::Null),
+        (path("calls", &old_call, ""), Value::Null),
     ];
     fix.extend(
         faults(&value("faults"), node, &copy_name).map(|faults| ("faults".to_owned(), faults)),
@@ -371,7 +381,7 @@ fn split(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> 
 /// The fault list, with each `set` fault on `node` copied for `copy_name`; `None` if there is no such fault.
 fn faults(faults: &Value, node: &str, copy_name: &str) -> Option<Value> {
     let prefix = format!("nodes.{node}.");
-    let copy = |fault: &Value| {
+    let copy_fault = |fault: &Value| {
         let field = fault.get("path")?.as_str()?.strip_prefix(&prefix)?;
         let mut copy = fault.clone();
         copy["path"] = json!(format!("nodes.{copy_name}.{field}"));
@@ -379,21 +389,22 @@ fn faults(faults: &Value, node: &str, copy_name: &str) -> Option<Value> {
         Some(copy)
     };
     let faults = faults.as_array()?;
-    let copies: Vec<_> = faults.iter().filter_map(copy).collect();
+    let copies: Vec<_> = faults.iter().filter_map(copy_fault).collect();
     (!copies.is_empty()).then(|| faults.iter().cloned().chain(copies).collect())
 }
 
 /// A copy of `value` with every string that equals `node` replaced by `other`.
-fn renamed(value: &Value, node: &str, other: &str) -> Value {
+fn replace_name(value: &Value, node: &str, other: &str) -> Value {
     match value {
         Value::String(text) if text == node => json!(other),
         Value::Array(items) => items
             .iter()
-            .map(|item| renamed(item, node, other))
+            .map(|item| replace_name(item, node, other))
             .collect(),
         Value::Object(fields) => {
             let fields = fields.iter();
-            let fields = fields.map(|(name, value)| (name.clone(), renamed(value, node, other)));
+            let fields =
+                fields.map(|(name, value)| (name.clone(), replace_name(value, node, other)));
             Value::Object(fields.collect())
         }
         other => other.clone(),

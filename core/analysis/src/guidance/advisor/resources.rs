@@ -5,16 +5,16 @@ use netsplit_engine::vocabulary::Outcome;
 use super::system::{Call, System, path};
 use crate::guidance::simulator::{Run, Sample};
 
-/// Utilisation from which a resource can be the bottleneck.
-const BUSY: f64 = 0.5;
+/// A resource can be the bottleneck only at or above this utilisation.
+const BUSY_THRESHOLD: f64 = 0.5;
 
-/// Resources within this ratio of the busiest are equally busy.
-const TIE: f64 = 0.85;
+/// A resource ties with the busiest one if it reaches this fraction of its utilisation.
+const TIE_RATIO: f64 = 0.85;
 
-/// Utilisation from which a callee is the bottleneck, however busy its callers are.
-const FULL: f64 = 0.93;
+/// A callee at or above this utilisation is the bottleneck, no matter how busy its callers are.
+const FULL_THRESHOLD: f64 = 0.93;
 
-/// The utilisation that a bottleneck must have without any waiting for other resources.
+/// The minimum utilisation of a bottleneck, excluding time spent waiting for other resources.
 const MIN_DEMAND: f64 = 0.4;
 
 /// A resource, with the index of its node or route.
@@ -32,16 +32,17 @@ pub(in crate::guidance) enum Resource {
 pub(super) struct Usage {
     pub(super) resource: Resource,
     pub(super) mean: f64,
-    /// In the busiest third of the window: an overloaded instance may be restarted or taken out of service.
+    /// The utilisation in the busiest third of the measurement window. The mean can hide an overload, because an overloaded instance may be restarted
+    /// or taken out of service.
     peak: f64,
 }
 
 /// The resource that limits a run.
 pub(in crate::guidance) struct Bottleneck {
     pub(in crate::guidance) resource: Resource,
-    /// The name of its node or call.
+    /// The name of the resource's node or call.
     pub(in crate::guidance) target: String,
-    /// A noun phrase: `the CPU of db`.
+    /// A description of the resource, such as `the CPU of db`.
     pub(in crate::guidance) name: String,
     pub(in crate::guidance) utilisation: f64,
     /// The path of an assumed value that determines its capacity.
@@ -132,7 +133,7 @@ fn topics<'a>(system: &'a System<'_>, call: &Call<'_>) -> impl Iterator<Item = &
         })
 }
 
-/// Every resource that has a limit.
+/// Returns the utilisation of every resource that has a limit.
 pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
     let mut usages = Vec::new();
     for (node, load) in (0..).zip(&run.measurements.nodes) {
@@ -148,23 +149,28 @@ pub(super) fn usages(system: &System<'_>, run: &Run) -> Vec<Usage> {
             })
         }));
     }
-    usages.extend(system.calls().flat_map(|call| of_call(system, run, &call)));
+    usages.extend(
+        system
+            .calls()
+            .flat_map(|call| call_usages(system, run, &call)),
+    );
     usages
 }
 
-/// Estimates by Little's law: a call holds its place for a round trip and its time in the callee.
-fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
+/// Estimates the utilisation of a call's limits by Little's law. Each request holds a connection or permit for a network round trip plus its time in
+/// the callee.
+fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
     let (plan, route) = (&system.plan, usize::from(call.route));
     let outcomes = &run.routes[route].outcomes;
     let count = |outcome: Outcome| outcomes.get(outcome as usize).map_or(0.0, |n| *n as f64);
-    let ended = outcomes.iter().sum::<u64>() as f64;
-    let unsent = [
+    let completed_count = outcomes.iter().sum::<u64>() as f64;
+    let unsent_outcomes = [
         Outcome::NoConnection,
         Outcome::BulkheadFull,
         Outcome::BreakerOpen,
     ];
     let callee = &run.nodes[usize::from(call.to)];
-    let rate = (ended - unsent.map(count).iter().sum::<f64>()) / run.duration;
+    let rate = (completed_count - unsent_outcomes.map(count).iter().sum::<f64>()) / run.duration;
     let profile = plan
         .shape
         .link_profiles
@@ -174,8 +180,8 @@ fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
             .latency
             .mean()
     });
-    let held = callee.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
-    let in_flight = rate.min(callee.throughput) * held;
+    let hold_time = callee.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
+    let in_flight = rate.min(callee.throughput) * hold_time;
 
     let policies = system.policies(call);
     let pool = &policies["connections"];
@@ -188,10 +194,10 @@ fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
     let permits = policies["bulkhead"]["permits"]
         .as_f64()
         .map(|permits| permits * callers);
-    let parallel =
+    let parallelism =
         |topic: &String| system.parameters(call.from)["topics"][topic]["parallel"].as_f64();
     let deliveries = topics(system, call)
-        .filter_map(parallel)
+        .filter_map(parallelism)
         .reduce(|sum, partitions| sum + partitions);
     let limits = [
         (
@@ -206,9 +212,13 @@ fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
         ),
         (Resource::Deliveries(call.route), deliveries, 0.0),
     ];
-    let usage = |(resource, limit, refused): (Resource, Option<f64>, f64)| {
+    let usage = |(resource, limit, rejections): (Resource, Option<f64>, f64)| {
         let mean = (in_flight / limit?).min(1.0);
-        let peak = if refused > 0.001 * ended { 1.0 } else { mean };
+        let peak = if rejections > 0.001 * completed_count {
+            1.0
+        } else {
+            mean
+        };
         Some(Usage {
             resource,
             mean,
@@ -218,29 +228,35 @@ fn of_call(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<Usage> {
     limits.into_iter().filter_map(usage).collect()
 }
 
-/// The saturated resource of a run that has `ratio` times the load of `light`.
+/// Finds the saturated resource in `loaded`, a run with `ratio` times the load of `light`.
 ///
-/// Callers that wait for a saturated resource look just as busy. Under light load they do not wait, so that run tells them apart.
+/// A caller that waits for a saturated resource looks just as busy as that resource. The lightly loaded run distinguishes the two, because callers do
+/// not wait in it.
 pub(in crate::guidance) fn bottleneck(
     loaded: &Sample,
     light: &Sample,
     ratio: f64,
 ) -> Option<Bottleneck> {
     let system = System::new(&loaded.document).ok()?;
-    let [busy, light] = [loaded, light].map(|sample| usages(&system, &sample.runs[0]));
-    let pairs = busy.iter().zip(&light);
+    let [loaded_usages, light_usages] =
+        [loaded, light].map(|sample| usages(&system, &sample.runs[0]));
+    let pairs = loaded_usages.iter().zip(&light_usages);
     let pairs = pairs.filter(|(_, light)| light.mean * ratio >= MIN_DEMAND);
-    let highest = pairs
+    let max_peak = pairs
         .clone()
         .map(|(usage, _)| usage.peak)
         .fold(0.0, f64::max);
-    let saturated = pairs.filter(|(usage, _)| usage.peak >= BUSY.max(TIE * highest));
+    let saturated =
+        pairs.filter(|(usage, _)| usage.peak >= BUSY_THRESHOLD.max(TIE_RATIO * max_peak));
     let is_blocked = |usage: &Usage| {
-        let mut full = saturated.clone().filter(|(other, _)| other.peak >= FULL);
-        full.any(|(other, _)| usage.resource.waits_for(other.resource, &system))
+        let mut full_resources = saturated
+            .clone()
+            .filter(|(other, _)| other.peak >= FULL_THRESHOLD);
+        full_resources.any(|(other, _)| usage.resource.waits_for(other.resource, &system))
     };
-    let roots = saturated.clone().filter(|(usage, _)| !is_blocked(usage));
-    let (usage, _) = roots.max_by(|(_, left), (_, right)| left.mean.total_cmp(&right.mean))?;
+    let root_causes = saturated.clone().filter(|(usage, _)| !is_blocked(usage));
+    let (usage, _) =
+        root_causes.max_by(|(_, left), (_, right)| left.mean.total_cmp(&right.mean))?;
     let resource = usage.resource;
     Some(Bottleneck {
         resource,

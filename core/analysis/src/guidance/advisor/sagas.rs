@@ -12,12 +12,12 @@ impl System<'_> {
         steps.map_or(&[], Vec::as_slice)
     }
 
-    /// True if a node coordinates an atomic commit. Its messages follow no call policies.
+    /// True if a node coordinates an atomic commit. Call policies do not apply to a coordinator's messages.
     pub(super) fn is_coordinator(&self, node: u16) -> bool {
         !self.saga_steps(node).is_empty() && self.parameters(node)["protocol"] != "saga"
     }
 
-    /// The requests that one request at an orchestrator causes while no step fails.
+    /// The downstream requests that an orchestrator sends for one incoming request, if no step fails.
     pub(super) fn saga_flows(&self, (node, kind, ..): Flow) -> impl Iterator<Item = Flow> {
         let shape = &self.plan.shape;
         self.saga_steps(node).iter().filter_map(move |step| {
@@ -34,7 +34,7 @@ impl System<'_> {
         })
     }
 
-    /// Whether a callee may apply a repeated saga step twice; `None` if the node is no orchestrator.
+    /// Whether a callee may apply a retried saga step twice; `None` if the node is not an orchestrator.
     pub(super) fn saga_repeats_effects(&self, node: u16, callee: &str) -> Option<bool> {
         let steps = self.saga_steps(node);
         let is_unsafe = |step: &Value| {

@@ -4,16 +4,16 @@ use std::slice::from_ref;
 
 use netsplit_model::scenario::Step;
 
-/// What a step asks a node to do.
+/// The operation that a step requests from its callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Operation<'a> {
     /// Forwards the operation of the incoming request, read or write.
     Forward,
     /// A read, a cache update or a lock request: repeating it has no further effect.
     Idempotent,
-    /// A write, whatever the request does.
+    /// A write, even if the incoming request is a read.
     Write,
-    /// The transaction of that name.
+    /// A transaction, identified by name.
     Transaction(&'a str),
     /// Publishing an event.
     Publish,
@@ -28,7 +28,7 @@ pub(super) struct Block<'a> {
     pub(super) is_guarded: bool,
 }
 
-/// The calls of a step, without those of the steps within it.
+/// The calls that a step makes directly, excluding those of its nested steps.
 fn direct_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
     let (callees, operation): (&[String], _) = match step {
         Step::Work(_)
@@ -52,7 +52,7 @@ fn direct_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
             from_ref(&step.at),
             Operation::Transaction(&step.transaction),
         ),
-        // A transactional event travels with the acknowledgement, not as a call.
+        // A transactional event is sent with the acknowledgement, so it makes no separate call.
         Step::Publish(publish) if publish.transactional => (&[], Operation::Publish),
         Step::Publish(publish) => (from_ref(&publish.to), Operation::Publish),
         Step::Cached(step) => (from_ref(&step.cached), Operation::Idempotent),
@@ -70,30 +70,30 @@ pub(super) fn blocks(path: String, steps: &[Step]) -> Vec<Block<'_>> {
         steps,
         is_guarded: false,
     }];
-    let mut next = 0;
-    while let Some(outer) = blocks.get(next) {
+    let mut next_index = 0;
+    while let Some(parent) = blocks.get(next_index) {
         let mut nested = Vec::new();
-        for (index, step) in outer.steps.iter().enumerate() {
+        for (index, step) in parent.steps.iter().enumerate() {
             nested.extend(step.bodies().into_iter().map(|(field, steps)| Block {
-                path: format!("{}.{index}.{field}", outer.path),
+                path: format!("{}.{index}.{field}", parent.path),
                 steps,
-                is_guarded: outer.is_guarded || field == "try" || field.starts_with("async"),
+                is_guarded: parent.is_guarded || field == "try" || field.starts_with("async"),
             }));
         }
         blocks.append(&mut nested);
-        next += 1;
+        next_index += 1;
     }
     blocks
 }
 
-/// The calls whose failure fails the steps.
+/// The calls outside `try` and `async`, whose failure fails the whole request.
 pub(super) fn awaited_calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
     let blocks = blocks(String::new(), steps).into_iter();
     let steps = blocks
         .filter(|block| !block.is_guarded)
         .flat_map(|block| block.steps);
-    let awaited = steps.filter(|step| !matches!(step, Step::Async(_)));
-    awaited.flat_map(direct_calls).collect()
+    let awaited_steps = steps.filter(|step| !matches!(step, Step::Async(_)));
+    awaited_steps.flat_map(direct_calls).collect()
 }
 
 /// Every call that steps may make, at any depth: the callee and the operation.

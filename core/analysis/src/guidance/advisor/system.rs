@@ -35,14 +35,14 @@ pub(super) struct System<'a> {
     attempts: Vec<(u32, u16)>,
     /// For each node, whether every incoming call propagates a deadline.
     bounded: Vec<bool>,
-    /// Routes that lead back to a service earlier in the call chain. Walks over services leave them out.
+    /// Routes that lead back to an earlier service in the call chain. Call graph traversals skip them.
     back_edges: SortedSet<u16>,
 }
 
-/// Requests of one sort at one node: the node, the request type, the endpoint (0 if none) and the operation.
+/// A class of requests, identified by node, request type, endpoint (0 if none) and operation.
 pub(super) type Flow = (u16, RequestKind, u16, Verb);
 
-/// A call of a scenario, with the policies that it has.
+/// A call in a scenario, with its policies.
 pub(super) struct Call<'a> {
     pub(super) route: u16,
     pub(super) name: &'a str,
@@ -89,8 +89,8 @@ impl<'a> System<'a> {
             .filter(|call| !self.back_edges.contains(&call.route))
     }
 
-    /// False for protocol messages, such as saga commands. Databases, brokers and lock services refuse the `call` step, but the steps and
-    /// outbox relays that reach them do follow call policies.
+    /// True if call policies apply to a route. They do not apply to protocol messages, such as saga commands. They do apply to the steps and outbox
+    /// relays that reach databases, brokers and lock services, although those nodes reject the `call` step.
     fn has_policies(&self, route: u16) -> bool {
         let call = self.call(route);
         let is_reached_by_step = || {
@@ -134,39 +134,39 @@ impl<'a> System<'a> {
         &self.expanded["calls"][call.name]
     }
 
-    /// The most replicas that a node runs, without the surge of a rollout.
+    /// The maximum replica count of a node, excluding the extra replicas of a rollout.
     pub(super) fn max_replicas(&self, node: u16) -> u64 {
         let parameters = self.parameters(node);
         let counts = [&parameters["autoscale"]["max"], &parameters["replicas"]];
         counts.into_iter().find_map(Value::as_u64).unwrap_or(1)
     }
 
-    /// The name of the handler for a flow: that of its endpoint, request type or topic, else that of its operation, else `any`.
+    /// The name of the handler that serves a flow. Looks for the flow's endpoint, request type or topic first, then its operation, then `any`.
     pub(super) fn handler_for(&self, (node, kind, endpoint, verb): Flow) -> Option<&String> {
-        let specific = if endpoint > 0 {
+        let specific_name = if endpoint > 0 {
             self.plan.shape.endpoints[usize::from(endpoint) - 1].as_str()
         } else if verb == Verb::Event {
             self.plan.shape.topic_name(kind)
         } else {
-            let place = (kind.0 as usize).checked_sub(1);
-            let name = place.and_then(|place| self.plan.request_types.get(place));
+            let type_index = (kind.0 as usize).checked_sub(1);
+            let name = type_index.and_then(|index| self.plan.request_types.get(index));
             name.map_or("", String::as_str)
         };
         let operation = if verb.mutates() { "write" } else { "read" };
         let handlers = self.handlers(node)?;
-        let mut names = [specific, operation, "any"].into_iter();
+        let mut names = [specific_name, operation, "any"].into_iter();
         names.find_map(|name| Some(handlers.get_key_value(name)?.0))
     }
 
     pub(super) fn call(&self, route: u16) -> Call<'_> {
-        let place = route as usize;
+        let index = route as usize;
         let shape = &self.plan.shape;
         Call {
             route,
-            name: &shape.topology.routes[place].name,
-            from: shape.routes[place].from,
-            to: shape.routes[place].to,
-            settings: &self.plan.settings[0].routes[place],
+            name: &shape.topology.routes[index].name,
+            from: shape.routes[index].from,
+            to: shape.routes[index].to,
+            settings: &self.plan.settings[0].routes[index],
         }
     }
 
@@ -186,28 +186,28 @@ impl<'a> System<'a> {
         })
     }
 
-    /// The nodes that have a process which a fault hits.
+    /// The nodes with at least one process that a fault targets.
     pub(super) fn hit_by_faults(&self) -> impl Iterator<Item = u16> {
-        let is_hit = |node: &NodeShape| {
-            let mut hit = self.plan.faults.iter().flat_map(|fault| &fault.processes);
-            hit.any(|process| node.processes().contains(process))
+        let is_targeted = |node: &NodeShape| {
+            let mut targets = self.plan.faults.iter().flat_map(|fault| &fault.processes);
+            targets.any(|process| node.processes().contains(process))
         };
-        let nodes = self.nodes().filter(move |(_, node, _)| is_hit(node));
+        let nodes = self.nodes().filter(move |(_, node, _)| is_targeted(node));
         nodes.map(|(index, ..)| index)
     }
 
     /// The total number of threads of a node's processes; `None` if it is unlimited.
     pub(super) fn slots(&self, node: u16) -> Option<f64> {
-        let slots = self.plan.settings[0].nodes[node as usize].pool.slots?;
-        Some(f64::from(slots) * f64::from(self.initial_replicas(node)))
+        let threads = self.plan.settings[0].nodes[node as usize].pool.slots?;
+        Some(f64::from(threads) * f64::from(self.initial_replicas(node)))
     }
 
-    /// The replicas of a node at the start of a run. A service also has instances that only scaling and rollouts use.
+    /// The replica count of a node at the start of a run, excluding instances reserved for autoscaling and rollouts.
     pub(super) fn initial_replicas(&self, node: u16) -> u32 {
         (self.plan.initial_processes(node).len() as u32).min(self.node(node).members())
     }
 
-    /// The calls that the callee makes while its caller waits. A broker delivers later, so it has none.
+    /// The calls that the callee makes while its caller waits. Empty for a broker, which delivers asynchronously.
     pub(super) fn below(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
         let callee = Some(call.to).filter(|to| !self.traits(*to).calls_later);
         self.calls().filter(move |below| Some(below.from) == callee)
@@ -221,8 +221,9 @@ impl<'a> System<'a> {
         }
         let Some(handlers) = self.handlers(call.from) else {
             let site = Site::new(&self.scenario, &self.node(call.from).name, node_kinds::of);
-            let mut sent = self.arrivals(call.to).peekable();
-            let may_write = sent.peek().is_none() || sent.any(|((.., verb), _)| verb.mutates());
+            let mut incoming = self.arrivals(call.to).peekable();
+            let may_write =
+                incoming.peek().is_none() || incoming.any(|((.., verb), _)| verb.mutates());
             return may_write && self.kind(call.from).writes_to(site, callee);
         };
         let parameters = self.parameters(call.to);
@@ -245,7 +246,7 @@ impl<'a> System<'a> {
         })
     }
 
-    /// As [`Self::writes`], but also true if that is unknown: traces do not show whether an operation changes data.
+    /// Like [`Self::writes`], but also true for traced operations that may be writes. Traces do not show whether an operation changes data.
     pub(super) fn may_write(&self, call: &Call<'_>) -> bool {
         let is_unknown = |downstream: Call<'_>| {
             ["handlers", "transactions"].iter().any(|key| {
@@ -259,13 +260,13 @@ impl<'a> System<'a> {
         self.writes(call) || self.downstream(call).any(is_unknown)
     }
 
-    /// The calls that a call causes while its caller waits, itself included.
+    /// This call and all the downstream calls that it causes while its caller waits.
     pub(super) fn downstream(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
         let (mut routes, mut next) = (vec![call.route], 0);
         while let Some(route) = routes.get(next).copied() {
-            for below in self.below(&self.call(route)) {
-                if !routes.contains(&below.route) {
-                    routes.push(below.route);
+            for child in self.below(&self.call(route)) {
+                if !routes.contains(&child.route) {
+                    routes.push(child.route);
                 }
             }
             next += 1;
@@ -273,7 +274,8 @@ impl<'a> System<'a> {
         routes.into_iter().map(|route| self.call(route))
     }
 
-    /// True if a handler may get writes. Some traffic is not estimated, such as that of an `else` branch or an outbox.
+    /// True if a handler may receive writes. Falls back to the handler's name if its node has no estimated traffic, as behind an `else` branch or an
+    /// outbox.
     fn handles_writes(&self, node: u16, handler: &str) -> bool {
         let mut flows = self.arrivals(node).map(|(flow, _)| flow).peekable();
         if flows.peek().is_none() {
@@ -296,22 +298,22 @@ impl<'a> System<'a> {
 
     fn compute_amplification(&self) -> Vec<(u32, u16)> {
         let nodes = self.plan.shape.topology.nodes.len() as u16;
-        let mut worst: Vec<_> = (0..nodes).map(|node| (1, node)).collect();
+        let mut worst_cases: Vec<_> = (0..nodes).map(|node| (1, node)).collect();
         // Each round propagates the amplification one hop upstream.
         for _ in 0..MAX_DEPTH {
-            let before = worst.clone();
+            let previous_round = worst_cases.clone();
             for call in self.forward_calls() {
-                let (below, end) = if self.traits(call.to).calls_later {
+                let (inner_factor, leaf) = if self.traits(call.to).calls_later {
                     (1, call.to)
                 } else {
-                    before[call.to as usize]
+                    previous_round[call.to as usize]
                 };
-                let amplification = call.settings.retry.attempts.saturating_mul(below);
-                let known = &mut worst[call.from as usize];
-                *known = (*known).max((amplification, end));
+                let amplification = call.settings.retry.attempts.saturating_mul(inner_factor);
+                let worst_case = &mut worst_cases[call.from as usize];
+                *worst_case = (*worst_case).max((amplification, leaf));
             }
         }
-        worst
+        worst_cases
     }
 
     /// True if a call has a time limit of its own, or inherits a propagated deadline.
@@ -323,14 +325,17 @@ impl<'a> System<'a> {
     fn propagate_deadlines(&self) -> Vec<bool> {
         let mut bounded = vec![false; self.plan.shape.topology.nodes.len()];
         for _ in 0..MAX_DEPTH {
-            let before = bounded.clone();
+            let previous = bounded.clone();
             for (node, bounded) in (0u16..).zip(&mut bounded) {
-                let mut to = self.calls().filter(|call| call.to == node).peekable();
-                let ends = |call: Call<'_>| {
-                    let ends = call.longest_attempt().is_some() || before[call.from as usize];
-                    call.settings.propagate && ends
+                let mut incoming = self.calls().filter(|call| call.to == node).peekable();
+                let has_deadline = |call: Call<'_>| {
+                    let has_limit =
+                        call.longest_attempt().is_some() || previous[call.from as usize];
+                    call.settings.propagate && has_limit
                 };
-                *bounded = !self.traits(node).calls_later && to.peek().is_some() && to.all(ends);
+                *bounded = !self.traits(node).calls_later
+                    && incoming.peek().is_some()
+                    && incoming.all(has_deadline);
             }
         }
         bounded
@@ -373,36 +378,38 @@ impl<'a> System<'a> {
     /// The instructions that a program executes if nothing fails and every cache lookup misses. All arms of a branch are included.
     pub(super) fn happy_path<'p>(&self, program: &'p Program) -> Vec<(&'p Op, Usage)> {
         let mut ops = Vec::new();
-        let mut place = 0;
-        // Jumps lead forwards, so there are no more steps than instructions.
+        let mut position = 0;
+        // Jumps only go forwards, so the instruction count bounds this loop.
         for _ in 0..program.ops().len() {
-            let Some(op) = program.op(place) else { break };
-            ops.push((op, program.usage(place.into())));
+            let Some(op) = program.op(position) else {
+                break;
+            };
+            ops.push((op, program.usage(position.into())));
             let may_miss = matches!(op, Op::Consult(_))
                 || matches!(op, Op::Read(route) if self.traits(self.call(*route).to).is_aside);
-            let missed = program.on_failure(place).filter(|_| may_miss);
-            place = match (op, missed) {
+            let miss_branch = program.on_failure(position).filter(|_| may_miss);
+            position = match (op, miss_branch) {
                 (Op::Jump(next), _) => *next,
                 (_, Some(other)) => other.next,
-                (_, None) => place + 1,
+                (_, None) => position + 1,
             };
         }
         ops
     }
 
-    /// The traffic that the requests of clients cause, call by call.
+    /// Estimates the request rate of every flow, by following client traffic through the call graph.
     fn estimate_flows(&self) -> BTreeMap<Flow, f64> {
         let mut totals = BTreeMap::new();
-        let mut front = self.sources();
+        let mut frontier = self.sources();
         for _ in 0..MAX_DEPTH {
-            let mut next = BTreeMap::new();
-            for (flow, rate) in &front {
+            let mut next_frontier = BTreeMap::new();
+            for (flow, rate) in &frontier {
                 *totals.entry(*flow).or_insert(0.0) += rate;
-                for (to, times) in self.downstream_flows(*flow) {
-                    *next.entry(to).or_insert(0.0) += rate * times;
+                for (to, fan_out) in self.downstream_flows(*flow) {
+                    *next_frontier.entry(to).or_insert(0.0) += rate * fan_out;
                 }
             }
-            front = next;
+            frontier = next_frontier;
         }
         totals
     }
@@ -410,7 +417,7 @@ impl<'a> System<'a> {
     /// The downstream flows of one request, each with its mean number of requests.
     fn downstream_flows(&self, flow: Flow) -> Vec<(Flow, f64)> {
         let (node, kind, endpoint, verb) = flow;
-        let forwarded = if self.traits(node).takes_events {
+        let inherited = if self.traits(node).takes_events {
             0
         } else {
             endpoint
@@ -421,7 +428,7 @@ impl<'a> System<'a> {
         } else {
             (kind, verb)
         };
-        let mut onwards: Vec<_> = self.saga_flows(flow).map(|step| (step, 1.0)).collect();
+        let mut next_flows: Vec<_> = self.saga_flows(flow).map(|step| (step, 1.0)).collect();
         for (op, usage) in self.happy_path(self.program(flow)) {
             let routes = op.routes();
             let share = 1.0 / routes.len().max(1) as f64;
@@ -431,11 +438,11 @@ impl<'a> System<'a> {
                 Op::Transaction { verb, .. } => (kind, *verb, 1.0),
                 Op::Lock(_) | Op::Put { .. } => (kind, Verb::Write, 1.0),
                 Op::Publish { topic, .. } | Op::Enclose(topic) => {
-                    onwards.extend(self.subscribers(*topic).map(|flow| (flow, usage.mean)));
+                    next_flows.extend(self.subscribers(*topic).map(|flow| (flow, usage.mean)));
                     (*topic, Verb::Event, 1.0)
                 }
                 Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, share),
-                // Both keys are read before they are written.
+                // A cross-shard write reads both keys before writing them, which makes four requests.
                 Op::Pass { reach, .. } if *reach == Reach::Two => {
                     (kind, verb, share * if verb.mutates() { 4.0 } else { 2.0 })
                 }
@@ -459,11 +466,11 @@ impl<'a> System<'a> {
                 | Op::Poison(_)
                 | Op::Jump(_) => continue,
             };
-            let (endpoint, times) = (op.endpoint().unwrap_or(forwarded), times * usage.mean);
-            let to = |route: &u16| ((self.call(*route).to, kind, endpoint, verb), times);
-            onwards.extend(routes.iter().map(to));
+            let (endpoint, times) = (op.endpoint().unwrap_or(inherited), times * usage.mean);
+            let to_flow = |route: &u16| ((self.call(*route).to, kind, endpoint, verb), times);
+            next_flows.extend(routes.iter().map(to_flow));
         }
-        onwards
+        next_flows
     }
 
     /// The deliveries of an event: one flow for each subscriber to its topic.
@@ -523,12 +530,12 @@ fn request_mix(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
             (RequestKind::default(), Verb::Write, 1.0 - reads),
         ],
         MixSettings::Types(types) => {
-            let before = [0.0]
+            let lower_bounds = [0.0]
                 .into_iter()
                 .chain(types.iter().map(|entry| entry.up_to));
-            let types = types.iter().zip(before);
+            let types = types.iter().zip(lower_bounds);
             types
-                .map(|(entry, before)| (entry.kind, entry.verb, entry.up_to - before))
+                .map(|(entry, lower_bound)| (entry.kind, entry.verb, entry.up_to - lower_bound))
                 .collect()
         }
     };
@@ -563,12 +570,12 @@ impl Call<'_> {
     }
 }
 
-/// The path `place.name.field`, or `place.name` if `field` is empty.
-pub(super) fn path(place: &str, name: &str, field: &str) -> String {
-    let part = Path::root().child(place).child(name);
+/// The path `section.name.field`, or `section.name` if `field` is empty.
+pub(super) fn path(section: &str, name: &str, field: &str) -> String {
+    let base_path = Path::root().child(section).child(name);
     match field {
-        "" => part.as_str().to_owned(),
-        field => format!("{}.{field}", part.as_str()),
+        "" => base_path.as_str().to_owned(),
+        field => format!("{}.{field}", base_path.as_str()),
     }
 }
 
@@ -577,7 +584,7 @@ pub(super) fn typed<T: Field>(value: &Value) -> Option<T> {
     T::read(value, &Path::root(), &mut Issues::default())
 }
 
-/// A duration for a sentence, to three significant digits: `1.67 s`.
+/// Formats a duration with three significant digits, such as `1.67 s`.
 pub(super) fn readable(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
 }

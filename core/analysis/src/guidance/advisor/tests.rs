@@ -19,7 +19,7 @@ fn sound_design() -> Document {
     Document::from_value(cases()["sound"].clone()).unwrap()
 }
 
-fn changed(document: &Document, changes: &Value) -> Document {
+fn with_changes(document: &Document, changes: &Value) -> Document {
     let mut document = document.clone();
     let changes: &Map<String, Value> = changes.as_object().unwrap();
     for (path, value) in changes {
@@ -28,7 +28,7 @@ fn changed(document: &Document, changes: &Value) -> Document {
     document
 }
 
-fn rules(document: &Document) -> Vec<&'static str> {
+fn triggered_rules(document: &Document) -> Vec<&'static str> {
     let advice = advise(document).unwrap_or_else(|issues| panic!("{issues}\n{}", document.text()));
     advice.iter().map(|advice| advice.rule).collect()
 }
@@ -50,81 +50,85 @@ fn every_rule_has_a_case_and_a_lab() {
 
 #[test]
 fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
-    assert_eq!(rules(&sound_design()), [""; 0]);
-    let (cases, mut wrongly) = (cases(), Vec::new());
+    assert_eq!(triggered_rules(&sound_design()), [""; 0]);
+    let (cases, mut mismatches) = (cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
         let rule = case["rule"].as_str().unwrap();
-        let wrong = changed(&sound_design(), &case["mistake"]);
-        let mended = advise(&wrong).unwrap()[0].mend(&wrong).unwrap();
-        let fine = changed(&wrong, &case["fine"]);
-        let triggered = [&wrong, &mended, &fine].map(rules);
-        let also = case["also"].as_array().into_iter().flatten();
-        let expected = [rule].into_iter().chain(also.filter_map(Value::as_str));
+        let flawed_design = with_changes(&sound_design(), &case["mistake"]);
+        let fixed_design = advise(&flawed_design).unwrap()[0]
+            .mend(&flawed_design)
+            .unwrap();
+        let similar_design = with_changes(&flawed_design, &case["fine"]);
+        let triggered = [&flawed_design, &fixed_design, &similar_design].map(triggered_rules);
+        let extra_rules = case["also"].as_array().into_iter().flatten();
+        let expected = [rule]
+            .into_iter()
+            .chain(extra_rules.filter_map(Value::as_str));
         if triggered != [expected.collect(), Vec::new(), Vec::new()] {
-            wrongly.push((rule, triggered));
+            mismatches.push((rule, triggered));
         }
     }
-    assert!(wrongly.is_empty(), "{wrongly:#?}");
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn each_fix_improves_the_metrics_of_its_rule() {
-    let (cases, mut useless) = (cases(), Vec::new());
+    let (cases, mut ineffective_fixes) = (cases(), Vec::new());
     for case in cases["mistakes"].as_array().unwrap() {
-        let wrong = changed(&sound_design(), &case["mistake"]);
-        let advice = advise(&wrong).unwrap().swap_remove(0);
-        let differences = worth(&wrong, &advice, |trial| {
+        let flawed_design = with_changes(&sound_design(), &case["mistake"]);
+        let advice = advise(&flawed_design).unwrap().swap_remove(0);
+        let differences = worth(&flawed_design, &advice, |trial| {
             (1..=SEEDS).map(|seed| trial.run(seed)).collect()
         })
         .unwrap();
         let expected = case["better"].as_str().unwrap();
-        let mut better = differences
+        let mut improvements = differences
             .iter()
             .flat_map(|(_, difference)| &difference.better);
         let sentences: Vec<_> = differences
             .iter()
             .map(|(_, difference)| difference.to_string())
             .collect();
-        if !better.any(|text| text.starts_with(expected)) {
-            useless.push((advice.rule, sentences));
+        if !improvements.any(|text| text.starts_with(expected)) {
+            ineffective_fixes.push((advice.rule, sentences));
         }
     }
-    assert!(useless.is_empty(), "{useless:#?}");
+    assert!(ineffective_fixes.is_empty(), "{ineffective_fixes:#?}");
 }
 
 #[test]
 fn a_disabled_circuit_breaker_is_proposed() {
     let lab = presets::find("circuit-breaker").unwrap().document();
-    assert!(!rules(&lab).contains(&"no-breaker"));
-    let without = changed(&lab, &json!({ "calls.a->b.breaker.enabled": false }));
-    let advice = advise(&without).unwrap();
+    assert!(!triggered_rules(&lab).contains(&"no-breaker"));
+    let without_breaker = with_changes(&lab, &json!({ "calls.a->b.breaker.enabled": false }));
+    let advice = advise(&without_breaker).unwrap();
     let breaker = advice
         .iter()
         .find(|advice| advice.rule == "no-breaker")
         .unwrap();
-    // 20 threads, and 20 % of 60 requests a second call B.
+    // 20 % of 60 requests/s call B, so the 20 threads run out in 1.67 s.
     assert!(
         breaker.problem.contains("within 1.67 s"),
         "{}",
         breaker.problem
     );
-    assert_eq!(breaker.mend(&without).unwrap().value(), lab.value());
+    assert_eq!(breaker.mend(&without_breaker).unwrap().value(), lab.value());
 }
 
 #[test]
 fn an_outbox_relay_needs_a_timeout() {
-    let relay = |document: &Document| {
+    let relay_advice = |document: &Document| {
         let mut advice = advise(document).unwrap().into_iter();
         advice.find(|advice| advice.rule == "no-timeout" && advice.problem.contains("outbox relay"))
     };
     let lab = presets::find("saga-choreography").unwrap().document();
-    assert!(relay(&lab).is_some());
-    assert!(relay(&mend(&lab).unwrap()).is_none());
+    assert!(relay_advice(&lab).is_some());
+    assert!(relay_advice(&mend(&lab).unwrap()).is_none());
 }
 
 #[test]
-fn a_retried_conflict_is_flagged_unless_a_retry_can_win_it() {
+fn retrying_a_conflict_is_flagged_unless_the_retry_can_succeed() {
     let problem = |lab: &str| {
         let advice = advise(&presets::find(lab).unwrap().document()).unwrap();
         let mut findings = advice
@@ -146,23 +150,23 @@ fn a_retried_conflict_is_flagged_unless_a_retry_can_win_it() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_fix_proposed_for_a_lab_applies() {
-    let mut refused = Vec::new();
+    let mut failures = Vec::new();
     for preset in presets::all() {
         let document = preset.document();
         for advice in advise(&document).unwrap() {
-            let mended = advice.mend(&document);
-            let planned = mended.and_then(|mended| crate::experiment::plan(&mended));
-            refused.extend(
-                planned
+            let fix_result = advice.mend(&document);
+            let plan_result = fix_result.and_then(|design| crate::experiment::plan(&design));
+            failures.extend(
+                plan_result
                     .err()
                     .map(|issues| format!("{} {}: {issues}", preset.id, advice.rule)),
             );
         }
-        let left = mend(&document).map(|mended| rules(&mended));
-        match left {
+        let remaining_rules = mend(&document).map(|design| triggered_rules(&design));
+        match remaining_rules {
             Ok(left) if left.is_empty() => {}
-            left => refused.push(format!("{}: {left:?} is left", preset.id)),
+            left => failures.push(format!("{}: {left:?} is left", preset.id)),
         }
     }
-    assert!(refused.is_empty(), "{refused:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }

@@ -29,7 +29,7 @@ const CRITICAL_DATA: [&str; 24] = [
 ];
 
 /// Words that suggest a service whose response the caller does not need.
-const LISTENERS: [&str; 12] = [
+const SUBSCRIBER_WORDS: [&str; 12] = [
     "mail",
     "email",
     "emails",
@@ -49,31 +49,33 @@ const DATABASES: [&str; 7] = [
     "db", "database", "sql", "postgres", "mysql", "oracle", "mongo",
 ];
 
-/// The word for money or stock in a text, if there is one.
+/// Returns the first word in `text` that suggests money or stock.
 pub(super) fn precious(text: &str) -> Option<String> {
     words(text).find(|word| CRITICAL_DATA.contains(&word.as_str()))
 }
 
 /// True if a name suggests a service that could be notified asynchronously.
 pub(super) fn listens(text: &str) -> bool {
-    words(text).any(|word| LISTENERS.contains(&word.as_str()))
+    words(text).any(|word| SUBSCRIBER_WORDS.contains(&word.as_str()))
 }
 
 /// True if the name of a traced operation says that it only reads, as `get-items` or `select` do.
 pub(super) fn only_reads(name: &str) -> bool {
-    const READS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
-    const WRITES: [&str; 7] = ["post", "put", "patch", "add", "set", "save", "new"];
-    // These also count inside a word, as in `findandmodify` or `getorcreatecart`.
-    const STEMS: [&str; 7] = [
+    const READ_VERBS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
+    const WRITE_VERBS: [&str; 7] = ["post", "put", "patch", "add", "set", "save", "new"];
+    // These write verbs also match inside a word, as in `findandmodify` or `getorcreatecart`.
+    const WRITE_STEMS: [&str; 7] = [
         "create", "insert", "update", "modify", "replace", "remove", "delete",
     ];
     let words: Vec<_> = words(name).filter(|word| !word.is_empty()).collect();
-    // An HTTP method precedes its route, and an RPC method follows its service.
-    let has_method = words.iter().take(2).any(|word| word == "get");
-    let is_read = |word: &String| READS.iter().any(|verb| word.starts_with(verb));
-    (has_method || words.last().is_some_and(is_read))
-        && !words.iter().any(|word| WRITES.contains(&word.as_str()))
-        && !STEMS.iter().any(|stem| name.contains(stem))
+    // Check both ends of the name: an HTTP method precedes its route, and an RPC method follows its service.
+    let is_http_get = words.iter().take(2).any(|word| word == "get");
+    let is_read = |word: &String| READ_VERBS.iter().any(|verb| word.starts_with(verb));
+    (is_http_get || words.last().is_some_and(is_read))
+        && !words
+            .iter()
+            .any(|word| WRITE_VERBS.contains(&word.as_str()))
+        && !WRITE_STEMS.iter().any(|stem| name.contains(stem))
 }
 
 /// True if a text names a database.

@@ -1,4 +1,4 @@
-//! The application's backends: data stores and the participants in an order.
+//! The application's backends: its data stores and the services that process orders.
 
 use serde_json::{Value, json};
 
@@ -33,7 +33,7 @@ impl Design<'_> {
             "least-outstanding"
         };
         // Only this layer retries, to avoid amplification. The retries outlast a failover and skip a replica that is down.
-        let mut retrying = json!({
+        let mut db_policies = json!({
             "timeout": if cell.is_multi_region() { "800ms" } else { "150ms" }, "deadline": "2500ms", "propagate": true, "balance": balance,
             "retry": {
                 "attempts": 8, "backoff": "exponential", "base": "50ms", "cap": "250ms", "jitter": "equal",
@@ -43,24 +43,25 @@ impl Design<'_> {
             "bulkhead": { "permits": 48 }
         });
         if self.has_leader() {
-            // The pools of all replicas fit the limit, even at the autoscaler's maximum.
+            // This limit covers the connection pools of all app replicas, even at the autoscaler's maximum.
             store["connections"] = json!({ "most": 300 });
-            retrying["connections"] = json!({ "size": 20, "wait": "500ms", "per_instance": true });
+            db_policies["connections"] =
+                json!({ "size": 20, "wait": "500ms", "per_instance": true });
         }
-        let Some(by) = self.part("partitioning").cloned() else {
+        let Some(partitioning) = self.part("partitioning").cloned() else {
             self.add(db.clone(), store, &label("Database", &cell.suffix));
-            self.add_call(&caller, &db, retrying);
-            return self.add_failure(&db);
+            self.add_call(&caller, &db, db_policies);
+            return self.add_database_crash(&db);
         };
         let shards = ["1", "2", "3"].map(|number| format!("{db}-{number}"));
         for (shard, number) in shards.iter().zip(1..) {
             self.add(shard.clone(), store.clone(), &format!("Shard {number}"));
-            self.add_call(&db, shard, retrying.clone());
+            self.add_call(&db, shard, db_policies.clone());
         }
-        self.add_failure(&shards[0]);
+        self.add_database_crash(&shards[0]);
         let mut router = json!({ "kind": "router", "shards": shards, "keys": 300, "replicas": 3, "zones": cell.zones });
-        if let (Some(router), Some(by)) = (router.as_object_mut(), by.as_object()) {
-            router.extend(by.clone());
+        if let (Some(router), Some(fields)) = (router.as_object_mut(), partitioning.as_object()) {
+            router.extend(fields.clone());
         }
         self.add(db.clone(), router, &label("Router", &cell.suffix));
         let policies = json!({
@@ -70,7 +71,7 @@ impl Design<'_> {
     }
 
     /// Adds a crash of the first database's leader, or of a replica if it is leaderless.
-    fn add_failure(&mut self, db: &str) {
+    fn add_database_crash(&mut self, db: &str) {
         if self.faults.is_empty() {
             let target = if self.has_leader() {
                 format!("leader:{db}")
@@ -95,7 +96,7 @@ impl Design<'_> {
         } else {
             cache["replicas"] = json!(3);
             cache["zones"] = json!(cell.nearby_zones());
-            // A request waits twice for a cache that is lost: to look up, and to fill.
+            // Keep the timeout short: if the cache is down, a request waits for both the lookup and the fill.
             json!({ "timeout": "20ms" })
         };
         self.add_call(&cell.name("app"), &name, policies);
@@ -135,7 +136,7 @@ impl Design<'_> {
         self.add_call(&cell.name("app"), &checkout, leader_call_policies());
     }
 
-    /// The event store of event sourcing or CQRS, and the read model of CQRS.
+    /// Adds the event store for event sourcing or CQRS, and the read model for CQRS.
     pub(super) fn add_event_store(&mut self, cell: &Cell) {
         if self.has_choice("model", "state") {
             return;
@@ -173,18 +174,17 @@ impl Design<'_> {
             &events,
             json!({ "timeout": "500ms", "eject": outlier_detection(2) }),
         );
-        let listeners = [
+        let subscribers = [
             ("shipping", "Shipping"),
             ("mail", "Mail"),
             ("analytics", "Analytics"),
         ];
-        let to = listeners.map(|(name, _)| cell.name(name));
+        let consumer_names = subscribers.map(|(name, _)| cell.name(name));
         // A failed event is redelivered, and finally moved to the dead-letter queue.
-        let topics =
-            json!({ topic: { "to": to, "parallel": 16, "deliveries": 20, "pause": "200ms" } });
+        let topics = json!({ topic: { "to": consumer_names, "parallel": 16, "deliveries": 20, "pause": "200ms" } });
         let broker = json!({ "kind": "broker", "topics": topics, "queue": 1000, "replicated": { "zones": cell.nearby_zones(), "lag": "2s", "timeout": "2s" } });
         self.add(events.clone(), broker, &label("Events", &cell.suffix));
-        for (name, title) in listeners {
+        for (name, title) in subscribers {
             let name = cell.name(name);
             let service = json!({
                 "kind": "service", "replicas": 2, "zones": cell.zones, "concurrency": 16, "queue": 200,
@@ -204,12 +204,12 @@ fn raft_database(cell: &Cell) -> Value {
     })
 }
 
-/// Policies of a call that only some requests need, to a Raft group that may lose a replica.
+/// Like `side_call_policies`, but for a Raft group: adds outlier detection for a failed replica, and has a shorter timeout.
 fn leader_call_policies() -> Value {
     json!({ "timeout": "1s", "propagate": true, "eject": outlier_detection(2), "bulkhead": { "permits": 16 } })
 }
 
-/// Policies of a call that only some requests need.
+/// Policies for a dependency that only some request types use.
 fn side_call_policies() -> Value {
     json!({ "timeout": "2500ms", "propagate": true, "bulkhead": { "permits": 16 } })
 }

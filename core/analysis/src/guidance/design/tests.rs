@@ -18,19 +18,19 @@ fn missed_slos(design: &Document, seed: u32) -> Vec<String> {
     let plan = std::sync::Arc::new(plan);
     let summary = experiment::summarise_plan(&plan, seed);
     let objectives = summary.objectives.into_iter();
-    let missed = objectives.filter(|slo| slo.holds != Holds::Yes);
-    missed
+    let unmet_slos = objectives.filter(|slo| slo.holds != Holds::Yes);
+    unmet_slos
         .map(|slo| format!("{}: {}", slo.want, slo.says))
         .collect()
 }
 
-/// Answers that between them lead to every possible pair of decisions, in every place. The full tests take all answers.
+/// Returns enough answer sets to cover every pair of decisions for each `place` answer. With `NETSPLIT_FULL`, returns all answer sets.
 fn covering_answers(guide: &Guide) -> Vec<Answers> {
     let mut combinations = all_answers(guide);
     if std::env::var_os("NETSPLIT_FULL").is_some() {
         return combinations;
     }
-    let mut covered = BTreeSet::new();
+    let mut covered_pairs = BTreeSet::new();
     combinations.retain(|answers| {
         let decisions = guide.decide(answers);
         let ids = || {
@@ -38,10 +38,10 @@ fn covering_answers(guide: &Guide) -> Vec<Answers> {
                 .iter()
                 .map(|(topic, decision)| (&topic.id, &decision.id))
         };
-        let before = covered.len();
+        let previous_count = covered_pairs.len();
         let pairs = ids().flat_map(|left| ids().map(move |right| (left, right)));
-        covered.extend(pairs.map(|pair| (answers["place"].clone(), pair)));
-        covered.len() > before
+        covered_pairs.extend(pairs.map(|pair| (answers["place"].clone(), pair)));
+        covered_pairs.len() > previous_count
     });
     combinations
 }
@@ -70,19 +70,19 @@ fn no_generated_design_gets_advice() {
 #[ignore = "slow: cargo xtask test"]
 fn each_design_meets_its_slos() {
     let guide = guide::guide();
-    // Many answers lead to the same design.
+    // Deduplicate the designs, because many answer sets generate the same one.
     let combinations = covering_answers(&guide).into_iter();
     let designs: BTreeMap<_, _> = combinations
         .map(|answers| (design(&guide, "Mine", &answers).unwrap().text(), answers))
         .collect();
-    let missed = designs.into_iter().map(|(text, answers)| {
-        // The faults are over by then, and the rest of the run only adds successes.
+    let results = designs.into_iter().map(|(text, answers)| {
+        // Stop at 22 s: the faults have ended by then, and the rest of the run would only add successes.
         let mut design = Document::parse(&text).unwrap();
         design.set("duration", json!("22s")).unwrap();
-        let missed = missed_slos(&design, 1);
-        (answers, missed)
+        let unmet_slos = missed_slos(&design, 1);
+        (answers, unmet_slos)
     });
-    let failures: Vec<_> = missed.filter(|(_, missed)| !missed.is_empty()).collect();
+    let failures: Vec<_> = results.filter(|(_, missed)| !missed.is_empty()).collect();
     assert!(failures.is_empty(), "{failures:?}");
 }
 
@@ -91,9 +91,9 @@ fn each_design_meets_its_slos() {
 fn each_template_meets_its_slos_on_many_seeds() {
     let guide = guide::guide();
     let mut failures = Vec::new();
-    for path in &guide.paths {
-        let design = design(&guide, &path.title, &path.answers).unwrap();
-        let misses = (1..=SEEDS).map(|seed| (&path.id, seed, missed_slos(&design, seed)));
+    for template in &guide.paths {
+        let design = design(&guide, &template.title, &template.answers).unwrap();
+        let misses = (1..=SEEDS).map(|seed| (&template.id, seed, missed_slos(&design, seed)));
         failures.extend(misses.filter(|(.., missed)| !missed.is_empty()));
     }
     assert!(failures.is_empty(), "{failures:?}");
@@ -103,9 +103,9 @@ fn each_template_meets_its_slos_on_many_seeds() {
 #[ignore = "slow: cargo xtask test"]
 fn each_template_runs_long_enough_to_need_no_warning() {
     let guide = guide::guide();
-    for path in &guide.paths {
-        let design = design(&guide, &path.title, &path.answers).unwrap();
+    for template in &guide.paths {
+        let design = design(&guide, &template.title, &template.answers).unwrap();
         let notices = experiment::summarise(&design, 1).unwrap().notices;
-        assert!(notices.is_empty(), "{}: {notices:?}", path.id);
+        assert!(notices.is_empty(), "{}: {notices:?}", template.id);
     }
 }

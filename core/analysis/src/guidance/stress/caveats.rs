@@ -1,4 +1,4 @@
-//! What an experiment cannot show: nodes without traffic, and values that an imported model assumes.
+//! The limitations of stress test experiments, such as nodes without traffic and values assumed during import.
 
 use netsplit_model::assumptions::Assumptions;
 use netsplit_model::scenario::Provenance;
@@ -10,7 +10,7 @@ use crate::guidance::advisor::hidden_harm::slow_probe;
 use crate::guidance::measurements::thirds;
 use crate::guidance::simulator::Sample;
 
-/// Why an experiment cannot prove anything, if that is known without running it.
+/// Returns the reason to skip an experiment, if it is known in advance to be inconclusive.
 pub(super) fn untestable(experiment: &Experiment, baseline: &Sample) -> Option<&'static str> {
     if !has_traffic(experiment, baseline) {
         return Some(
@@ -42,7 +42,7 @@ fn has_traffic(experiment: &Experiment, baseline: &Sample) -> bool {
     })
 }
 
-/// Why an experiment that showed no harm proves nothing, if so.
+/// Returns the reason why an experiment that showed no degradation is still inconclusive, if there is one.
 pub(super) fn untested(
     experiment: &Experiment,
     baseline: &Sample,
@@ -56,7 +56,7 @@ pub(super) fn untested(
     };
     let is_traced_cache = |node: &u16| {
         baseline.plan.shape.traits[usize::from(*node)].is_aside
-            && source(baseline, *node) == Some(Provenance::Measured)
+            && node_provenance(baseline, *node) == Some(Provenance::Measured)
             && !has_miss_path(baseline, *node)
     };
     let mut nodes = experiment.nodes.iter();
@@ -70,14 +70,14 @@ pub(super) fn untested(
             "The model assumes that callers ignore a failed cache, and sends no extra misses to the database. Use a `cached` step to test this.",
         ),
     };
-    let capacity = || Assumptions::of(&sample.plan).capacity.clone();
+    let capacity_caveat = || Assumptions::of(&sample.plan).capacity.clone();
     let reason = reason.map(str::to_owned);
     reason
         .or_else(|| probe(experiment, baseline))
-        .or_else(capacity)
+        .or_else(capacity_caveat)
 }
 
-/// A probe that depends on the target, but cannot reach its failure threshold during the fault.
+/// Describes a health probe that calls the target but cannot reach its failure threshold before the fault ends.
 fn probe(experiment: &Experiment, baseline: &Sample) -> Option<String> {
     if experiment.comparison != super::Comparison::Outage {
         return None;
@@ -101,16 +101,16 @@ fn has_miss_path(baseline: &Sample, cache: u16) -> bool {
     nodes.contains(&format!(r#""cached":"{name}""#))
 }
 
-fn source(baseline: &Sample, node: u16) -> Option<Provenance> {
+fn node_provenance(baseline: &Sample, node: u16) -> Option<Provenance> {
     let name = &baseline.plan.shape.topology.nodes[usize::from(node)].name;
     baseline.document.provenance(&format!("nodes.{name}"))
 }
 
-/// True if the work of the target is a placeholder.
+/// True if the target's handlers were assumed during import, rather than measured.
 fn is_assumed(experiment: &Experiment, baseline: &Sample) -> bool {
     let handlers = format!("nodes.{}.handlers", experiment.target);
     let mut nodes = experiment.nodes.iter();
-    nodes.any(|node| source(baseline, *node) == Some(Provenance::Assumed))
+    nodes.any(|node| node_provenance(baseline, *node) == Some(Provenance::Assumed))
         && baseline.document.is_assumed(&handlers)
 }
 
@@ -119,10 +119,10 @@ pub(super) fn has_one_zone(baseline: &Sample) -> bool {
     super::experiments::zones(&baseline.plan).len() == 1
 }
 
-/// The assumptions on which the harm of a fault depends, as sentences.
+/// Describes the assumptions on which an experiment's finding depends.
 pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String> {
     let (name, document, shape) = (&experiment.target, &baseline.document, &baseline.plan.shape);
-    let mut assumed = Vec::new();
+    let mut assumptions = Vec::new();
     match experiment.weakness {
         Weakness::Zone if has_one_zone(baseline) => {
             return vec!["The scenario has servers in only this zone. If the real system spans several, set `zones` on its nodes.".to_owned()];
@@ -130,23 +130,23 @@ pub(super) fn of_harm(experiment: &Experiment, baseline: &Sample) -> Vec<String>
         Weakness::SinglePointOfFailure => {
             let mut fields = ["replicas", "replication", "replicated", "autoscale"].into_iter();
             if fields.all(|field| document.is_assumed(&format!("nodes.{name}.{field}"))) {
-                assumed.push(format!("the replica count of {name}"));
+                assumptions.push(format!("the replica count of {name}"));
             }
         }
         _ => {}
     }
     let mut routes = shape.routes.iter().zip(&shape.topology.routes);
-    let is_unknown = routes.any(|(route, route_shape)| {
+    let is_handling_assumed = routes.any(|(route, route_shape)| {
         let is_internal = !shape.traits[usize::from(route.from)].sends;
         experiment.nodes.contains(&route.to)
             && (is_internal || baseline.plan.initial_processes(route.to).len() > 1)
             && document.is_assumed(&format!("calls.{}.fallback", route_shape.name))
     });
-    if is_unknown && experiment.weakness != Weakness::SlowDependency {
-        assumed.push("how callers handle the failure".to_owned());
+    if is_handling_assumed && experiment.weakness != Weakness::SlowDependency {
+        assumptions.push("how callers handle the failure".to_owned());
     }
-    let sentence = format!("Assumed, not measured: {}.", assumed.join(", and "));
-    Vec::from_iter((!assumed.is_empty()).then_some(sentence))
+    let sentence = format!("Assumed, not measured: {}.", assumptions.join(", and "));
+    Vec::from_iter((!assumptions.is_empty()).then_some(sentence))
 }
 
 /// Describes the side effect of a fault that the design survived.
@@ -156,7 +156,7 @@ pub(super) fn side_effect(
     sample: &Sample,
 ) -> Option<String> {
     let [before, after] = [baseline, sample].map(|sample| &sample.runs[0]);
-    let failed = |sample: &Sample| {
+    let failure_count = |sample: &Sample| {
         let endpoints = sample.runs[0].measurements.middle.endpoints.iter();
         endpoints.map(|endpoint| endpoint.failed).sum::<u32>()
     };
@@ -167,7 +167,7 @@ pub(super) fn side_effect(
     } else if experiment.comparison == super::Comparison::Outage {
         "the work of that node is skipped or delayed".to_owned()
     } else {
-        let extra_failures = failed(sample).saturating_sub(failed(baseline));
+        let extra_failures = failure_count(sample).saturating_sub(failure_count(baseline));
         (extra_failures > 0)
             .then(|| format!("the number of failed requests rises by {extra_failures}"))?
     };
@@ -187,8 +187,8 @@ pub(super) fn of_baseline(baseline: &Sample) -> Vec<String> {
     }
     let mut clients = topology.nodes.iter().filter(|node| node.kind == "client");
     if clients.any(|client| {
-        let rate = format!("workload.{}.rate", client.name);
-        document.get(&rate).is_some() && document.is_assumed(&rate)
+        let rate_path = format!("workload.{}.rate", client.name);
+        document.get(&rate_path).is_some() && document.is_assumed(&rate_path)
     }) {
         notes.push("The request rate is assumed. Set the real rate under `workload`.".to_owned());
     }

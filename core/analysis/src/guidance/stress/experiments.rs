@@ -14,17 +14,17 @@ use crate::guidance::measurements::thirds;
 use crate::guidance::simulator::Sample;
 
 /// The factor by which a dependency is slowed down.
-const SLOWDOWN: u32 = 10;
+const SLOWDOWN_FACTOR: u32 = 10;
 
-/// The shortest measurement window under higher load: in seconds, and as a multiple of the baseline's p99 latency.
-const MIN_WINDOW: f64 = 10.0;
-const MIN_LATENCIES: f64 = 30.0;
+/// Lower limits on a load experiment's measurement window: in seconds, and as a multiple of the baseline's p99 latency.
+const MIN_WINDOW_SECS: f64 = 10.0;
+const MIN_WINDOW_P99_MULTIPLE: f64 = 30.0;
 
-/// A change to the baseline.
+/// The baseline scenario with one injected fault or a higher load.
 pub(super) struct Experiment {
     /// The weakness that a degradation in this experiment reveals.
     pub(super) weakness: Weakness,
-    /// The node or zone.
+    /// The name of the targeted node or zone.
     pub(super) target: String,
     /// A description of the experiment, without a full stop.
     pub(super) title: String,
@@ -34,7 +34,7 @@ pub(super) struct Experiment {
     pub(super) comparison: Comparison,
 }
 
-/// The scenario without its incidents, and their number. Background error rates stay.
+/// Removes a scenario's faults, except background error rates. Returns the new scenario and the number of faults removed.
 ///
 /// # Errors
 /// If the document is invalid.
@@ -45,24 +45,24 @@ pub fn without_incidents(document: &Document) -> Result<(Document, usize), Issue
         fault.occasion.at.0 == 0
             && matches!(&fault.kind, FaultKind::Errors(errors) if errors.lasts.is_none())
     };
-    let kept: Vec<_> = faults
+    let background_faults: Vec<_> = faults
         .iter()
         .filter(is_background)
         .map(Field::write)
         .collect();
-    let removed = total - kept.len();
-    fault_free.set("faults", kept.into())?;
+    let removed_count = total - background_faults.len();
+    fault_free.set("faults", background_faults.into())?;
     fault_free.set("story", json!({}))?;
     fault_free.set("claims", json!([]))?;
     drop_leftovers(&mut fault_free);
-    Ok((fault_free, removed))
+    Ok((fault_free, removed_count))
 }
 
-/// Kills and slows down each node, and kills each zone, for the middle third of the measurement window.
+/// Creates the experiments that crash or slow down each node and fail each zone, during the middle third of the measurement window.
 pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
     let topology = &baseline.plan.shape.topology;
     let [_, middle, _] = thirds(&baseline.plan);
-    let [at, lasts] =
+    let [start, duration] =
         [Span(middle.start.0), middle.end - middle.start].map(|span| span.to_string());
     let mut experiments = Vec::new();
     let mut inject = |weakness, target: &str, nodes, title: String, mut fault: Value| {
@@ -71,7 +71,7 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
         } else {
             Comparison::Fault
         };
-        (fault["at"], fault["lasts"]) = (json!(at), json!(lasts));
+        (fault["at"], fault["lasts"]) = (json!(start), json!(duration));
         let mut faults = baseline.document.value()["faults"]
             .as_array()
             .cloned()
@@ -93,12 +93,12 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
     let nodes = topology.nodes.iter().zip(0..);
     for (node, index) in nodes.filter(|(node, _)| node.kind != "client") {
         let processes = baseline.plan.initial_processes(index);
-        for (weakness, title, fault) in of_node(node, processes.len()) {
+        for (weakness, title, fault) in node_faults(node, processes.len()) {
             inject(weakness, &node.name, vec![index], title, fault);
         }
     }
     for (zone, nodes) in zones(&baseline.plan) {
-        // The hosts of a lost zone are silent: they do not refuse connections.
+        // Crash the hosts, so that callers get no response instead of a refused connection.
         let fault = json!({ "fault": "crash", "scope": "host", "target": format!("zone:{zone}") });
         inject(
             Weakness::Zone,
@@ -111,7 +111,7 @@ pub(super) fn faults(baseline: &Sample) -> Vec<Experiment> {
     experiments
 }
 
-/// The zones in which servers start, each with the node of every such server.
+/// Maps each zone to the node indices of the servers that start in it.
 pub(super) fn zones(plan: &Plan) -> SortedMap<&str, Vec<u16>> {
     let (topology, mut zones) = (&plan.shape.topology, SortedMap::<_, Vec<_>>::new());
     let nodes = topology.nodes.iter().zip(0..);
@@ -129,22 +129,22 @@ fn crash(target: &str) -> Value {
 }
 
 /// The faults for a node with this many initial instances, each with its weakness and title.
-fn of_node(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)> {
-    let (name, label, single) = (&node.name, &node.label, Weakness::SinglePointOfFailure);
+fn node_faults(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)> {
+    let (name, label, single_point) = (&node.name, &node.label, Weakness::SinglePointOfFailure);
     let mut faults = if instances == 1 {
-        vec![(single, format!("{label} crashes"), crash(name))]
+        vec![(single_point, format!("{label} crashes"), crash(name))]
     } else {
-        let (leader, first) = (format!("leader:{name}"), format!("{name}/1"));
+        let (leader, first_instance) = (format!("leader:{name}"), format!("{name}/1"));
         vec![
             (
-                single,
+                single_point,
                 format!("The leader of {label} crashes"),
                 crash(&leader),
             ),
             (
-                single,
+                single_point,
                 format!("One instance of {label} crashes"),
-                crash(&first),
+                crash(&first_instance),
             ),
             (
                 Weakness::HardDependency,
@@ -153,9 +153,9 @@ fn of_node(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)>
             ),
         ]
     };
-    let slow = json!({ "fault": "slow", "target": name, "factor": SLOWDOWN });
-    let title = format!("{label} is {SLOWDOWN} times slower");
-    faults.push((Weakness::SlowDependency, title, slow));
+    let slowdown = json!({ "fault": "slow", "target": name, "factor": SLOWDOWN_FACTOR });
+    let title = format!("{label} is {SLOWDOWN_FACTOR} times slower");
+    faults.push((Weakness::SlowDependency, title, slowdown));
     faults
 }
 
@@ -167,10 +167,11 @@ fn is_steady(plan: &Plan) -> bool {
         .filter_map(|node| node.workload.as_ref());
     let is_constant = workloads.all(|workload| match &workload.load {
         Load::Open { curve, .. } => {
-            let mean = |part: u64| curve.expected(Instant(plan.duration.0 / part)) * part as f64;
-            [2, 3, 7]
-                .into_iter()
-                .all(|part| (mean(part) - mean(1)).abs() <= 0.001 * mean(1))
+            let projected_total =
+                |divisor: u64| curve.expected(Instant(plan.duration.0 / divisor)) * divisor as f64;
+            [2, 3, 7].into_iter().all(|divisor| {
+                (projected_total(divisor) - projected_total(1)).abs() <= 0.001 * projected_total(1)
+            })
         }
         Load::Closed { .. } => false,
     });
@@ -181,21 +182,23 @@ fn is_steady(plan: &Plan) -> bool {
             .all(|deployment| deployment.autoscale.is_none())
 }
 
-/// Multiplies the load. A steady run is shortened, but has at least as many requests as the baseline.
+/// Creates an experiment with `factor` times the load. A run with constant load is shortened, but keeps at least as many requests as the baseline.
 pub(super) fn load(baseline: &Sample, factor: f64) -> Option<Experiment> {
     let mut document = baseline.document.clone();
-    let present = document
+    let current_load = document
         .get("global.load")
         .and_then(Value::as_f64)
         .unwrap_or(1.0);
-    document.set("global.load", json!(present * factor)).ok()?;
+    document
+        .set("global.load", json!(current_load * factor))
+        .ok()?;
     let (plan, run) = (&baseline.plan, &baseline.runs[0]);
     let window = run.window.1 - run.window.0;
-    let needed = (window / factor)
-        .max(MIN_WINDOW)
-        .max(MIN_LATENCIES * run.value("p99"));
-    if window - needed >= 1.0 && is_steady(plan) {
-        let duration = (run.duration - window + needed).ceil();
+    let min_window = (window / factor)
+        .max(MIN_WINDOW_SECS)
+        .max(MIN_WINDOW_P99_MULTIPLE * run.value("p99"));
+    if window - min_window >= 1.0 && is_steady(plan) {
+        let duration = (run.duration - window + min_window).ceil();
         document
             .set("duration", json!(format!("{duration}s")))
             .ok()?;

@@ -1,4 +1,4 @@
-//! An experiment that did harm: its evidence, its rank and its fix.
+//! Stress test findings, with their evidence, ranking and fixes.
 
 use std::cmp::{Ordering, Reverse};
 
@@ -18,14 +18,15 @@ use crate::guidance::advisor::diagnosis::{Incident, remedy};
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::simulator::{Run, Sample, Simulator};
 
-/// Attempts per call from which retries count as amplification.
-const AMPLIFIED: f64 = 1.5;
+/// Retry amplification is reported at or above this many attempts per call.
+const AMPLIFICATION_THRESHOLD: f64 = 1.5;
 
 /// A bottleneck below this multiple of the load ranks above zone outages and slow dependencies.
 const LOW_HEADROOM: f64 = 4.0;
 
-/// A fault lasts a third of the run. A change that keeps less of the baseline's goodput also degrades responses without the fault.
-const MIN_GOODPUT: f64 = 0.55;
+/// The fraction of the baseline's goodput that a fix must keep. The fault lasts only a third of the run, so a larger drop means that the fix also
+/// hurts outside the fault.
+const MIN_GOODPUT_RATIO: f64 = 0.55;
 
 /// The type of design weakness that a stress test experiment looks for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
@@ -117,8 +118,12 @@ impl IncidentCost {
                 comparison: plan::Comparison::AtLeast,
                 bound,
             } if id.split(' ').next() == Some("availability") => {
-                let failed = |run: &Run| Some(1.0 - run.metric(id)?.value?);
-                let ratios = [failed(&baseline.runs[0])?, failed(after)?, 1.0 - bound];
+                let error_rate = |run: &Run| Some(1.0 - run.metric(id)?.value?);
+                let ratios = [
+                    error_rate(&baseline.runs[0])?,
+                    error_rate(after)?,
+                    1.0 - bound,
+                ];
                 let seconds = after.window.1 - after.window.0;
                 Some(Self {
                     slo: slo.clone(),
@@ -145,26 +150,27 @@ impl Finding {
         sample: &Sample,
     ) -> Self {
         let (before, after) = (&baseline.runs[0], &sample.runs[0]);
-        let [available, p99] =
+        let [availability, p99] =
             ["availability", "p99"].map(|id| [before, after].map(|run| run.value(id)));
         let doublings = libm::log2((p99[1] / p99[0].max(1e-9)).max(1.0));
         let mut evidence = harm.evidence;
         if evidence.is_empty() {
-            let broken = after
+            let broken_slos = after
                 .objectives
                 .iter()
                 .filter(|slo| harm.broken.contains(&slo.want));
-            evidence.extend(broken.map(|slo| slo.says.clone()));
+            evidence.extend(broken_slos.map(|slo| slo.says.clone()));
         }
-        // Without any server, latency only shows how long the simulated clients wait.
-        let is_total = experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
-        if !harm.broken.is_empty() && !is_total {
-            let [available, p99] =
-                [(Unit::Share, available), (Unit::Seconds, p99)].map(|(unit, [old, new])| {
+        // Omit these figures for a total outage, in which latency shows only how long the simulated clients wait.
+        let is_total_outage =
+            experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
+        if !harm.broken.is_empty() && !is_total_outage {
+            let [availability, p99] =
+                [(Unit::Share, availability), (Unit::Seconds, p99)].map(|(unit, [old, new])| {
                     format!("{} (baseline: {})", unit.print(new), unit.print(old))
                 });
             evidence.push(format!(
-                "Over the whole run, availability is {available} and p99 latency is {p99}."
+                "Over the whole run, availability is {availability} and p99 latency is {p99}."
             ));
         }
         let caveats = caveats::of_harm(&experiment, baseline);
@@ -175,7 +181,7 @@ impl Finding {
             title: experiment.title,
             assumed_slos: harm.broken.iter().filter(is_assumed).cloned().collect(),
             broken: harm.broken,
-            harm: (available[0] - available[1]).max(0.0) + 0.01 * doublings,
+            harm: (availability[0] - availability[1]).max(0.0) + 0.01 * doublings,
             evidence,
             amplification: None,
             document: experiment.document,
@@ -193,11 +199,11 @@ impl Finding {
 
     fn note_amplification(&mut self, baseline: &Summary, run: &Summary) {
         let ratio = |route: &RouteSummary| route.attempts as f64 / route.originals.max(1) as f64;
-        let worst = run
+        let worst_route = run
             .routes
             .iter()
             .zip(&baseline.routes)
-            .filter(|(route, usual)| ratio(route) > 1.1 * ratio(usual))
+            .filter(|(route, before)| ratio(route) > 1.1 * ratio(before))
             .map(|(route, _)| route)
             .filter(|route| {
                 !self
@@ -205,7 +211,7 @@ impl Finding {
                     .is_assumed(&format!("calls.{}.retry", route.route))
             })
             .max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
-        if let Some(route) = worst.filter(|route| ratio(route) >= AMPLIFIED) {
+        if let Some(route) = worst_route.filter(|route| ratio(route) >= AMPLIFICATION_THRESHOLD) {
             let (name, ratio) = (&route.route, ratio(route));
             self.amplification = Some(ratio);
             self.evidence.push(format!(
@@ -217,22 +223,22 @@ impl Finding {
     /// Describes the finding for display: one sentence per violated SLO, followed by the measurements in [`Self::evidence`] and the
     /// cost of one such incident.
     pub fn sentences(&self) -> Vec<String> {
-        let broken = self.broken.iter().map(|slo| {
-            let mark = if self.assumed_slos.contains(slo) {
+        let violations = self.broken.iter().map(|slo| {
+            let suffix = if self.assumed_slos.contains(slo) {
                 " (assumed)"
             } else {
                 ""
             };
-            format!("Breaks the SLO {slo}{mark}.")
+            format!("Breaks the SLO {slo}{suffix}.")
         });
         let cost = self.incident.iter();
         let cost =
             cost.map(|incident| format!("Against {}: {}", incident.slo, incident.cost.sentence()));
         let evidence = self.evidence.iter().cloned();
-        broken.chain(evidence).chain(cost).collect()
+        violations.chain(evidence).chain(cost).collect()
     }
 
-    /// Orders by how likely the event is, then by its harm.
+    /// Orders findings by the likelihood of their failure type, then by severity.
     pub(super) fn order(&self, other: &Self, has_one_zone: bool) -> Ordering {
         let rank = |finding: &Self| {
             let rarity = match finding.weakness {
@@ -241,7 +247,7 @@ impl Finding {
                 Weakness::Bottleneck if finding.load < Some(LOW_HEADROOM) => 2,
                 Weakness::Zone if !has_one_zone => 3,
                 Weakness::SlowDependency => 4,
-                // A scenario with one zone usually just leaves zones out.
+                // Rank this low, because a scenario with one zone usually just does not model zones.
                 Weakness::Zone => 5,
                 Weakness::Bottleneck => 6,
                 Weakness::HardDependency => 7,
@@ -264,15 +270,16 @@ impl Finding {
         let baseline = simulator.sample(&self.baseline).ok()?;
         let sample = simulator.sample(&self.document).ok()?;
         let compare = |comparison, run: &Run| Harm::of(comparison, &baseline, run);
-        // With a second replica the crash is no longer an outage, and may lose the requests in flight.
+        // A fix that adds a replica turns the outage into a partial fault, so tolerate the loss of in-flight requests.
         let comparison = match self.comparison {
             Comparison::Outage if compare(Comparison::Fault, sample.runs.first()?).is_some() => {
                 Comparison::Fault
             }
             unchanged => unchanged,
         };
-        let [usual, faulty] = [&baseline, &sample].map(|sample| sample.runs[0].value("goodput"));
-        let min_goodput = (MIN_GOODPUT * usual).min(0.9 * faulty);
+        let [normal_goodput, fault_goodput] =
+            [&baseline, &sample].map(|sample| sample.runs[0].value("goodput"));
+        let min_goodput = (MIN_GOODPUT_RATIO * normal_goodput).min(0.9 * fault_goodput);
         let gap = |run: &Run| {
             let harm = compare(comparison, run);
             if run.truncated.is_some() || run.value("goodput") < min_goodput {
@@ -289,19 +296,19 @@ impl Finding {
         };
         let (mut fix, passes) = remedy(&sample, &incident, simulator)?;
         if !passes {
-            let fixed = simulator
+            let fixed_sample = simulator
                 .sample(&fix.advice.mend(&self.document).ok()?)
                 .ok()?;
-            let left = fixed
+            let remaining_slos = fixed_sample
                 .runs
                 .iter()
                 .map(|run| compare(comparison, run).broken)
                 .find(|broken| !broken.is_empty());
-            let unmet = left.map_or_else(
+            let shortfall = remaining_slos.map_or_else(
                 || "some harm remains".to_owned(),
                 |slos| format!("the design still does not pass {}", slos.join(", ")),
             );
-            let warnings: Vec<_> = [unmet].into_iter().chain(fix.warning).collect();
+            let warnings: Vec<_> = [shortfall].into_iter().chain(fix.warning).collect();
             fix.warning = Some(warnings.join("; "));
         }
         Some((fix, passes))

@@ -11,34 +11,34 @@ use crate::guidance::effect::is_latency;
 use crate::guidance::measurements::{Endpoint, Period, QUANTILES};
 use crate::guidance::simulator::{Run, Sample};
 
-/// The ratio and the number of an endpoint's requests that must fail. A crash always loses the few that are in flight.
-const MIN_LOST: f64 = 0.01;
-const MIN_FAILED: f64 = 3.0;
+/// An endpoint counts as degraded only if at least this ratio and this number of its requests fail, because any crash loses a few in-flight requests.
+const MIN_FAILURE_RATIO: f64 = 0.01;
+const MIN_FAILURE_COUNT: f64 = 3.0;
 
-/// The ratio of the writes on a call that must be lost, if clients do not see them fail.
-const MIN_DROPPED: f64 = 0.05;
+/// Writes that fail without clients noticing are reported only if they are at least this fraction of a call's writes.
+const MIN_LOST_WRITE_RATIO: f64 = 0.05;
 
-/// The factor by which an endpoint must slow down.
+/// An endpoint counts as degraded only if its latency rises by more than this factor.
 const MIN_SLOWDOWN: f64 = 2.0;
 
-/// The maximum number of endpoints to name.
-const MAX_NAMED: usize = 3;
+/// The maximum number of endpoints or calls listed in the evidence.
+const MAX_LISTED: usize = 3;
 
 /// Metrics that count lost data.
-const LOSSES: [&str; 3] = ["writes_lost", "events_lost", "dead_letters"];
+const DATA_LOSS_METRICS: [&str; 3] = ["writes_lost", "events_lost", "dead_letters"];
 
 /// How a run is compared with the baseline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Comparison {
-    /// The same requests, during the fault.
+    /// Both runs have the same requests, and are compared during the fault.
     Fault,
-    /// As `Fault`, but a whole node is down, so even one failure shows that requests need it.
+    /// Like `Fault`, but a whole node is down, so even one failed request proves a dependency on it.
     Outage,
-    /// Different requests, over the whole window.
+    /// The runs have different loads, and are compared over the whole measurement window.
     Load,
 }
 
-/// The harm of one run.
+/// The degradation of one run, compared with the baseline.
 #[derive(Default)]
 pub(super) struct Harm {
     /// The SLOs that pass in the baseline and fail here.
@@ -60,28 +60,29 @@ impl Comparison {
         }
     }
 
-    fn when(self) -> &'static str {
+    fn period_phrase(self) -> &'static str {
         match self {
             Self::Fault | Self::Outage => "During the fault",
             Self::Load => "At this load",
         }
     }
 
-    /// The availability that an endpoint lost, if that is harm and not random variation.
-    fn lost(self, before: &Endpoint, after: &Endpoint) -> Option<f64> {
-        let [old, new] = [before, after].map(|endpoint| f64::from(endpoint.requests));
-        let usual = f64::from(before.failed) / old;
-        let lost = f64::from(after.failed) / new - usual;
+    /// The increase in an endpoint's error rate, if it is large enough to matter and exceeds random variation.
+    fn error_rate_increase(self, before: &Endpoint, after: &Endpoint) -> Option<f64> {
+        let [old_count, new_count] = [before, after].map(|endpoint| f64::from(endpoint.requests));
+        let baseline_rate = f64::from(before.failed) / old_count;
+        let increase = f64::from(after.failed) / new_count - baseline_rate;
         let noise = if self == Self::Load {
-            let pooled = f64::from(before.failed + after.failed) / (old + new);
-            3.0 * (pooled * (1.0 - pooled) * (1.0 / old + 1.0 / new)).sqrt()
+            let pooled_rate = f64::from(before.failed + after.failed) / (old_count + new_count);
+            3.0 * (pooled_rate * (1.0 - pooled_rate) * (1.0 / old_count + 1.0 / new_count)).sqrt()
         } else if after.failed == after.requests {
             0.0
         } else {
-            2.0 * (usual * (1.0 - usual) / new).sqrt()
+            2.0 * (baseline_rate * (1.0 - baseline_rate) / new_count).sqrt()
         };
-        let is_large = lost >= MIN_LOST && (lost * new).round() >= MIN_FAILED.min(new / 4.0);
-        (lost > noise && (is_large || self == Self::Outage)).then_some(lost)
+        let is_large = increase >= MIN_FAILURE_RATIO
+            && (increase * new_count).round() >= MIN_FAILURE_COUNT.min(new_count / 4.0);
+        (increase > noise && (is_large || self == Self::Outage)).then_some(increase)
     }
 }
 
@@ -89,33 +90,33 @@ impl Harm {
     pub(super) fn of(comparison: Comparison, baseline: &Sample, after: &Run) -> Self {
         let (plan, before) = (&baseline.plan, &*baseline.runs[after.seed as usize - 1]);
         let mut harm = Self::default();
-        for ((_, old), (want, new)) in before.slos().zip(after.slos()) {
+        for ((_, old), (slo, new)) in before.slos().zip(after.slos()) {
             match (old, new) {
-                (Holds::Yes, Holds::No) => harm.broken.push(want.to_owned()),
-                (Holds::Yes, Holds::Undecided) => harm.undecided.push(want.to_owned()),
+                (Holds::Yes, Holds::No) => harm.broken.push(slo.to_owned()),
+                (Holds::Yes, Holds::Undecided) => harm.undecided.push(slo.to_owned()),
                 (Holds::No | Holds::Undecided, _) | (_, Holds::Yes) => {}
             }
         }
         harm.size = 0.01 * harm.broken.len() as f64;
         let [old, new] = [before, after].map(|run| comparison.period(run));
         harm.add_endpoints(comparison, old, new, acceptable_latency(plan, before));
-        let usual = old.backlog.as_ref().map_or(0.0, |backlog| backlog.growth);
+        let baseline_growth = old.backlog.as_ref().map_or(0.0, |backlog| backlog.growth);
         if let Some(backlog) = new
             .backlog
             .as_ref()
-            .filter(|backlog| backlog.growth > 1.5 * usual)
+            .filter(|backlog| backlog.growth > 1.5 * baseline_growth)
         {
             harm.size += 0.1;
-            let when = if backlog.is_overflow() && comparison != Comparison::Load {
+            let period_text = if backlog.is_overflow() && comparison != Comparison::Load {
                 "Over the whole run"
             } else {
-                comparison.when()
+                comparison.period_phrase()
             };
-            harm.evidence.push(format!("{when}, {backlog}."));
+            harm.evidence.push(format!("{period_text}, {backlog}."));
         }
-        for metric in LOSSES.iter().filter_map(|id| after.metric(id)) {
+        for metric in DATA_LOSS_METRICS.iter().filter_map(|id| after.metric(id)) {
             let value = metric.value.unwrap_or(0.0);
-            // Under more load, a rare loss occurs just because there are more requests.
+            // Skip load experiments, in which a rare loss can appear simply because there are more requests.
             if comparison != Comparison::Load && value > 2.0 * before.value(&metric.id) {
                 let [new, old] =
                     [value, before.value(&metric.id)].map(|value| metric.unit.print(value));
@@ -135,20 +136,20 @@ impl Harm {
     }
 
     fn add_lost_writes(&mut self, document: &Document, before: &Run, after: &Run) {
-        // A fix may add routes, so they are matched by name.
-        let totals = |route: u16| {
+        // Match routes by name, because a fix may add routes and shift their indices.
+        let route_pair = |route: u16| {
             let old = &before.routes[usize::from(route)];
             let new = after.routes.iter().find(|route| route.route == old.route)?;
             Some((old, new))
         };
         let mut routes: Vec<_> = (0..before.routes.len() as u16)
-            .filter(|route| totals(*route).is_some_and(|(old, new)| loses_calls(old, new)))
+            .filter(|route| route_pair(*route).is_some_and(|(old, new)| loses_calls(old, new)))
             .collect();
         if !routes.is_empty() {
             retain_writes(document, &mut routes);
         }
         self.size += 0.1 * routes.len() as f64;
-        for (old, new) in routes.into_iter().filter_map(totals).take(MAX_NAMED) {
+        for (old, new) in routes.into_iter().filter_map(route_pair).take(MAX_LISTED) {
             let (name, old, new) = (&old.route, successes(old), successes(new));
             self.evidence.push(format!(
                 "Only {new} calls on {name} succeed (baseline: {old}), and clients do not see the others fail."
@@ -161,37 +162,38 @@ impl Harm {
         comparison: Comparison,
         old: &Period,
         new: &Period,
-        acceptable: f64,
+        max_latency: f64,
     ) {
-        let mut harmed = Vec::new();
+        let mut degradations = Vec::new();
         for before in &old.endpoints {
             let name = &before.name;
             let Some(after) = new.endpoints.iter().find(|endpoint| endpoint.name == *name) else {
                 // Closed-loop clients send nothing while they wait for a response.
                 if new.endpoints.is_empty() {
                     self.lost = 1.0;
-                    harmed.push((1.0, format!("clients are blocked and send no {name}")));
+                    degradations.push((1.0, format!("clients are blocked and send no {name}")));
                 }
                 continue;
             };
-            if let Some(lost) = comparison.lost(before, after) {
-                self.lost = self.lost.max(lost);
+            if let Some(increase) = comparison.error_rate_increase(before, after) {
+                self.lost = self.lost.max(increase);
                 let text = format!(
                     "{} of {} {name} fail or get no response (baseline: {} of {})",
                     after.failed, after.requests, before.failed, before.requests
                 );
-                harmed.push((lost, text));
+                degradations.push((increase, text));
             } else {
-                harmed.extend(slowdown(before, after, acceptable));
+                degradations.extend(slowdown(before, after, max_latency));
             }
         }
-        harmed.sort_by(|(left, ..), (right, ..)| right.total_cmp(left));
-        self.size += harmed.iter().map(|(size, _)| size).sum::<f64>();
-        let named = harmed.iter().take(MAX_NAMED);
-        self.evidence
-            .extend(named.map(|(_, text)| format!("{}, {text}.", comparison.when())));
-        if harmed.len() > MAX_NAMED {
-            let omitted = counted(harmed.len() - MAX_NAMED, "more endpoint");
+        degradations.sort_by(|(left, ..), (right, ..)| right.total_cmp(left));
+        self.size += degradations.iter().map(|(size, _)| size).sum::<f64>();
+        let worst_cases = degradations.iter().take(MAX_LISTED);
+        self.evidence.extend(
+            worst_cases.map(|(_, text)| format!("{}, {text}.", comparison.period_phrase())),
+        );
+        if degradations.len() > MAX_LISTED {
+            let omitted = counted(degradations.len() - MAX_LISTED, "more endpoint");
             self.evidence.push(format!("It also harms {omitted}."));
         }
     }
@@ -201,28 +203,30 @@ fn successes(route: &RouteSummary) -> f64 {
     route.outcomes.first().map_or(0.0, |count| *count as f64)
 }
 
-/// True if clearly fewer calls succeed because they fail, and not because closed-loop clients send fewer.
+/// True if significantly fewer calls succeed because of failures, rather than because closed-loop clients send fewer requests.
 fn loses_calls(before: &RouteSummary, after: &RouteSummary) -> bool {
     let failures = |route: &RouteSummary| route.outcomes.iter().skip(1).sum::<u64>() as f64;
-    let lost = (successes(before) - successes(after)).min(failures(after) - failures(before));
-    lost >= MIN_FAILED.max(MIN_DROPPED * successes(before))
+    let lost_calls = (successes(before) - successes(after)).min(failures(after) - failures(before));
+    lost_calls >= MIN_FAILURE_COUNT.max(MIN_LOST_WRITE_RATIO * successes(before))
 }
 
-/// The size and description of a harmful slowdown, at the highest quantile that the requests can estimate.
-fn slowdown(before: &Endpoint, after: &Endpoint, acceptable: f64) -> Option<(f64, String)> {
+/// Returns the severity and description of a significant slowdown, at the highest quantile that has enough requests.
+fn slowdown(before: &Endpoint, after: &Endpoint, max_latency: f64) -> Option<(f64, String)> {
     let requests = before.requests.min(after.requests);
-    let index = QUANTILES.iter().position(|(.., min)| requests >= *min)?;
+    let index = QUANTILES
+        .iter()
+        .position(|(.., min_requests)| requests >= *min_requests)?;
     let [old, new] = [before, after].map(|endpoint| endpoint.latencies[index]);
-    let excess = new / acceptable.max(MIN_SLOWDOWN * old).max(1e-9);
-    (excess > 1.0).then(|| {
+    let excess_factor = new / max_latency.max(MIN_SLOWDOWN * old).max(1e-9);
+    (excess_factor > 1.0).then(|| {
         let [old, new] = [old, new].map(|value| Unit::Seconds.print(value));
         let (quantile, name) = (QUANTILES[index].0, &before.name);
         let text = format!("the {quantile} latency of {name} is {new} (baseline: {old})");
-        (0.02 * libm::log2(excess), text)
+        (0.02 * libm::log2(excess_factor), text)
     })
 }
 
-/// The latency in seconds up to which a slowdown is no harm: the loosest latency SLO, or else twice the baseline's p99.
+/// The highest acceptable latency, in seconds: the loosest latency SLO, or twice the baseline's p99 if there is no such SLO.
 fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
     let bounds = plan.goals.iter().filter_map(|(_, goal)| match goal {
         Goal::Metric { id, bound, .. } if is_latency(id) => Some(*bound),
@@ -240,7 +244,7 @@ mod tests {
     use super::*;
     use crate::guidance::simulator::{Job, Simulator};
 
-    /// 50 requests/s for 12 s. `web` makes the `calls`, then writes to `log` asynchronously.
+    /// Simulates 50 requests/s for 12 s, in which `web` makes the `calls` and then writes to `log` asynchronously.
     fn design(calls: &[&str], log: &Value, faults: &Value) -> Sample {
         let mut steps: Vec<_> = calls.iter().map(|to| json!({ "call": to })).collect();
         steps.push(json!({ "async": ["log"] }));
@@ -265,28 +269,35 @@ mod tests {
             design(&[], &log, &json!([])),
             design(&["cache"], &log, &crash),
         );
-        let index = |sample: &Sample| {
+        let log_route_index = |sample: &Sample| {
             let mut routes = sample.runs[0].routes.iter();
             routes.position(|route| route.route == "web->log").unwrap()
         };
-        assert_ne!(index(&before), index(&after));
+        assert_ne!(log_route_index(&before), log_route_index(&after));
         let evidence = Harm::of(Comparison::Fault, &before, &after.runs[0]).evidence;
         // The 200 writes of the 4 s outage are lost.
-        let lost = "Only 399 calls on web->log succeed (baseline: 599)";
+        let expected = "Only 399 calls on web->log succeed (baseline: 599)";
         assert!(
-            evidence.iter().any(|sentence| sentence.starts_with(lost)),
+            evidence
+                .iter()
+                .any(|sentence| sentence.starts_with(expected)),
             "{evidence:?}"
         );
     }
 
     #[test]
     fn an_overflow_is_not_attributed_to_the_time_of_the_fault() {
-        let log = |work: &str| {
+        let with_log_work = |work: &str| {
             let log = json!({ "kind": "service", "concurrency": 1, "queue": 5, "handlers": { "any": [{ "work": work }] } });
             design(&[], &log, &json!([]))
         };
-        let evidence = Harm::of(Comparison::Fault, &log("1ms"), &log("50ms").runs[0]).evidence;
-        // 30 of 50 calls/s are rejected for 12 s, less the 6 that the queue and the thread hold.
+        let evidence = Harm::of(
+            Comparison::Fault,
+            &with_log_work("1ms"),
+            &with_log_work("50ms").runs[0],
+        )
+        .evidence;
+        // 30 of the 50 calls/s are rejected for 12 s, minus the 6 calls that fit in the queue and the thread.
         let count = evidence[0]
             .strip_prefix("Over the whole run, ")
             .expect(&evidence[0]);

@@ -1,4 +1,4 @@
-//! Raises the load until it does harm, and names the saturated resource.
+//! Raises the load until the system degrades, and identifies the saturated resource.
 
 use netsplit_base::unit::Unit;
 use netsplit_model::assumptions::Assumptions;
@@ -9,33 +9,33 @@ use crate::guidance::advisor::resources::{Bottleneck, bottleneck};
 use crate::guidance::simulator::{Sample, Simulator};
 
 /// The load is doubled up to this factor.
-const MAX_LOAD: f64 = 64.0;
+const MAX_LOAD_FACTOR: f64 = 64.0;
 
-/// Bisections of the last doubling.
+/// The number of bisection steps between the last passing load and the first failing load.
 const BISECTIONS: usize = 3;
 
-/// A load is light if it is at most this ratio of one that saturates the design.
-const LIGHT: f64 = 0.25;
+/// A load counts as light if it is at most this fraction of the saturating load.
+const LIGHT_LOAD_RATIO: f64 = 0.25;
 
-/// A design sheds load if its availability is below the first ratio while a resource's utilisation reaches the second.
-const SHEDDING: f64 = 0.95;
-const FULL: f64 = 0.9;
+/// A design is shedding load if its availability is below `SHEDDING_AVAILABILITY` while a resource reaches `FULL_UTILISATION`.
+const SHEDDING_AVAILABILITY: f64 = 0.95;
+const FULL_UTILISATION: f64 = 0.9;
 
-/// The lowest load that does harm, or the highest that was tried.
+/// Returns the outcome at the lowest load that degrades the system, or else at the highest load tried.
 pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outcome> {
     let search = LoadSearch {
         baseline,
         simulator,
     };
-    if let Some(outcome) = search.present_overload() {
+    if let Some(outcome) = search.existing_overload() {
         return Some(outcome);
     }
     let (mut low, mut high) = (1.0, 2.0);
     let (mut outcome, mut sample) = search.at(high)?;
     while !matches!(outcome, Outcome::Harmed(_)) {
         let is_affordable = 2.0 * sample.runs[0].events as f64 <= simulator.budget();
-        let goes_on = is_affordable && high < MAX_LOAD && !sample.is_truncated();
-        let Some(next) = goes_on.then(|| search.at(2.0 * high)).flatten() else {
+        let can_double = is_affordable && high < MAX_LOAD_FACTOR && !sample.is_truncated();
+        let Some(next_result) = can_double.then(|| search.at(2.0 * high)).flatten() else {
             return Some(match outcome {
                 Outcome::Survived(..) => {
                     Outcome::Survived(format!("The load is up to {high} times higher"), None)
@@ -43,12 +43,12 @@ pub(super) fn raise(baseline: &Sample, simulator: &Simulator<'_>) -> Option<Outc
                 other => other,
             });
         };
-        (low, high, (outcome, sample)) = (high, 2.0 * high, next);
+        (low, high, (outcome, sample)) = (high, 2.0 * high, next_result);
     }
     for _ in 0..BISECTIONS {
         // An assumed limit is not worth locating precisely.
         if search
-            .saturated(&sample, high)
+            .find_bottleneck(&sample, high)
             .is_some_and(|bottleneck| bottleneck.assumed.is_some())
         {
             break;
@@ -77,59 +77,63 @@ impl LoadSearch<'_> {
         Some((classify(experiment, self.baseline, &sample), sample))
     }
 
-    /// A design that cannot keep up with its own load is compared with a light load.
-    fn present_overload(&self) -> Option<Outcome> {
+    /// Detects a design that is overloaded at its configured load, using a lightly loaded run as the baseline.
+    fn existing_overload(&self) -> Option<Outcome> {
         let run = &self.baseline.runs[0];
         // A bounded queue sheds load instead of growing.
         let sheds_load = || {
-            run.value("availability") < SHEDDING
-                && (self.saturated(self.baseline, 1.0))
-                    .is_some_and(|bottleneck| bottleneck.utilisation >= FULL)
+            run.value("availability") < SHEDDING_AVAILABILITY
+                && (self.find_bottleneck(self.baseline, 1.0))
+                    .is_some_and(|bottleneck| bottleneck.utilisation >= FULL_UTILISATION)
         };
         if run.measurements.whole.backlog.is_none() && !sheds_load() {
             return None;
         }
-        let (_, light) = self.at(LIGHT)?;
+        let (_, light_sample) = self.at(LIGHT_LOAD_RATIO)?;
         let mut experiment = experiments::load(self.baseline, 1.0)?;
         "The present load is too high".clone_into(&mut experiment.title);
-        let mut harm = Harm::of(experiment.comparison, &light, run);
+        let mut harm = Harm::of(experiment.comparison, &light_sample, run);
         harm.evidence
             .push("The baseline of this finding is a quarter of the present load.".to_owned());
         let finding = harm
             .is_some()
-            .then(|| Finding::new(experiment, harm, &light, self.baseline))?;
+            .then(|| Finding::new(experiment, harm, &light_sample, self.baseline))?;
         Some(self.explain(finding, self.baseline, 1.0))
     }
 
-    fn saturated(&self, sample: &Sample, factor: f64) -> Option<Bottleneck> {
-        if factor * LIGHT >= 1.0 {
+    fn find_bottleneck(&self, sample: &Sample, factor: f64) -> Option<Bottleneck> {
+        if factor * LIGHT_LOAD_RATIO >= 1.0 {
             bottleneck(sample, self.baseline, factor)
         } else {
-            bottleneck(sample, &self.at(LIGHT)?.1, factor / LIGHT)
+            bottleneck(
+                sample,
+                &self.at(LIGHT_LOAD_RATIO)?.1,
+                factor / LIGHT_LOAD_RATIO,
+            )
         }
     }
 
     fn explain(&self, mut finding: Finding, sample: &Sample, factor: f64) -> Outcome {
         finding.load = Some(factor);
-        let capacity = &Assumptions::of(&sample.plan).capacity;
-        let untested = |reason| {
+        let capacity_caveat = &Assumptions::of(&sample.plan).capacity;
+        let not_tested = |reason| {
             Outcome::NotTested(NotTested {
                 weakness: Weakness::Bottleneck,
                 title: "The load rises".to_owned(),
                 reason,
             })
         };
-        let Some(bottleneck) = self.saturated(sample, factor) else {
-            if let Some(reason) = capacity {
-                return untested(reason.clone());
+        let Some(bottleneck) = self.find_bottleneck(sample, factor) else {
+            if let Some(reason) = capacity_caveat {
+                return not_tested(reason.clone());
             }
-            let unknown = "The limiting resource was not identified. Open the run to look for lock contention, a rate limit or an SLO with little margin.";
-            finding.evidence.push(unknown.to_owned());
+            let hint = "The limiting resource was not identified. Open the run to look for lock contention, a rate limit or an SLO with little margin.";
+            finding.evidence.push(hint.to_owned());
             return Outcome::Harmed(Box::new(finding));
         };
         let name = &bottleneck.name;
         if let Some(path) = &bottleneck.assumed {
-            return untested(format!(
+            return not_tested(format!(
                 "The real capacity is unknown. In the model, {name} is saturated at {factor} times the load, but `{path}` was assumed, not measured. Set that value, or pass `kubectl top pods` output to `netsplit model`."
             ));
         }
@@ -137,7 +141,7 @@ impl LoadSearch<'_> {
         let sentence = format!("The bottleneck is {name}, at up to {utilisation} utilisation.");
         finding.evidence.insert(0, sentence);
         finding.evidence.extend(
-            capacity
+            capacity_caveat
                 .iter()
                 .map(|reason| format!("Another resource may saturate earlier. {reason}")),
         );

@@ -1,6 +1,6 @@
-//! Stress tests any scenario: kills and slows down each dependency and zone in turn, raises the load, and ranks the harm.
+//! Stress tests any scenario: crashes and slows down each dependency in turn, fails each zone, raises the load, and ranks the findings.
 //!
-//! Every experiment runs on seed 1, like its baseline and its link, so that differences come from the fault.
+//! Every experiment, its baseline and its link use seed 1, so that any difference is caused by the fault.
 
 mod caveats;
 pub(crate) mod experiments;
@@ -22,11 +22,11 @@ use harm::{Comparison, Harm};
 /// The event budget for one run under higher load, and for the search for one fix.
 const EVENT_BUDGET: f64 = 8e6;
 
-/// Seeds on which a fix is confirmed.
-const SEEDS: u32 = 2;
+/// The number of seeds on which a fix is confirmed.
+const CONFIRMATION_SEEDS: u32 = 2;
 
-/// Experiments that run at once, before their findings are announced.
-const BATCH: usize = 8;
+/// The number of experiments that run in parallel. Findings are announced after each batch.
+const BATCH_SIZE: usize = 8;
 
 /// A stress test experiment that was skipped or gave an inconclusive result.
 #[derive(Clone, Debug, Serialize)]
@@ -63,7 +63,7 @@ impl<'a> Simulator<'a> {
     /// Creates a simulator with the defaults for [`stress_test`]: 2 seeds and a budget of 8 million events. `run` executes the jobs, as in
     /// [`Simulator::new`].
     pub fn for_stress_test(run: &'a dyn Fn(&[Job]) -> Vec<Summary>) -> Self {
-        Self::new(SEEDS, EVENT_BUDGET, run)
+        Self::new(CONFIRMATION_SEEDS, EVENT_BUDGET, run)
     }
 }
 
@@ -96,7 +96,7 @@ pub fn stress_test_with(
         assumptions: caveats::of_baseline(&baseline),
         notes,
     };
-    // A fault that does not apply, such as the crash of a service's leader, is refused.
+    // Skip faults that the planner rejects, such as a leader crash in a service that has no leader.
     let experiments = experiments::faults(&baseline).into_iter();
     let mut pending = Vec::new();
     for experiment in
@@ -108,7 +108,7 @@ pub fn stress_test_with(
         }
     }
     while !pending.is_empty() {
-        let batch: Vec<_> = pending.drain(..BATCH.min(pending.len())).collect();
+        let batch: Vec<_> = pending.drain(..BATCH_SIZE.min(pending.len())).collect();
         let documents: Vec<_> = batch
             .iter()
             .map(|experiment| experiment.document.clone())
@@ -137,7 +137,7 @@ pub fn stress_test_with(
 /// The result of one experiment.
 enum Outcome {
     Harmed(Box<Finding>),
-    /// The title, and a note on any side effect.
+    /// The system withstood the experiment. Holds its title, and a note on any side effect.
     Survived(String, Option<String>),
     NotTested(NotTested),
     Truncated(Box<Experiment>),
@@ -224,7 +224,10 @@ impl StressReport {
     pub fn not_tested_by_reason(&self) -> Vec<String> {
         let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
         for NotTested { title, reason, .. } in &self.not_tested {
-            match groups.iter_mut().find(|(known, _)| known == reason) {
+            match groups
+                .iter_mut()
+                .find(|(group_reason, _)| group_reason == reason)
+            {
                 Some((_, titles)) => titles.push(title),
                 None => groups.push((reason, vec![title])),
             }
@@ -245,7 +248,7 @@ fn baseline(
     simulator: &Simulator<'_>,
 ) -> Result<(Sample, Vec<String>), Issues> {
     crate::experiment::plan(document)?;
-    let (mut fault_free, removed) = experiments::without_incidents(document)?;
+    let (mut fault_free, removed_faults) = experiments::without_incidents(document)?;
     let measure = |fault_free: &Document| {
         crate::experiment::plan(fault_free)?;
         let problem = "the stress test cannot start because the baseline run was truncated; shorten the duration or lower the request rate";
@@ -253,52 +256,53 @@ fn baseline(
         sample.ok_or_else(|| Issues::from(Issue::whole(problem.to_owned())))
     };
     let (mut sample, mut notes) = (measure(&fault_free)?, Vec::new());
-    if removed > 0 {
+    if removed_faults > 0 {
         notes.push(format!(
             "The stress test injects its own faults, so it ignores the {} defined in the scenario.",
-            counted(removed, "fault")
+            counted(removed_faults, "fault")
         ));
     }
     if sample.runs[0].objectives.is_empty() {
-        let limit = (2000.0 * sample.runs[0].value("p99")).ceil().max(1.0);
-        let wants = [
+        let p99_limit_ms = (2000.0 * sample.runs[0].value("p99")).ceil().max(1.0);
+        let default_slos = [
             "availability >= 99%".to_owned(),
-            format!("p99 <= {limit}ms"),
+            format!("p99 <= {p99_limit_ms}ms"),
         ];
         notes.push(format!(
             "The scenario has no SLOs, so the stress test uses these defaults: {}.",
-            wants.join(", ")
+            default_slos.join(", ")
         ));
         fault_free.set(
             "objectives",
-            json!(wants.map(|want| json!({ "want": want }))),
+            json!(default_slos.map(|slo| json!({ "want": slo }))),
         )?;
         sample = measure(&fault_free)?;
     }
     let slos = sample.runs[0].slos();
-    let missed = listed(slos.filter_map(|(want, holds)| (holds != Holds::Yes).then_some(want)));
-    if !missed.is_empty() {
+    let unmet_slos = listed(slos.filter_map(|(slo, holds)| (holds != Holds::Yes).then_some(slo)));
+    if !unmet_slos.is_empty() {
         notes.push(format!(
-            "These SLOs do not pass even without a fault: {missed}."
+            "These SLOs do not pass even without a fault: {unmet_slos}."
         ));
     }
     notes.extend(idle_endpoints(&sample));
     Ok((sample, notes))
 }
 
-/// A sentence on the endpoints that get no request while the faults are active.
+/// Returns a note that lists the request types with no requests while the faults are active.
 fn idle_endpoints(baseline: &Sample) -> Option<String> {
-    let tested = &baseline.runs[0].measurements.middle.endpoints;
+    let tested_endpoints = &baseline.runs[0].measurements.middle.endpoints;
     let is_idle = |index| {
-        tested
+        tested_endpoints
             .iter()
             .all(|endpoint| endpoint.request_type != Some(index))
     };
     let types = baseline.plan.request_types.iter().enumerate();
-    let idle = listed(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));
-    (!idle.is_empty()).then(|| {
+    let idle_types =
+        listed(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));
+    (!idle_types.is_empty()).then(|| {
         format!(
-            "These request types were not tested, because none arrives during the faults: {idle}."
+            "These request types were not tested, because none arrives during the faults: {idle_types}."
         )
     })
 }

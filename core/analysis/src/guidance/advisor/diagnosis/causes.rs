@@ -1,4 +1,4 @@
-//! The causes of a failed check, in words. A fault is named only if the run gets better without it.
+//! Describes the causes of a failed check. A fault counts as a cause only if removing it improves the run.
 
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::unit::Unit;
@@ -25,7 +25,7 @@ const MAX_PER_KIND: usize = 3;
 /// The maximum number of faults to test by removing each in turn.
 const MAX_FAULTS: usize = 8;
 
-/// The causes of a check not passing on `seed`.
+/// Returns the reasons why a check does not pass on `seed`.
 pub(super) fn causes(
     system: &System<'_>,
     check: &Check,
@@ -44,14 +44,14 @@ pub(super) fn causes(
     let profile =
         profile.map(|run| Profiler::new(&run.plan, &run.recording, run.summary, seed).finish());
     let profile = profile.as_ref();
-    let specific = if check.is_about_data() {
+    let check_causes = if check.is_about_data() {
         data_causes(system, check, run)
     } else if check.id().starts_with("cost") {
         Vec::from_iter(most_expensive(system))
     } else {
         load_causes(system, check, run, profile)
     };
-    causes.extend(specific);
+    causes.extend(check_causes);
     causes.extend(profile.and_then(|profile| profile.main_cause(check.id())));
     if causes.is_empty() {
         causes = load_causes(system, check, run, profile);
@@ -72,68 +72,68 @@ fn fault_causes(
     seed: u32,
     simulator: &Simulator<'_>,
 ) -> Vec<String> {
-    let active = run.faults.iter().filter(|fault| fault.is_ever_active());
-    let mut origins: Vec<_> = active.map(|fault| fault.origin as usize).collect();
-    origins.sort_unstable();
-    origins.dedup();
-    if origins.is_empty() {
+    let active_faults = run.faults.iter().filter(|fault| fault.is_ever_active());
+    let mut fault_indices: Vec<_> = active_faults.map(|fault| fault.origin as usize).collect();
+    fault_indices.sort_unstable();
+    fault_indices.dedup();
+    if fault_indices.is_empty() {
         return Vec::new();
     }
-    let helps = |removed: &[usize]| {
+    let effect_of_removing = |removed: &[usize]| {
         let document = without_faults(system.document, removed)?;
         let sample = simulator.probe(&[document], seed).pop()??;
-        let other = sample
+        let rerun = sample
             .runs
             .first()
             .filter(|other| other.truncated.is_none())?;
-        match (check.outcome(run)?, check.outcome(other)) {
+        match (check.outcome(run)?, check.outcome(rerun)) {
             (_, Some(Holds::Yes)) => Some("the check passes"),
             (Holds::No, Some(Holds::Undecided) | None) => Some("the check does not fail"),
-            _ => (check.gap(other) < 0.5 * check.gap(run))
+            _ => (check.gap(rerun) < 0.5 * check.gap(run))
                 .then_some("the result is much closer to passing"),
         }
     };
-    let Some(without_all) = helps(&origins) else {
+    let Some(combined_effect) = effect_of_removing(&fault_indices) else {
         return Vec::new();
     };
-    let singly = origins.iter().take(MAX_FAULTS).filter_map(|origin| {
-        let result = helps(&[*origin])?;
+    let single_causes = fault_indices.iter().take(MAX_FAULTS).filter_map(|origin| {
+        let result = effect_of_removing(&[*origin])?;
         Some(format!(
             "{}; without this fault, {result}",
             describe_fault(system, run, *origin)
         ))
     });
-    let singly: Vec<_> = singly.take(MAX_PER_KIND).collect();
-    if !singly.is_empty() {
-        return singly;
+    let single_causes: Vec<_> = single_causes.take(MAX_PER_KIND).collect();
+    if !single_causes.is_empty() {
+        return single_causes;
     }
-    let named = origins.iter().take(MAX_PER_KIND);
-    let named: Vec<_> = named
+    let listed_faults = fault_indices.iter().take(MAX_PER_KIND);
+    let descriptions: Vec<_> = listed_faults
         .map(|origin| describe_fault(system, run, *origin))
         .collect();
     vec![format!(
-        "{}; with all {} faults removed, {without_all}",
-        named.join(", "),
-        origins.len()
+        "{}; with all {} faults removed, {combined_effect}",
+        descriptions.join(", "),
+        fault_indices.len()
     )]
 }
 
-fn without_faults(document: &Document, removed: &[usize]) -> Option<Document> {
+fn without_faults(document: &Document, removed_indices: &[usize]) -> Option<Document> {
     let faults = document.get("faults")?.as_array()?.iter().enumerate();
-    let kept = faults.filter(|(index, _)| !removed.contains(index));
-    let kept: Value = kept.map(|(_, fault)| fault.clone()).collect();
+    let kept_faults = faults.filter(|(index, _)| !removed_indices.contains(index));
+    let kept_faults: Value = kept_faults.map(|(_, fault)| fault.clone()).collect();
     let mut document = document.clone();
-    document.set("faults", kept).ok()?;
+    document.set("faults", kept_faults).ok()?;
     drop_leftovers(&mut document);
     Some(document)
 }
 
-/// A fault of the scenario: its path, and its first occurrence.
+/// Describes a fault by its path in the scenario and its first occurrence in the run.
 fn describe_fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
     let path = system.scenario.faults[origin].path(origin);
     let spans = run.faults.iter();
     let mut spans = spans.filter(|span| span.origin as usize == origin && span.is_ever_active());
-    let first = spans.next().map(|span| {
+    let first_occurrence = spans.next().map(|span| {
         let [from, to] = [span.from, span.to].map(|time| Unit::Seconds.print(time));
         format!("{}, from {from} to {to}", span.label)
     });
@@ -144,16 +144,16 @@ fn describe_fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
     format!(
         "the fault {} ({}{suffix})",
         path.as_str(),
-        first.unwrap_or_default()
+        first_occurrence.unwrap_or_default()
     )
 }
 
-/// The evidence of a verdict, the guarantees that nodes lack, and retried writes.
+/// Lists the causes of a data anomaly: guarantees that nodes lack, retried writes, and the verdict's evidence.
 fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String> {
     let id = check.id();
-    let is_about = |words: &[&str]| words.iter().any(|word| id.contains(word));
-    let is_about_loss = is_about(&["lost", "kept"]);
-    let is_about_reads = is_about(&[
+    let id_contains = |words: &[&str]| words.iter().any(|word| id.contains(word));
+    let is_about_loss = id_contains(&["lost", "kept"]);
+    let is_about_reads = id_contains(&[
         "linearizable",
         "sequential",
         "read",
@@ -161,7 +161,7 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
         "causal",
         "monotonic",
     ]);
-    let is_about_isolation = is_about(&["serializable", "anomalies", "rules-hold", "adds-up"]);
+    let is_about_isolation = id_contains(&["serializable", "anomalies", "rules-hold", "adds-up"]);
     let mut causes = Vec::new();
     for (index, node, kind) in system.nodes() {
         let weaknesses = kind
@@ -184,14 +184,14 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
     for call in system.calls().filter(|_| !is_about_loss) {
         let route = &run.routes[call.route as usize];
         let retry = &call.settings.retry;
-        let is_careless =
+        let retries_unsafely =
             retry.attempts > 1 && !retry.rules.idempotent_only && !call.settings.knows_repetitions;
         let timeouts = route
             .outcomes
             .get(Outcome::Timeout as usize)
             .copied()
             .unwrap_or(0);
-        if is_careless && timeouts > 0 && system.writes(&call) {
+        if retries_unsafely && timeouts > 0 && system.writes(&call) {
             causes.push(format!(
                 "{} retries writes that are not idempotent, and {} of its attempts timed out",
                 call.name,
@@ -219,14 +219,14 @@ fn most_expensive(system: &System<'_>) -> Option<String> {
     let prices = nodes.map(|(_, node, _)| (&node.name, monthly_cost(&system.scenario, &node.name)));
     let (name, price) = prices.max_by(|(_, left), (_, right)| left.total_cmp(right))?;
     let prices = Assumptions::of(&system.plan).prices.as_ref();
-    let mark = prices.map_or("", |_| " (placeholder prices)");
+    let price_note = prices.map_or("", |_| " (placeholder prices)");
     Some(format!(
-        "{name} is the most expensive node, at {} a month{mark}",
+        "{name} is the most expensive node, at {} a month{price_note}",
         Unit::Dollars.print(price)
     ))
 }
 
-/// Failed attempts, saturated nodes, and the slowest node if time is the problem.
+/// Lists the causes related to load: failed attempts, saturated nodes and, for latency problems, the slowest node.
 fn load_causes(
     system: &System<'_>,
     check: &Check,
@@ -234,16 +234,16 @@ fn load_causes(
     profile: Option<&Profile>,
 ) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
-    let roots = symptoms
+    let root_failures = symptoms
         .failed
         .iter()
         .filter(|failed| !failed.is_propagated);
-    let roots: Vec<_> = roots.take(MAX_PER_KIND).collect();
-    let has_outcome = |outcome| roots.iter().any(|failed| failed.outcome == outcome);
+    let root_failures: Vec<_> = root_failures.take(MAX_PER_KIND).collect();
+    let has_outcome = |outcome| root_failures.iter().any(|failed| failed.outcome == outcome);
     let is_about_time = has_outcome(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
-    // The wait for a request that is never answered would count against its caller.
-    let is_slow =
-        !has_outcome(None) && (is_about_time || roots.is_empty() || !symptoms.saturated.is_empty());
+    // Do not blame latency if some requests got no response, because their wait would be attributed to the caller.
+    let is_slow = !has_outcome(None)
+        && (is_about_time || root_failures.is_empty() || !symptoms.saturated.is_empty());
     let saturated = symptoms.saturated.iter().take(MAX_PER_KIND);
     let mut causes = deployment_causes(system, run);
     causes.extend(
@@ -253,14 +253,14 @@ fn load_causes(
             .map(|pool| format!("{} is saturated", pool.resource.name(system))),
     );
     causes.extend(saturated.map(|node| {
-        let assumed = Resource::Threads(*node).assumed(system);
+        let assumed_path = Resource::Threads(*node).assumed(system);
         saturation(run, *node)
-            + &assumed
+            + &assumed_path
                 .map(|path| format!(" (`{path}` is assumed)"))
                 .unwrap_or_default()
     }));
     causes.extend(
-        roots
+        root_failures
             .iter()
             .map(|failed| describe_attempts(system, run, failed)),
     );
@@ -274,12 +274,12 @@ fn load_causes(
             Unit::Count.print(events)
         )
     }));
-    // A node's totals include the time of its calls on the network, so they name it only if the traces show its work.
+    // A node's total time includes the network time of its calls, so blame the node only if the traces show that processing is the main delay.
     let delay = profile
         .filter(|_| is_slow && !is_about_events)
         .and_then(Profile::main_delay);
-    if let Some((_, says)) = delay.filter(|(delay, _)| *delay != Delay::Work) {
-        causes.push(says);
+    if let Some((_, description)) = delay.filter(|(delay, _)| *delay != Delay::Work) {
+        causes.push(description);
         return causes;
     }
     causes.extend(symptoms.slowest.filter(|_| is_slow).map(|(node, time)| {
@@ -311,12 +311,12 @@ fn deployment_causes(system: &System<'_>, run: &Run) -> Vec<String> {
 
 fn saturation(run: &Summary, node: u16) -> String {
     let load = &run.nodes[node as usize];
-    let busy = load.utilisation.unwrap_or(0.0);
+    let utilisation = load.utilisation.unwrap_or(0.0);
     format!(
         "{} is saturated{}: its utilisation is {}, up to {} requests queue, and the mean wait is {}",
         load.node,
-        if busy < 0.9 { " at times" } else { "" },
-        Unit::Share.print(busy),
+        if utilisation < 0.9 { " at times" } else { "" },
+        Unit::Share.print(utilisation),
         Unit::Count.print(f64::from(load.queue_max)),
         Unit::Seconds.print(queueing_time(load)),
     )
@@ -326,15 +326,18 @@ fn describe_attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts
     let call = system.call(failed.route);
     let total = run.routes[failed.route as usize].attempts;
     let [count, total] = [failed.count, total].map(|count| Unit::Count.print(count as f64));
-    let lacks = |field: &str, policy: &str| {
+    let missing_policy_note = |field: &str, policy: &str| {
         if system.document.is_assumed(&call.path(field)) {
             format!(", and the model assumes no {policy}")
         } else {
             format!(", and the call has no {policy}")
         }
     };
-    let ending = match (failed.outcome, call.longest_attempt()) {
-        (None, _) => format!("got no response{}", lacks("timeout", "timeout")),
+    let outcome_text = match (failed.outcome, call.longest_attempt()) {
+        (None, _) => format!(
+            "got no response{}",
+            missing_policy_note("timeout", "timeout")
+        ),
         (Some(Outcome::Timeout), Some(limit)) => {
             format!("timed out after {}", readable(limit))
         }
@@ -343,13 +346,13 @@ fn describe_attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts
     let is_retryable = failed
         .outcome
         .is_some_and(|outcome| call.settings.retried.contain(outcome));
-    let retries = if is_retryable && call.settings.retry.attempts == 1 {
-        lacks("retry.attempts", "retries")
+    let retry_note = if is_retryable && call.settings.retry.attempts == 1 {
+        missing_policy_note("retry.attempts", "retries")
     } else {
         String::new()
     };
     format!(
-        "{count} of {total} attempts on {} {ending}{retries}",
+        "{count} of {total} attempts on {} {outcome_text}{retry_note}",
         call.name
     )
 }

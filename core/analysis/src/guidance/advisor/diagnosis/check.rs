@@ -8,11 +8,11 @@ use super::Failure;
 use crate::guidance::effect::is_anomaly;
 use crate::guidance::simulator::{Sample, checks};
 
-/// Verdicts about serving requests. The others are about data.
+/// The verdicts about serving requests. All other verdicts are about data correctness.
 const SERVICE_VERDICTS: [&str; 3] = ["recovers", "contained", "no-crash-loop"];
 
-/// The gap of a run that has no value to compare with the bound.
-const UNMEASURED: f64 = f64::MAX;
+/// The distance from passing that is assigned to a run without a value to compare with the threshold.
+const UNMEASURED_GAP: f64 = f64::MAX;
 
 /// An objective or a verdict.
 pub(super) struct Check {
@@ -24,29 +24,32 @@ pub(super) struct Check {
 }
 
 impl Check {
-    /// The checks that some run of a sample does not pass, objectives first.
+    /// Returns the checks that fail or are inconclusive in at least one run of the sample, with SLOs first.
     pub(super) fn not_passed(sample: &Sample) -> Vec<Self> {
-        let mut unmet: Vec<Self> = Vec::new();
+        let mut unmet_checks: Vec<Self> = Vec::new();
         let goals = &sample.plan.goals;
-        // Truncation leaves every verdict open. One inconclusive check is enough to say so.
-        let is_implied = |holds, unmet: &[Self]| {
+        // Truncation makes every verdict inconclusive, so report only one inconclusive check.
+        let is_redundant = |holds, unmet: &[Self]| {
             holds == Holds::Undecided && sample.is_truncated() && !unmet.is_empty()
         };
         for (name, holds, _) in sample.runs.iter().flat_map(|run| checks(run)) {
             let objective = goals.iter().position(|(want, _)| want == name);
-            let is_known = unmet.iter().any(|check| check.name == name);
-            if holds == Holds::Yes || is_known || objective.is_none() && is_implied(holds, &unmet) {
+            let is_listed = unmet_checks.iter().any(|check| check.name == name);
+            if holds == Holds::Yes
+                || is_listed
+                || objective.is_none() && is_redundant(holds, &unmet_checks)
+            {
                 continue;
             }
             let verdict = || Goal::Verdict(name.to_owned());
-            unmet.push(Self {
+            unmet_checks.push(Self {
                 name: name.to_owned(),
                 objective,
                 goal: objective.map_or_else(verdict, |index| goals[index].1.clone()),
             });
         }
-        unmet.sort_by_key(|check| check.objective.unwrap_or(usize::MAX));
-        unmet
+        unmet_checks.sort_by_key(|check| check.objective.unwrap_or(usize::MAX));
+        unmet_checks
     }
 
     /// A placeholder check for a degradation that violates no SLO.
@@ -91,27 +94,28 @@ impl Check {
             (_, Some(Holds::Yes)) => 0.0,
             (Goal::Metric { id, bound, .. }, Some(Holds::No)) => {
                 let value = run.metric(id).and_then(|metric| metric.value);
-                value.map_or(UNMEASURED, |value| {
+                value.map_or(UNMEASURED_GAP, |value| {
                     (value - bound).abs().max(f64::MIN_POSITIVE)
                 })
             }
-            _ => UNMEASURED,
+            _ => UNMEASURED_GAP,
         }
     }
 
     /// The first seed on which the check fails, or else the first on which it is inconclusive.
     pub(super) fn first_miss(&self, sample: &Sample) -> Option<u32> {
         let outcomes = || sample.runs.iter().map(|run| self.outcome(run));
-        let failed = outcomes().position(|holds| holds == Some(Holds::No));
-        let missed = failed.or_else(|| outcomes().position(|holds| holds != Some(Holds::Yes)));
-        missed.map(|index| index as u32 + 1)
+        let first_failure = outcomes().position(|holds| holds == Some(Holds::No));
+        let first_not_passed =
+            first_failure.or_else(|| outcomes().position(|holds| holds != Some(Holds::Yes)));
+        first_not_passed.map(|index| index as u32 + 1)
     }
 
-    /// The failure, as seen on `seed`, without causes or cure.
+    /// Describes the failure on `seed`. The caller adds the causes and the fix.
     pub(super) fn failure(&self, sample: &Sample, seed: u32) -> Failure {
         let (name, run) = (&self.name, &sample.runs[seed as usize - 1]);
-        let check = checks(run).find(|(known, ..)| known == name);
-        let (_, holds, says) = check.unwrap_or((
+        let check = checks(run).find(|(check_name, ..)| check_name == name);
+        let (_, holds, message) = check.unwrap_or((
             name,
             Holds::Undecided,
             "This SLO or verdict was not evaluated",
@@ -121,11 +125,11 @@ impl Check {
             (Holds::No, None) => ("verdict-failed", "failed"),
             (Holds::Undecided | Holds::Yes, _) => ("inconclusive", "was inconclusive"),
         };
-        let truncated = run.truncated.as_deref().filter(|_| holds != Holds::No);
-        let says = truncated.unwrap_or(says).trim_end_matches('.');
+        let truncation = run.truncated.as_deref().filter(|_| holds != Holds::No);
+        let message = truncation.unwrap_or(message).trim_end_matches('.');
         let outcomes = sample.runs.iter().map(|run| self.outcome(run));
-        let times = outcomes.filter(|other| other.unwrap_or(Holds::Undecided) == holds);
-        let (times, seeds) = (times.count(), sample.runs.len());
+        let same_outcomes = outcomes.filter(|other| other.unwrap_or(Holds::Undecided) == holds);
+        let (count, seeds) = (same_outcomes.count(), sample.runs.len());
         let path = match self.objective {
             Some(index) => format!("objectives.{index}"),
             None => format!("verdicts.{name}"),
@@ -135,7 +139,9 @@ impl Check {
             path,
             check: name.clone(),
             holds,
-            problem: format!("\"{name}\" {verb} on {times} of {seeds} seeds. Seed {seed}: {says}"),
+            problem: format!(
+                "\"{name}\" {verb} on {count} of {seeds} seeds. Seed {seed}: {message}"
+            ),
             causes: Vec::new(),
             cure: None,
             mitigation: None,

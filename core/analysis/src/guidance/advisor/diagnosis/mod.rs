@@ -46,8 +46,8 @@ pub struct Failure {
 
 impl Failure {
     pub(in crate::guidance) fn is_passed_by(&self, sample: &Sample) -> bool {
-        let mut open = Check::not_passed(sample).into_iter();
-        open.all(|check| check.name != self.check)
+        let mut unmet_checks = Check::not_passed(sample).into_iter();
+        unmet_checks.all(|check| check.name != self.check)
     }
 
     fn advice(&self, change: Change, lab: &'static str) -> Advice {
@@ -76,16 +76,16 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
     let baseline = simulator.sample(document)?;
     let system = System::new(document)?;
     let mut failures = Vec::new();
-    let mut cures = Vec::new();
+    let mut known_fixes = Vec::new();
     for check in Check::not_passed(&baseline) {
         let Some(seed) = check.first_miss(&baseline) else {
             continue;
         };
         let mut failure = check.failure(&baseline, seed);
-        let unconfirmed = &baseline.runs[seed as usize - 1].unconfirmed;
+        let unconfirmed_slos = &baseline.runs[seed as usize - 1].unconfirmed;
         if check
             .objective
-            .is_some_and(|index| unconfirmed.contains(&index))
+            .is_some_and(|index| unconfirmed_slos.contains(&index))
         {
             failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
             failures.push(failure);
@@ -98,20 +98,20 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
         } else if failure.holds == Holds::No || check.objective.is_some() {
-            let result = Search::new(&check, &baseline, &failure, simulator).run(&cures);
-            let assessed = result.steps.as_ref().map(|steps| {
+            let result = Search::new(&check, &baseline, &failure, simulator).run(&known_fixes);
+            let candidate = result.steps.as_ref().map(|steps| {
                 assess(
                     document,
                     &failure.advice(steps.change.clone(), steps.lab),
                     simulator,
                 )
             });
-            let assessed = assessed.filter(|assessment| assessment.rating != Rating::Harmful);
-            if result.passes && assessed.is_some() {
-                failure.cure = assessed;
-                cures.extend(result.steps);
+            let candidate = candidate.filter(|assessment| assessment.rating != Rating::Harmful);
+            if result.passes && candidate.is_some() {
+                failure.cure = candidate;
+                known_fixes.extend(result.steps);
             } else {
-                failure.mitigation = assessed.filter(|assessment| assessment.benefit > 0.0);
+                failure.mitigation = candidate.filter(|assessment| assessment.benefit > 0.0);
                 failure.no_cure = Some(result.to_string());
             }
         } else {
@@ -124,7 +124,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
     Ok(failures)
 }
 
-/// The harm that a stress test found.
+/// A degradation that a stress test caused.
 pub(in crate::guidance) struct Incident<'a> {
     pub(in crate::guidance) title: &'a str,
     /// The SLOs that the incident violates.
@@ -134,7 +134,7 @@ pub(in crate::guidance) struct Incident<'a> {
     pub(in crate::guidance) gap: &'a dyn Fn(&Run) -> f64,
 }
 
-/// The best change for the incident in a sample, and whether it ends the harm on every seed.
+/// Returns the best fix for an incident, and whether it removes the degradation on every seed.
 pub(in crate::guidance) fn remedy(
     sample: &Sample,
     incident: &Incident<'_>,
@@ -159,7 +159,8 @@ pub(in crate::guidance) fn remedy(
         &failure.advice(steps.change, steps.lab),
         simulator,
     );
-    // The rating sees only totals, in which a rare endpoint or a backlog may weigh less than the cost of the fix.
+    // Keep a working fix even if it is rated harmful: the rating uses totals, in which a rarely used endpoint or a backlog may count for less than the
+    // fix's cost.
     if fix.rating == Rating::Harmful {
         if !result.passes {
             return None;

@@ -1,7 +1,7 @@
-//! Greedy search for a change with which a check passes.
+//! Greedy search for changes that make a check pass. The "gap" is a run's distance from passing.
 //!
-//! Candidates are screened on one seed on which the check fails. A candidate that passes there is confirmed on all seeds. One that only
-//! comes closer is kept, and the search continues from the symptoms of its run.
+//! Candidates are screened on one failing seed. A candidate that passes on that seed is then confirmed on all seeds. A candidate that only narrows the
+//! gap is kept, and the search continues from the symptoms of its run.
 
 use std::fmt;
 
@@ -20,27 +20,27 @@ use crate::guidance::simulator::{Run, Sample, Simulator};
 /// The maximum number of changes to combine.
 const MAX_STEPS: usize = 5;
 
-/// Candidates that run at once. It is fixed, so that the result does not depend on the number of threads.
-const BATCH: usize = 4;
+/// The number of candidates that run in parallel. It is fixed so that the result does not depend on the thread count.
+const BATCH_SIZE: usize = 4;
 
 /// A step makes progress if at most this fraction of the gap remains.
-const PROGRESS: f64 = 0.9;
+const PROGRESS_RATIO: f64 = 0.9;
 
-/// The part of its availability that a design must keep. Correctness may cost more, for example in aborted transactions.
-const MIN_KEPT: f64 = 0.9;
-const MIN_KEPT_FOR_DATA: f64 = 0.5;
+/// The fraction of the baseline's availability that a fix must keep. Correctness fixes may lose more, for example to aborted transactions.
+const MIN_AVAILABILITY_KEPT: f64 = 0.9;
+const MIN_AVAILABILITY_KEPT_FOR_DATA: f64 = 0.5;
 
-/// The availability that a cure for latency may lose, and the ratio of requests that it may fail fast.
-const MAX_LOST_FOR_LATENCY: f64 = 0.001;
-const MAX_FAILED_FAST: f64 = 0.01;
+/// Limits for a latency fix: the availability that it may lose, and the fraction of requests that may fail fast.
+const MAX_AVAILABILITY_LOSS: f64 = 0.001;
+const MAX_FAIL_FAST_RATIO: f64 = 0.01;
 
-/// A cure that multiplies latency or cost by more than this is a last resort.
-const MUCH_WORSE: f64 = 2.0;
+/// A fix that multiplies latency or cost by more than this factor is a last resort.
+const MAX_REGRESSION_FACTOR: f64 = 2.0;
 
-/// For an incident: the part of the gap below which a step is taken without trying the other candidates.
-const CLEAR_PROGRESS: f64 = 0.7;
+/// When fixing an incident, a candidate that leaves at most this fraction of the gap is accepted without trying the rest.
+const EARLY_ACCEPT_RATIO: f64 = 0.7;
 
-/// The run budget for an incident. Cheap scenarios get at least `MIN_EVENTS` events.
+/// The search budget for an incident, in runs. Scenarios with short runs get at least `MIN_EVENTS` events.
 const MAX_RUNS: f64 = 12.0;
 const MIN_EVENTS: f64 = 5e5;
 
@@ -54,9 +54,9 @@ pub(super) struct Search<'a> {
     incident: Option<&'a Incident<'a>>,
     /// The simulator's event count at which the search stops.
     deadline: f64,
-    /// The designs that were tried, as text.
+    /// The scenario text of each design tried so far.
     tried: SortedSet<String>,
-    /// True while candidates that make a headline metric much worse are passed over.
+    /// If true, the search skips candidates that make latency or cost much worse.
     is_strict: bool,
 }
 
@@ -94,20 +94,20 @@ impl<'a> Search<'a> {
         failure: &'a Failure,
         simulator: &'a Simulator<'a>,
     ) -> Self {
-        let part = if check.objective.is_some() { 1.0 } else { 0.25 };
+        let budget_ratio = if check.objective.is_some() { 1.0 } else { 0.25 };
         Self {
             check,
             baseline,
             failure,
             simulator,
             incident: None,
-            deadline: simulator.events() + part * simulator.budget(),
+            deadline: simulator.events() + budget_ratio * simulator.budget(),
             tried: SortedSet::new(),
             is_strict: false,
         }
     }
 
-    /// Searches for the first change that ends the harm of an incident.
+    /// Configures the search to stop at the first change that resolves an incident.
     pub(super) fn for_incident(self, incident: &'a Incident<'a>) -> Self {
         let events = (MAX_RUNS * self.baseline.runs[0].events as f64).max(MIN_EVENTS);
         Self {
@@ -129,7 +129,7 @@ impl<'a> Search<'a> {
         Some(sample.runs.iter().find(|run| self.gap(run) > 0.0)?.seed)
     }
 
-    /// The candidates for the next step. The first step for a bottleneck must relieve it.
+    /// Returns the candidates for the next step. If the incident has a bottleneck, the first step must add capacity to it.
     fn candidates(&self, system: &System<'_>, current: &Sample, is_first: bool) -> Vec<Cure> {
         let run = &current.runs[0];
         let Some(incident) = self.incident else {
@@ -150,21 +150,21 @@ impl<'a> Search<'a> {
         candidates
     }
 
-    /// Looks for a cure that loses no requests or data, then for one that does. `known` cures of other checks are tried first.
-    pub(super) fn run(mut self, known: &[Cure]) -> SearchResult {
-        // The gap of an incident already counts lost requests and data.
-        let tolerated = self.incident.map_or(Harm::Overhead, |_| Harm::Loss);
-        let (mut steps, mut passes) = self.climb(known, tolerated);
-        if passes && self.incident.is_none() && self.has_high_price(&steps) {
+    /// Searches for a fix that loses no requests or data, and falls back to a lossy fix. `known_fixes`, which fixed other checks, are tried first.
+    pub(super) fn run(mut self, known_fixes: &[Cure]) -> SearchResult {
+        // Allow losses for an incident, because its gap already counts lost requests and data.
+        let max_harm = self.incident.map_or(Harm::Overhead, |_| Harm::Loss);
+        let (mut steps, mut passes) = self.hill_climb(known_fixes, max_harm);
+        if passes && self.incident.is_none() && self.has_large_regression(&steps) {
             self.is_strict = true;
-            if let (better, true) = self.climb(known, tolerated) {
-                steps = better;
+            if let (cheaper_steps, true) = self.hill_climb(known_fixes, max_harm) {
+                steps = cheaper_steps;
             }
         }
-        if !passes && tolerated < Harm::Loss {
-            let (lossy, lossy_passes) = self.climb(known, Harm::Loss);
+        if !passes && max_harm < Harm::Loss {
+            let (lossy_steps, lossy_passes) = self.hill_climb(known_fixes, Harm::Loss);
             if lossy_passes || steps.is_empty() {
-                (steps, passes) = (lossy, lossy_passes);
+                (steps, passes) = (lossy_steps, lossy_passes);
             }
         }
         if passes {
@@ -178,8 +178,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// True if the changes make a headline metric much worse.
-    fn has_high_price(&self, steps: &[Cure]) -> bool {
+    /// True if the changes make latency or cost much worse.
+    fn has_large_regression(&self, steps: &[Cure]) -> bool {
         let sample = self
             .design(steps)
             .and_then(|design| self.simulator.sample(&design).ok());
@@ -190,8 +190,8 @@ impl<'a> Search<'a> {
         self.simulator.events() > self.deadline
     }
 
-    /// The changes that come closest without doing more than the tolerated harm, and whether they pass on all seeds.
-    fn climb(&mut self, known: &[Cure], tolerated: Harm) -> (Vec<Cure>, bool) {
+    /// Returns the changes that come closest to passing without exceeding `max_harm`, and whether they pass on all seeds.
+    fn hill_climb(&mut self, known_fixes: &[Cure], max_harm: Harm) -> (Vec<Cure>, bool) {
         let mut steps = Vec::new();
         let Some(mut seed) = self.first_miss(self.baseline) else {
             return (steps, false);
@@ -202,7 +202,7 @@ impl<'a> Search<'a> {
                 break;
             };
             let mut candidates = if steps.is_empty() {
-                known.to_vec()
+                known_fixes.to_vec()
             } else {
                 Vec::new()
             };
@@ -212,7 +212,7 @@ impl<'a> Search<'a> {
                 .map(|cure| cure.after(&steps))
                 .collect();
             let gap = self.gap(&current.runs[0]);
-            let Some((path, probe)) = self.best(&paths, seed, gap, tolerated) else {
+            let Some((path, probe)) = self.best(&paths, seed, gap, max_harm) else {
                 break;
             };
             (steps, current) = (path, probe);
@@ -222,28 +222,29 @@ impl<'a> Search<'a> {
             let Ok(sample) = self.simulator.sample(&current.document) else {
                 break;
             };
-            let Some(next) = self.first_miss(&sample) else {
+            let Some(failing_seed) = self.first_miss(&sample) else {
                 return (steps, true);
             };
-            (seed, current) = (next, sample.on_seed(next));
+            (seed, current) = (failing_seed, sample.on_seed(failing_seed));
         }
         (steps, false)
     }
 
-    /// The first path that passes on `seed`, preferring one without overhead, else the one that narrows the gap most.
+    /// Picks the first sequence of changes that passes on `seed`, preferring no overhead. If none passes, picks the sequence that narrows the gap
+    /// most.
     fn best(
         &mut self,
         paths: &[Vec<Cure>],
         seed: u32,
         gap: f64,
-        tolerated: Harm,
+        max_harm: Harm,
     ) -> Option<(Vec<Cure>, Sample)> {
         let before = self.baseline.on_seed(seed);
         let mut best: Option<((f64, Harm), &Vec<Cure>, Sample)> = None;
-        let (size, enough) = self
+        let (batch_size, target_gap) = self
             .incident
-            .map_or((BATCH, 0.0), |_| (1, CLEAR_PROGRESS * gap));
-        for batch in paths.chunks(size) {
+            .map_or((BATCH_SIZE, 0.0), |_| (1, EARLY_ACCEPT_RATIO * gap));
+        for batch in paths.chunks(batch_size) {
             let designs = batch
                 .iter()
                 .filter_map(|path| Some((path, self.design(path)?)));
@@ -255,66 +256,73 @@ impl<'a> Search<'a> {
                     self.gap(&probe.runs[0]),
                     Effect::of(&before, &probe, &[]).harm,
                 );
-                let is_progress = score.0 < PROGRESS * gap
-                    && score.1 <= tolerated
+                let is_progress = score.0 < PROGRESS_RATIO * gap
+                    && score.1 <= max_harm
                     && !self.passes_by_refusing(&before, &probe)
                     && !(self.is_strict && is_much_worse(&before.runs[0], &probe.runs[0]));
                 // A later candidate is a larger change, so it has to be clearly better.
-                let beats = |(other, ..): &((f64, Harm), _, _)| {
-                    score.0 < PROGRESS * other.0 || score.0 <= other.0 && score.1 < other.1
+                let is_better_than = |(other, ..): &((f64, Harm), _, _)| {
+                    score.0 < PROGRESS_RATIO * other.0 || score.0 <= other.0 && score.1 < other.1
                 };
-                if is_progress && best.as_ref().is_none_or(beats) {
+                if is_progress && best.as_ref().is_none_or(is_better_than) {
                     best = Some((score, path, probe));
                 }
             }
-            if self.is_exhausted() || best.as_ref().is_some_and(|((gap, _), ..)| *gap <= enough) {
+            if self.is_exhausted()
+                || best
+                    .as_ref()
+                    .is_some_and(|((gap, _), ..)| *gap <= target_gap)
+            {
                 break;
             }
         }
         best.map(|(_, path, probe)| (path.clone(), probe))
     }
 
-    /// A design that fails its requests has low latency and no anomalies. That is no cure.
+    /// True if a design looks better only because it fails requests, which lowers latency and avoids anomalies.
     fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
         let (old, new) = (&before.runs[0], &after.runs[0]);
         let [old_ratio, new_ratio] = [old, new].map(|run| run.value("availability"));
         let is_for_latency = is_latency(self.check.id());
         if (is_for_latency || self.incident.is_some())
-            && new_ratio < old_ratio - MAX_LOST_FOR_LATENCY
+            && new_ratio < old_ratio - MAX_AVAILABILITY_LOSS
         {
             return true;
         }
-        // Requests that failed slowly before must not just fail sooner.
-        let still_fails = 1.0 - new_ratio > MAX_FAILED_FAST.max(PROGRESS * (1.0 - old_ratio));
+        // Reject a change that only makes failing requests fail sooner.
+        let still_fails =
+            1.0 - new_ratio > MAX_FAIL_FAST_RATIO.max(PROGRESS_RATIO * (1.0 - old_ratio));
         if is_for_latency && still_fails && abandoned_attempts(new) > 0 {
             return true;
         }
-        let kept = if self.check.is_about_data() {
-            MIN_KEPT_FOR_DATA
+        let min_kept_ratio = if self.check.is_about_data() {
+            MIN_AVAILABILITY_KEPT_FOR_DATA
         } else {
-            MIN_KEPT
+            MIN_AVAILABILITY_KEPT
         };
-        new_ratio < kept * old_ratio
+        new_ratio < min_kept_ratio * old_ratio
     }
 
     /// Drops the steps that later ones made unnecessary.
     fn prune(&self, steps: &mut Vec<Cure>) {
-        let harm = |steps: &[Cure]| {
+        let harm_if_passing = |steps: &[Cure]| {
             let sample = self.simulator.sample(&self.design(steps)?).ok()?;
             let passes = self.first_miss(&sample).is_none();
             passes.then(|| Effect::of(self.baseline, &sample, &[]).harm)
         };
-        let kept = usize::from(self.incident.is_some());
-        for index in (kept..steps.len().saturating_sub(1)).rev() {
-            let mut fewer = steps.clone();
-            fewer.remove(index);
-            if harm(&fewer).is_some_and(|pruned| Some(pruned) <= harm(steps)) {
-                *steps = fewer;
+        let first_removable = usize::from(self.incident.is_some());
+        for index in (first_removable..steps.len().saturating_sub(1)).rev() {
+            let mut fewer_steps = steps.clone();
+            fewer_steps.remove(index);
+            if harm_if_passing(&fewer_steps)
+                .is_some_and(|pruned| Some(pruned) <= harm_if_passing(steps))
+            {
+                *steps = fewer_steps;
             }
         }
     }
 
-    /// The baseline with these changes; `None` if it is invalid or weaker.
+    /// Applies the changes to the baseline. Returns `None` if the result is invalid or has fewer guarantees.
     fn design(&self, steps: &[Cure]) -> Option<Document> {
         let cure = Cure::combined(steps)?;
         let advice = self.failure.advice(cure.change, cure.lab);
@@ -324,14 +332,15 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Latency that rises only because fewer requests fail fast does not count.
+/// True if latency or cost rose by more than `MAX_REGRESSION_FACTOR`. Ignores latency that rose only because fewer requests fail fast.
 fn is_much_worse(before: &Run, after: &Run) -> bool {
-    let has_risen = |id: &&str| after.value(id) > MUCH_WORSE * before.value(id);
+    let has_risen = |id: &&str| after.value(id) > MAX_REGRESSION_FACTOR * before.value(id);
     let metrics: [&[&str]; 3] = [&["p50", "p50_success"], &["p99", "p99_success"], &["cost"]];
     metrics.iter().any(|ids| ids.iter().all(has_risen))
 }
 
-/// A cure must not give up a guarantee such as durability, even if no fault of the scenario would show the loss.
+/// Counts the guarantees, such as durability, that the nodes lack. A fix must not raise this count, even if no fault in the scenario would expose the
+/// loss.
 fn missing_guarantees(document: &Document) -> Option<usize> {
     let scenario = document.scenario().ok()?;
     let nodes = scenario.nodes.values();
@@ -342,7 +351,7 @@ fn missing_guarantees(document: &Document) -> Option<usize> {
     )
 }
 
-/// The attempts that a timeout or a limit ended.
+/// Counts the attempts that timed out or were rejected by a limit or a circuit breaker.
 fn abandoned_attempts(run: &Run) -> u64 {
     let outcomes = [
         Outcome::Timeout,

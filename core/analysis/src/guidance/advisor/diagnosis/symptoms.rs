@@ -1,4 +1,4 @@
-//! What a run shows about its calls and nodes: failed attempts, saturation, and where the time goes.
+//! Extracts symptoms from a run: failed attempts, saturated resources and the slowest node.
 
 use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::vocabulary::Outcome;
@@ -7,25 +7,25 @@ use crate::guidance::advisor::resources::{Resource, Usage, usages};
 use crate::guidance::advisor::system::{Call, System};
 use crate::guidance::simulator::Run;
 
-/// Utilisation from which a node counts as saturated.
-const SATURATED: f64 = 0.9;
+/// A node counts as saturated at or above this utilisation.
+const SATURATION_THRESHOLD: f64 = 0.9;
 
-/// Part of its time in a node that a request must spend in the queue for the node to count as saturated.
-const QUEUEING: f64 = 0.3;
+/// A node also counts as saturated if requests spend at least this fraction of their time there in its queue.
+const QUEUE_TIME_THRESHOLD: f64 = 0.3;
 
-/// Attempts on one call that failed in one way.
+/// The attempts of one call that failed with the same outcome.
 pub(super) struct FailedAttempts {
     pub(super) route: u16,
     /// `None` for attempts that were never answered.
     pub(super) outcome: Option<Outcome>,
     pub(super) count: u64,
-    /// True if the callee only passes on failures of its own calls.
+    /// True if the callee only propagates the failures of its own downstream calls.
     pub(super) is_propagated: bool,
 }
 
 /// The symptoms of one run.
 pub(super) struct Symptoms {
-    /// Root failures first, then by descending count.
+    /// Failed attempts, with root causes before propagated failures, then by descending count.
     pub(super) failed: Vec<FailedAttempts>,
     /// Saturated connection pools whose callee is not saturated.
     pub(super) pools: Vec<Usage>,
@@ -39,39 +39,40 @@ pub(super) struct Symptoms {
 impl Symptoms {
     pub(super) fn of(system: &System<'_>, run: &Run) -> Self {
         let failed = failed_attempts(system, run);
-        let rejects = |node: u16| {
-            let mut rejected = failed
+        let rejects_requests = |node: u16| {
+            let mut rejections = failed
                 .iter()
                 .filter(|attempts| attempts.outcome == Some(Outcome::Rejected));
-            rejected.any(|attempts| system.call(attempts.route).to == node)
+            rejections.any(|attempts| system.call(attempts.route).to == node)
         };
         let nodes = || (0u16..).zip(&run.nodes);
         let saturated = nodes().filter(|(node, load)| {
-            let queues = load
-                .time_in_node
-                .is_some_and(|time| time > 0.0 && queueing_time(load) >= QUEUEING * time);
-            load.utilisation
-                .is_some_and(|busy| busy >= SATURATED || queues || rejects(*node))
+            let has_long_queue = load.time_in_node.is_some_and(|time| {
+                time > 0.0 && queueing_time(load) >= QUEUE_TIME_THRESHOLD * time
+            });
+            load.utilisation.is_some_and(|ratio| {
+                ratio >= SATURATION_THRESHOLD || has_long_queue || rejects_requests(*node)
+            })
         });
         let mut saturated: Vec<_> = saturated.map(|(node, _)| node).collect();
-        let busy = |node: &u16| run.nodes[*node as usize].utilisation.unwrap_or(0.0);
-        let waits = |node: &u16| {
+        let utilisation = |node: &u16| run.nodes[*node as usize].utilisation.unwrap_or(0.0);
+        let has_busy_callee = |node: &u16| {
             let mut calls = system.calls().filter(|call| call.from == *node);
             calls.any(|call| {
                 system
                     .downstream(&call)
-                    .any(|downstream| busy(&downstream.to) >= SATURATED)
+                    .any(|downstream| utilisation(&downstream.to) >= SATURATION_THRESHOLD)
             })
         };
         saturated.sort_by(|left, right| {
-            waits(left)
-                .cmp(&waits(right))
-                .then(busy(right).total_cmp(&busy(left)))
+            has_busy_callee(left)
+                .cmp(&has_busy_callee(right))
+                .then(utilisation(right).total_cmp(&utilisation(left)))
         });
         let mut pools = usages(system, run);
         pools.retain(|usage| match usage.resource {
             Resource::Connections(route) => {
-                usage.mean >= SATURATED && !saturated.contains(&system.call(route).to)
+                usage.mean >= SATURATION_THRESHOLD && !saturated.contains(&system.call(route).to)
             }
             _ => false,
         });
@@ -93,23 +94,23 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
         by_outcome.filter(move |(outcome, count)| is_failure(*outcome) && *count > 0)
     };
     let availability = run.metric("availability").and_then(|metric| metric.value);
-    // Some attempts are in flight at the end of any run.
+    // A few attempts are in flight at the end of any run, so a call counts as stuck only if over 1 % got no response.
     let is_stuck = |call: &Call<'_>| {
-        100 * unanswered(run, call) > run.routes[call.route as usize].attempts
+        100 * unanswered_count(run, call) > run.routes[call.route as usize].attempts
             && !system.has_time_limit(call)
     };
     let mut failed = Vec::new();
     for call in system.calls() {
-        let below = system.below(&call).flat_map(|below| failures(below.route));
-        let below: u64 = below.map(|(_, count)| count).sum();
+        let downstream_failures = system.below(&call).flat_map(|below| failures(below.route));
+        let downstream_count: u64 = downstream_failures.map(|(_, count)| count).sum();
         failed.extend(failures(call.route).map(|(outcome, count)| FailedAttempts {
             route: call.route,
             outcome: Some(outcome),
             count,
             is_propagated: (outcome == Outcome::Error || outcome.is_of_asker())
-                && 2 * below >= count,
+                && 2 * downstream_count >= count,
         }));
-        let count = unanswered(run, &call);
+        let count = unanswered_count(run, &call);
         if is_stuck(&call) && availability.is_some_and(|value| value < 1.0) {
             failed.push(FailedAttempts {
                 route: call.route,
@@ -119,17 +120,17 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
             });
         }
     }
-    let max = failed
+    let max_count = failed
         .iter()
         .map(|attempts| attempts.count)
         .max()
         .unwrap_or(0);
-    failed.retain(|attempts| 50 * attempts.count >= max);
+    failed.retain(|attempts| 50 * attempts.count >= max_count);
     failed.sort_by_key(|attempts| (attempts.is_propagated, std::cmp::Reverse(attempts.count)));
     failed
 }
 
-fn unanswered(run: &Summary, call: &Call<'_>) -> u64 {
+fn unanswered_count(run: &Summary, call: &Call<'_>) -> u64 {
     let route = &run.routes[call.route as usize];
     route.attempts.saturating_sub(route.outcomes.iter().sum())
 }
@@ -143,7 +144,7 @@ pub(super) fn queueing_time(load: &NodeSummary) -> f64 {
     }
 }
 
-/// An estimate from means: parallel calls count as if they were made in sequence.
+/// Estimates a node's time per request outside queues and callees, from mean times. Parallel calls are treated as sequential.
 fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
     let load = &run.nodes[node as usize];
     // The time in a broker includes its deliveries, which no request waits for.
@@ -157,19 +158,19 @@ fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
         load.time_in_node? - queueing_time(load)
     };
     let attempts = |call: &Call<'_>| run.routes[call.route as usize].attempts as f64;
-    let received = system.calls().filter(|call| call.to == node);
-    let received: f64 = received.map(|call| attempts(&call)).sum();
+    let incoming_calls = system.calls().filter(|call| call.to == node);
+    let received_count: f64 = incoming_calls.map(|call| attempts(&call)).sum();
     let calls = system
         .calls()
         .filter(|call| call.from == node && system.is_waited_for(call.route));
-    let in_callees = calls.map(|call| {
-        let per_request = if is_client {
+    let callee_times = calls.map(|call| {
+        let calls_per_request = if is_client {
             1.0
         } else {
-            attempts(&call) / received.max(1.0)
+            attempts(&call) / received_count.max(1.0)
         };
-        per_request * run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
+        calls_per_request * run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
     });
-    let min = if is_client { total / 2.0 } else { 0.0 };
-    Some(total - in_callees.sum::<f64>()).filter(|time| *time > min)
+    let min_time = if is_client { total / 2.0 } else { 0.0 };
+    Some(total - callee_times.sum::<f64>()).filter(|time| *time > min_time)
 }

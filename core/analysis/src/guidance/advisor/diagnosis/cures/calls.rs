@@ -11,7 +11,7 @@ use crate::guidance::advisor::deployment::health_check;
 use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
 use crate::guidance::advisor::system::{Call, System, readable};
 
-/// The maximum number of upstream layers whose timeouts are raised along with a call's.
+/// When a call's timeout is raised, so are the timeouts of up to this many upstream layers.
 const MAX_LAYERS: u32 = 4;
 
 /// The maximum number of attempts that a fix proposes.
@@ -39,7 +39,7 @@ fn service_time(run: &Summary, call: &Call<'_>) -> f64 {
     run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
 }
 
-/// Cures for attempts that failed.
+/// Candidate fixes for failed attempts.
 pub(super) fn for_failures(
     system: &System<'_>,
     run: &Summary,
@@ -56,12 +56,14 @@ pub(super) fn for_failures(
         }
         Some(Outcome::Timeout) => {
             cures.extend(longer_timeouts(system, run, failed));
-            let shorter = call
+            let shorter_timeout = call
                 .longest_attempt()
                 .map(|old| round_up(old.as_secs() / 5.0));
             cures.extend(outlier_detection(system, call));
             cures.extend(retries(system, call));
-            cures.extend(shorter.and_then(|timeout| timeout_with_retries(system, call, timeout)));
+            cures.extend(
+                shorter_timeout.and_then(|timeout| timeout_with_retries(system, call, timeout)),
+            );
             cures.extend((!call.settings.has_gates()).then(|| Cure {
                 change: brief_breaker(call),
                 lab: "circuit-breaker",
@@ -98,7 +100,7 @@ pub(super) fn for_failures(
     cures
 }
 
-/// Avoids a crashed replica where a refused write cannot be retried safely.
+/// Proposes skipping replicas with a broken connection, for calls whose refused writes cannot be retried safely.
 pub(super) fn reconnection(system: &System<'_>, failed: &FailedAttempts) -> Option<Cure> {
     let call = &system.call(failed.route);
     let applies = failed.outcome == Some(Outcome::Refused)
@@ -120,20 +122,21 @@ pub(super) fn reconnection(system: &System<'_>, failed: &FailedAttempts) -> Opti
     })
 }
 
-/// Higher values for the limit of a call policy.
+/// Candidate fixes that raise the limit of a call policy to 2 and to 8 times its value.
 pub(super) fn larger(
     system: &System<'_>,
     call: &Call<'_>,
     [policy, limit]: [&str; 2],
     lab: &'static str,
 ) -> Vec<Cure> {
-    let old = system.expanded["calls"][call.name][policy][limit].as_u64();
+    let old_limit = system.expanded["calls"][call.name][policy][limit].as_u64();
     let field = format!("{policy}.{limit}");
-    let raise = |new: u64| {
-        let remedy = format!("Raise {field} of {} to {new}", call.name);
-        cure(call, lab, remedy, &[(&field, json!(new))])
+    let raise = |new_limit: u64| {
+        let remedy = format!("Raise {field} of {} to {new_limit}", call.name);
+        cure(call, lab, remedy, &[(&field, json!(new_limit))])
     };
-    old.into_iter()
+    old_limit
+        .into_iter()
         .flat_map(|old| [2 * old, 8 * old])
         .map(raise)
         .collect()
@@ -146,37 +149,40 @@ pub(super) fn longer_timeouts(
     failed: &FailedAttempts,
 ) -> Vec<Cure> {
     let call = &system.call(failed.route);
-    let Some(old) = call
+    let Some(old_timeout) = call
         .longest_attempt()
         .filter(|_| failed.outcome == Some(Outcome::Timeout))
     else {
         return Vec::new();
     };
-    let first = (2.0 * old.as_secs()).max(2.0 * service_time(run, call));
-    let longer = |timeout: Span| {
-        let mut raised = Vec::new();
-        raise_timeouts(system, call, timeout, MAX_LAYERS, &mut raised);
-        let named = raised
+    let min_timeout = (2.0 * old_timeout.as_secs()).max(2.0 * service_time(run, call));
+    let raise_to = |timeout: Span| {
+        let mut new_limits = Vec::new();
+        raise_timeouts(system, call, timeout, MAX_LAYERS, &mut new_limits);
+        let descriptions = new_limits
             .iter()
             .map(|(name, field, limit)| format!("the {field} of {name} to {}", readable(*limit)));
-        let remedy = format!("Raise {}", named.collect::<Vec<_>>().join(", "));
-        let fix = raised.iter().map(|(name, field, limit)| {
+        let remedy = format!("Raise {}", descriptions.collect::<Vec<_>>().join(", "));
+        let fix = new_limits.iter().map(|(name, field, limit)| {
             (format!("calls.{name}.{field}"), json!(limit.to_string()))
         });
         Cure::new("timeouts-and-deadlines", remedy, fix.collect())
     };
-    [first, 5.0 * first].map(round_up).map(longer).into()
+    [min_timeout, 5.0 * min_timeout]
+        .map(round_up)
+        .map(raise_to)
+        .into()
 }
 
-/// Raises the time limits of a call to `limit`, and those of its callers beyond that: call name, field and new value.
+/// Raises a call's time limits to `limit`, and its callers' limits further. Appends each change to `new_limits` as (call name, field, new value).
 fn raise_timeouts(
     system: &System<'_>,
     call: &Call<'_>,
     limit: Span,
     layers: u32,
-    raised: &mut Vec<(String, &'static str, Span)>,
+    new_limits: &mut Vec<(String, &'static str, Span)>,
 ) {
-    if raised.iter().any(|(name, ..)| name == call.name) {
+    if new_limits.iter().any(|(name, ..)| name == call.name) {
         return;
     }
     for (field, old) in [
@@ -184,7 +190,7 @@ fn raise_timeouts(
         ("deadline", call.settings.deadline),
     ] {
         if old.is_some_and(|old| old < limit) {
-            raised.push((call.name.to_owned(), field, limit));
+            new_limits.push((call.name.to_owned(), field, limit));
         }
     }
     if layers > 0 && !system.traits(call.from).calls_later {
@@ -194,16 +200,18 @@ fn raise_timeouts(
                 &caller,
                 round_up(1.5 * limit.as_secs()),
                 layers - 1,
-                raised,
+                new_limits,
             );
         }
     }
 }
 
-/// More attempts, with exponential backoff from `base`.
+/// Returns the increased attempt count, and the retry settings for exponential backoff starting at `base`.
 fn backoff(call: &Call<'_>, extra_attempts: u32, base: &str) -> (u32, Vec<(&'static str, Value)>) {
-    let old = call.settings.retry.attempts;
-    let attempts = (old + extra_attempts).min(MAX_ATTEMPTS).max(old);
+    let old_attempts = call.settings.retry.attempts;
+    let attempts = (old_attempts + extra_attempts)
+        .min(MAX_ATTEMPTS)
+        .max(old_attempts);
     let fields = vec![
         ("retry.attempts", json!(attempts)),
         ("retry.backoff", json!("exponential")),
@@ -218,12 +226,13 @@ fn may_duplicate(system: &System<'_>, call: &Call<'_>) -> bool {
     system.may_write(call) && !call.settings.knows_repetitions
 }
 
-/// True if the model sends reads on a call whose traced operations may be writes. It would then retry what `idempotent_only` excludes.
+/// True if the model treats a call as a read although its traced operations may be writes. The simulation would then retry requests that
+/// `idempotent_only` excludes in the real system.
 fn hides_writes(system: &System<'_>, call: &Call<'_>) -> bool {
     may_duplicate(system, call) && !system.writes(call)
 }
 
-/// Restricts the retries of a cure to those that cannot apply a write twice; `None` if the model cannot tell which these are.
+/// Restricts a fix to retries that cannot apply a write twice. Returns `None` if the model cannot tell reads from writes.
 fn without_duplicate_writes(system: &System<'_>, call: &Call<'_>, mut cure: Cure) -> Option<Cure> {
     if hides_writes(system, call) {
         return None;
@@ -237,7 +246,7 @@ fn without_duplicate_writes(system: &System<'_>, call: &Call<'_>, mut cure: Cure
     Some(cure)
 }
 
-/// Retries, the safest first: quick ones for the failure of one replica, then slow ones that outlast a short outage.
+/// Candidate retry policies, safest first: fast retries for one failed replica, then slow retries that outlast a short outage.
 fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
     let name = call.name;
     let mut cures = Vec::new();
@@ -262,25 +271,25 @@ fn retries(system: &System<'_>, call: &Call<'_>) -> Vec<Cure> {
             cure(call, "retry-rules", format!("{remedy}, {suffix}"), &fields)
         };
         let with_writes = variant(false, "writes included");
-        let keys = deduplication(system, call.to).map(|change| Cure {
+        let deduplicate = deduplication(system, call.to).map(|change| Cure {
             change,
             lab: "idempotency-keys",
         });
         if !hides_writes(system, call) {
             cures.push(variant(true, "for idempotent requests only"));
         }
-        cures.extend(keys.and_then(|keys| Cure::combined(&[keys, with_writes])));
+        cures.extend(deduplicate.and_then(|first_fix| Cure::combined(&[first_fix, with_writes])));
     }
     cures
 }
 
 /// Retries for an outcome that the call does not retry yet, such as a conflict.
 fn retry_also(system: &System<'_>, call: &Call<'_>, outcome: Outcome) -> Option<Cure> {
-    let listed = system.expanded["calls"][call.name]["retry"]["on"].as_array();
-    let mut on = listed.cloned().unwrap_or_default();
-    on.push(json!(outcome.word()));
+    let current_outcomes = system.expanded["calls"][call.name]["retry"]["on"].as_array();
+    let mut retry_on = current_outcomes.cloned().unwrap_or_default();
+    retry_on.push(json!(outcome.word()));
     let (attempts, mut fields) = backoff(call, 2, "10ms");
-    fields.push(("retry.on", on.into()));
+    fields.push(("retry.on", retry_on.into()));
     let remedy = format!(
         "Retry {} after \"{}\": up to {attempts} attempts, with jittered backoff",
         call.name,
@@ -316,20 +325,20 @@ fn outlier_detection(system: &System<'_>, call: &Call<'_>) -> Option<Cure> {
     applies.then(|| cure(call, "load-balancing", remedy, &[("eject", eject)]))
 }
 
-/// Cures for a call that is too slow for a latency objective of `limit` seconds.
+/// Candidate fixes for a call that is too slow for a latency SLO of `limit` seconds.
 pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f64>) -> Vec<Cure> {
     let name = call.name;
-    let short = round_up(limit.unwrap_or(1.0) / 5.0);
+    let short_wait = round_up(limit.unwrap_or(1.0) / 5.0);
     let mut cures = Vec::new();
     if system.node(call.to).members() > 1 {
-        for (balance, words) in [
+        for (balance, target) in [
             (
                 "least-outstanding",
                 "the replica with the fewest requests in flight",
             ),
             ("nearest", "the nearest replica"),
         ] {
-            let remedy = format!("Route the call {name} to {words}");
+            let remedy = format!("Route the call {name} to {target}");
             cures.push(cure(
                 call,
                 "load-balancing",
@@ -341,12 +350,12 @@ pub(super) fn for_latency(system: &System<'_>, call: &Call<'_>, limit: Option<f6
     if call.settings.hedge.is_none() && !may_duplicate(system, call) {
         let remedy = format!(
             "Hedge {name}: send a second attempt after {}",
-            readable(short)
+            readable(short_wait)
         );
-        let hedge = json!({ "after": short.to_string(), "budget": "20%" });
+        let hedge = json!({ "after": short_wait.to_string(), "budget": "20%" });
         cures.push(cure(call, "hedged-requests", remedy, &[("hedge", hedge)]));
     }
-    cures.extend(timeout_with_retries(system, call, short));
+    cures.extend(timeout_with_retries(system, call, short_wait));
     cures
 }
 

@@ -1,4 +1,4 @@
-//! Candidate fixes for the symptoms of a run, the most conventional first. Measurement decides which of them work.
+//! Candidate fixes (`Cure`s) for the symptoms of a run, most conventional first. The search simulates them to find which ones work.
 
 mod calls;
 mod nodes;
@@ -28,11 +28,13 @@ impl Cure {
         Self { change, lab }
     }
 
-    /// Earlier steps followed by this one, without those that it overwrites completely.
+    /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
     pub(super) fn after(self, steps: &[Self]) -> Vec<Self> {
-        let sets = |path: &String| self.change.fix.iter().any(|(changed, _)| changed == path);
-        let remains = |step: &&Self| !step.change.fix.iter().all(|(path, _)| sets(path));
-        let mut steps: Vec<_> = steps.iter().filter(remains).cloned().collect();
+        let overwrites =
+            |path: &String| self.change.fix.iter().any(|(own_path, _)| own_path == path);
+        let is_still_needed =
+            |step: &&Self| !step.change.fix.iter().all(|(path, _)| overwrites(path));
+        let mut steps: Vec<_> = steps.iter().filter(is_still_needed).cloned().collect();
         steps.push(self);
         steps
     }
@@ -77,11 +79,11 @@ pub(super) fn relief(system: &System<'_>, resource: Resource) -> Vec<Cure> {
     }
 }
 
-/// Rules that prevent failures in general. There are many such findings, and they rarely cure a given failure.
-const PRECAUTIONS: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "endless-queue"];
+/// General-purpose lint rules. They produce many findings, which rarely fix a specific failure.
+const GENERAL_RULES: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "endless-queue"];
 
-/// The candidates for a check that a run does not pass. `limit` is a latency in seconds that the run exceeds. For a fault that a
-/// stress test injected, the cures for its symptoms come before general advice.
+/// Returns the candidate fixes for a check that a run does not pass. `limit` is the exceeded latency threshold, in seconds. If a stress test injected
+/// the fault, fixes for its symptoms come before general advice.
 pub(super) fn candidates(
     system: &System<'_>,
     check: &Check,
@@ -90,19 +92,19 @@ pub(super) fn candidates(
     is_injected: bool,
 ) -> Vec<Cure> {
     let symptoms = Symptoms::of(system, run);
-    let failed = || symptoms.failed.iter().take(MAX_SYMPTOMS);
-    // Health checks follow retries, which also save the requests that fail before a check does.
+    let failures = || symptoms.failed.iter().take(MAX_SYMPTOMS);
+    // Health checks are proposed later, after retries, because retries also save the requests that fail before detection.
     let mut advice = apply_rules(system);
     advice.retain(|advice| advice.rule != "no-health-check");
-    let is_early = |advice: &&Advice| {
-        advice.rule == "deep-readiness" || !is_injected && !PRECAUTIONS.contains(&advice.rule)
+    let is_priority = |advice: &&Advice| {
+        advice.rule == "deep-readiness" || !is_injected && !GENERAL_RULES.contains(&advice.rule)
     };
     let saturated = || symptoms.saturated.iter().take(MAX_SYMPTOMS).copied();
     let slowest = symptoms.slowest.map(|(node, _)| node);
     let mut cures = Vec::new();
     if check.is_about_data() {
         cures.extend(nodes::guarantees(system));
-        cures.extend(failed().flat_map(|attempts| calls::longer_timeouts(system, run, attempts)));
+        cures.extend(failures().flat_map(|attempts| calls::longer_timeouts(system, run, attempts)));
         cures.extend(advice.iter().map(as_cure));
         cures.extend(nodes::switches(system, true));
         cures.extend(nodes::leases(system));
@@ -111,58 +113,59 @@ pub(super) fn candidates(
         cures.extend(nodes::scale_in(system));
     }
     cures.extend(nodes::redundancy(system));
-    cures.extend(advice.iter().filter(is_early).map(as_cure));
+    cures.extend(advice.iter().filter(is_priority).map(as_cure));
     cures.extend(
         symptoms
             .pools
             .iter()
             .flat_map(|pool| relief(system, pool.resource)),
     );
-    // Capacity makes up for many mistakes, so it comes first only for a node that is saturated throughout.
+    // Extra capacity hides many mistakes, so propose it early only for a node with high mean utilisation.
     let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
     cures.extend(
         saturated()
             .filter(is_overloaded)
             .flat_map(|node| nodes::capacity(system, node)),
     );
-    cures.extend(failed().flat_map(|attempts| for_failed(system, run, attempts, is_injected)));
+    cures.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
     let suspects = || {
         slowest
             .into_iter()
             .chain(system.hit_by_faults())
             .take(MAX_SYMPTOMS)
     };
-    let into = |node: u16| system.calls().filter(move |call| call.to == node);
-    let slow_calls = || suspects().flat_map(into).filter(|_| limit.is_some());
+    let calls_to = |node: u16| system.calls().filter(move |call| call.to == node);
+    let slow_calls = || suspects().flat_map(calls_to).filter(|_| limit.is_some());
     cures.extend(slow_calls().flat_map(|call| calls::for_latency(system, &call, limit)));
     cures.extend(saturated().flat_map(|node| nodes::capacity(system, node)));
     cures.extend(nodes::partitions(system));
     let switches = nodes::switches(system, false);
-    let late = advice.iter().map(as_cure).chain(switches);
+    let general_fixes = advice.iter().map(as_cure).chain(switches);
     // Load shedding drops requests and fallbacks degrade responses, so both follow the lossless fixes above.
     let shedding = saturated().filter_map(|node| nodes::load_shedding(system, node));
-    let given_up = failed()
+    let bad_calls = failures()
         .map(|attempts| system.call(attempts.route))
         .chain(slow_calls());
-    let fallbacks = given_up.filter_map(|call| calls::fallback(system, &call, limit));
+    let fallbacks = bad_calls.filter_map(|call| calls::fallback(system, &call, limit));
     if is_injected {
-        cures.extend(fallbacks.chain(late));
+        cures.extend(fallbacks.chain(general_fixes));
     } else {
-        cures.extend(late.chain(shedding).chain(fallbacks));
+        cures.extend(general_fixes.chain(shedding).chain(fallbacks));
     }
     distinct(cures)
 }
 
-/// A stress test judges writes separately, so retries of reads alone cannot end its harm.
-fn for_failed(
+/// Candidate fixes for failed attempts. In a stress test, skipping broken connections comes first: writes are scored separately, so retrying only
+/// reads is not enough.
+fn attempt_fixes(
     system: &System<'_>,
     run: &Run,
     failed: &FailedAttempts,
     is_injected: bool,
 ) -> Vec<Cure> {
     let mut cures = calls::for_failures(system, run, failed);
-    let place = if is_injected { 0 } else { cures.len() };
-    cures.splice(place..place, calls::reconnection(system, failed));
+    let position = if is_injected { 0 } else { cures.len() };
+    cures.splice(position..position, calls::reconnection(system, failed));
     cures
 }
 
@@ -176,7 +179,7 @@ fn distinct(cures: Vec<Cure>) -> Vec<Cure> {
     for cure in cures {
         if distinct
             .iter()
-            .all(|known| known.change.fix != cure.change.fix)
+            .all(|other| other.change.fix != cure.change.fix)
         {
             distinct.push(cure);
         }

@@ -1,4 +1,4 @@
-//! Cures that change nodes. They go by parameter names, and a candidate that the planner refuses is dropped.
+//! Candidate fixes that change nodes. They are chosen by parameter name, and the search drops any that the planner rejects.
 
 use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
@@ -14,11 +14,17 @@ use crate::guidance::advisor::system::{System, path, readable, typed};
 /// The maximum number of single-parameter changes to try when no symptom suggests a fix.
 const MAX_SWITCHES: usize = 32;
 
-fn set(node: &NodeShape, lab: &'static str, remedy: String, field: &str, value: Value) -> Cure {
+fn set_field(
+    node: &NodeShape,
+    lab: &'static str,
+    remedy: String,
+    field: &str,
+    value: Value,
+) -> Cure {
     Cure::new(lab, remedy, vec![(path("nodes", &node.name, field), value)])
 }
 
-/// More replicas, or more workers, in growing steps.
+/// Candidate fixes that add capacity to a node, such as more replicas or threads, in increasing amounts.
 pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
     let (node, parameters) = (system.node(index), system.parameters(index));
     let name = &node.name;
@@ -28,24 +34,36 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
     } else if let Some(old) = replicas(parameters) {
         for new in [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old, 10 * old] {
             let remedy = format!("Scale {name} to {new} replicas");
-            cures.push(set(node, "scaling-cost", remedy, "replicas", json!(new)));
+            cures.push(set_field(
+                node,
+                "scaling-cost",
+                remedy,
+                "replicas",
+                json!(new),
+            ));
         }
     }
     if let Some(old) = parameters["concurrency"].as_u64() {
         for new in [2 * old, 4 * old, 16 * old] {
             let remedy = format!("Raise the concurrency limit of {name} to {new}");
-            cures.push(set(node, "scaling-cost", remedy, "concurrency", json!(new)));
+            cures.push(set_field(
+                node,
+                "scaling-cost",
+                remedy,
+                "concurrency",
+                json!(new),
+            ));
         }
     }
     if let Some(old) = parameters["queue"].as_u64() {
         let new = 10 * old.max(10);
         let remedy = format!("Raise the queue limit of {name} to {new}");
-        cures.push(set(node, "backpressure", remedy, "queue", json!(new)));
+        cures.push(set_field(node, "backpressure", remedy, "queue", json!(new)));
     }
     if parameters["replication"]["mode"] == "single" {
         let remedy = format!("Add two read replicas to {name}; reads may be stale");
         let replication = json!({ "mode": "leader-follower", "replicas": 3, "reads": "any" });
-        cures.push(set(
+        cures.push(set_field(
             node,
             "read-replicas",
             remedy,
@@ -56,7 +74,7 @@ pub(super) fn capacity(system: &System<'_>, index: u16) -> Vec<Cure> {
     cures
 }
 
-/// A higher CPU limit, or more cores.
+/// Candidate fixes that raise the CPU limit or add cores.
 fn cpu(node: &NodeShape, parameters: &Value) -> Vec<Cure> {
     let (name, cpu) = (&node.name, &parameters["cpu"]);
     let limits = cpu["limit"]
@@ -65,11 +83,11 @@ fn cpu(node: &NodeShape, parameters: &Value) -> Vec<Cure> {
         .flat_map(|old| [2.0 * old, 4.0 * old]);
     let limits = limits.map(|new| {
         let remedy = format!("Raise the CPU limit of {name} to {new}");
-        set(node, "cpu-throttling", remedy, "cpu.limit", json!(new))
+        set_field(node, "cpu-throttling", remedy, "cpu.limit", json!(new))
     });
     let cores = cpu["cores"].as_u64().map(|old| {
         let remedy = format!("Give each replica of {name} {} cores", 2 * old);
-        set(node, "cpu-throttling", remedy, "cpu.cores", json!(2 * old))
+        set_field(node, "cpu-throttling", remedy, "cpu.cores", json!(2 * old))
     });
     limits.chain(cores).collect()
 }
@@ -89,30 +107,30 @@ fn autoscale_minimum(min: u64, max: u64) -> Vec<(String, Value)> {
     ]
 }
 
-/// A higher maximum for sustained load, or a higher minimum for bursts that are faster than the autoscaler.
+/// Candidate fixes that raise the autoscaler's maximum (for sustained load) or its minimum (for bursts that outpace it).
 fn autoscaling(node: &NodeShape, min: u64, max: u64) -> Vec<Cure> {
     let name = &node.name;
-    let maxima = [2 * max, 5 * max].map(|new| {
+    let max_fixes = [2 * max, 5 * max].map(|new| {
         let remedy = format!("Raise the autoscaler's maximum for {name} to {new} replicas");
-        set(node, "autoscaling", remedy, "autoscale.max", json!(new))
+        set_field(node, "autoscaling", remedy, "autoscale.max", json!(new))
     });
-    let minima = [2 * min, 3 * min, 5 * min, 10 * min].map(|new| {
-        let range = if new > max {
+    let min_fixes = [2 * min, 3 * min, 5 * min, 10 * min].map(|new| {
+        let raised_bounds = if new > max {
             "minimum and maximum"
         } else {
             "minimum"
         };
-        let remedy = format!("Raise the autoscaler's {range} for {name} to {new} replicas");
+        let remedy = format!("Raise the autoscaler's {raised_bounds} for {name} to {new} replicas");
         Cure::new(
             "autoscaling",
             remedy,
             below(node, &autoscale_minimum(new, max)),
         )
     });
-    maxima.into_iter().chain(minima).collect()
+    max_fixes.into_iter().chain(min_fixes).collect()
 }
 
-/// Fewer replicas, for an objective on cost.
+/// Candidate fixes that remove replicas, to meet a cost SLO.
 pub(super) fn scale_in(system: &System<'_>) -> Vec<Cure> {
     let mut cures = Vec::new();
     for (index, node, _) in system.nodes() {
@@ -132,25 +150,31 @@ pub(super) fn scale_in(system: &System<'_>) -> Vec<Cure> {
                         below(node, &autoscale_minimum(new, max)),
                     )
                 }
-                None => set(node, "scaling-cost", remedy, "replicas", json!(new)),
+                None => set_field(node, "scaling-cost", remedy, "replicas", json!(new)),
             });
         }
     }
     cures
 }
 
-/// A short queue, which trades availability for latency.
+/// Proposes a short queue, which lowers latency at the cost of availability.
 pub(super) fn load_shedding(system: &System<'_>, index: u16) -> Option<Cure> {
     let node = system.node(index);
-    let places = node.concurrency?;
+    let queue_limit = node.concurrency?;
     let remedy = format!(
-        "Shed load at {}: queue at most {places} requests per instance",
+        "Shed load at {}: queue at most {queue_limit} requests per instance",
         node.name
     );
-    Some(set(node, "backpressure", remedy, "queue", json!(places)))
+    Some(set_field(
+        node,
+        "backpressure",
+        remedy,
+        "queue",
+        json!(queue_limit),
+    ))
 }
 
-/// More events in flight to the subscribers of each topic.
+/// Candidate fixes that let each topic deliver more events in parallel.
 pub(super) fn partitions(system: &System<'_>) -> Vec<Cure> {
     let mut cures = Vec::new();
     for (index, node, kind) in system.nodes() {
@@ -158,7 +182,7 @@ pub(super) fn partitions(system: &System<'_>) -> Vec<Cure> {
             let old = system.parameters(index)["topics"][topic]["parallel"].as_u64();
             cures.extend(old.map(|old| {
                 let remedy = format!("Deliver up to {} events of {topic} in parallel", 4 * old);
-                set(
+                set_field(
                     node,
                     "sync-or-events",
                     remedy,
@@ -176,15 +200,17 @@ fn has_replicated_log(parameters: &Value) -> bool {
     parameters["kind"] == "locks" || parameters["kind"] == "orchestrator"
 }
 
-/// The number of replicas that share the load of a node. Independent caches would serve stale entries, and a router with
-/// cross-shard transactions has one process.
+/// The number of replicas that share a node's load, or `None` if the node cannot scale out: unsharded caches would serve stale entries, and a router
+/// with cross-shard transactions has one process.
 fn replicas(parameters: &Value) -> Option<u64> {
-    let has_pairs = parameters["pairs"].get(0).is_some();
-    let scales = parameters["sharded"] != false && !has_pairs && !has_replicated_log(parameters);
-    parameters["replicas"].as_u64().filter(|_| scales)
+    let is_cross_shard = parameters["pairs"].get(0).is_some();
+    let can_scale =
+        parameters["sharded"] != false && !is_cross_shard && !has_replicated_log(parameters);
+    parameters["replicas"].as_u64().filter(|_| can_scale)
 }
 
-/// Replicas for the single points of failure that faults hit: all at once, since one that remains may hide any gain.
+/// Proposes replicating every single point of failure that a fault targets. They are replicated together, because one remaining outage could hide the
+/// gain.
 pub(super) fn redundancy(system: &System<'_>) -> Option<Cure> {
     let is_real = |node: &u16| system.node(*node).name != UNTRACED_CONSUMERS;
     let nodes = system.hit_by_faults().filter(is_real);
@@ -205,7 +231,7 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
             .any(|fault| fault["target"] == format!("zone:{zone}"))
     });
     let mut fields = Vec::new();
-    let mut survivor = format!("leader:{name}");
+    let mut instance = format!("leader:{name}");
     let is_single = system.initial_replicas(index) == 1;
     let mut remedy = if !is_single {
         zone.map(|_| format!("Spread {name}"))?
@@ -218,7 +244,7 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
             Some((_, max)) => fields = autoscale_minimum(replicas, max),
             None => fields.push(("replicas".to_owned(), json!(replicas))),
         }
-        survivor = format!("{name}/1");
+        instance = format!("{name}/1");
         format!("Run {replicas} replicas of {name}")
     } else if parameters["replication"].is_object() {
         fields.push((
@@ -234,8 +260,8 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
     };
     if let Some(zone) = zone {
         let (region, _) = zone.split_once('/')?;
-        let others = ["a", "b", "c"].map(|letter| format!("{region}/{letter}"));
-        let others = others.into_iter().filter(|other| other != zone).take(2);
+        let all_zones = ["a", "b", "c"].map(|letter| format!("{region}/{letter}"));
+        let others = all_zones.into_iter().filter(|other| other != zone).take(2);
         fields.push((
             "zones".to_owned(),
             [zone.to_owned()].into_iter().chain(others).collect(),
@@ -243,26 +269,26 @@ fn replicate(system: &System<'_>, index: u16) -> Option<Cure> {
         remedy += " across three zones";
     }
     let mut fix = below(node, &fields);
-    // A node's name targets all its processes. The fault must go on hitting one, as it does in the original scenario.
-    let is_on_process = |fault: &Value| {
-        let stops = ["crash", "restart", "pause"]
+    // A fault on a node name hits all its processes. Retarget it so that it still hits only one, as in the original scenario.
+    let stops_process = |fault: &Value| {
+        let is_outage = ["crash", "restart", "pause"]
             .iter()
             .any(|kind| fault["fault"] == *kind);
-        is_single && fault["target"] == *name && stops
+        is_single && fault["target"] == *name && is_outage
     };
-    let on_process = faults
+    let process_faults = faults
         .iter()
         .enumerate()
-        .filter(|(_, fault)| is_on_process(fault));
-    fix.extend(on_process.map(|(place, _)| (format!("faults.{place}.target"), json!(survivor))));
+        .filter(|(_, fault)| stops_process(fault));
+    fix.extend(process_faults.map(|(i, _)| (format!("faults.{i}.target"), json!(instance))));
     if fix.len() > fields.len() {
         remedy =
-            format!("{remedy} (the scenario's fault then targets only the instance {survivor})");
+            format!("{remedy} (the scenario's fault then targets only the instance {instance})");
     }
     Some(Cure::new("nines", remedy, fix))
 }
 
-/// The settings that give a node a guarantee that it lacks, one at a time and all together.
+/// Candidate fixes that give a node the guarantees that it lacks, both separately and combined.
 pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
     let mut cures = Vec::new();
     for (index, node, kind) in system.nodes() {
@@ -271,8 +297,8 @@ pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
             .into_iter()
             .map(|weakness| weakness.fix)
             .collect();
-        let together = (node_cures.len() > 1).then(|| node_cures.concat());
-        cures.extend(node_cures.into_iter().chain(together).map(|fix| {
+        let combined_fix = (node_cures.len() > 1).then(|| node_cures.concat());
+        cures.extend(node_cures.into_iter().chain(combined_fix).map(|fix| {
             let remedy = format!("{} at {}", remedy(&fix), node.name);
             Cure::new("consistency-spectrum", remedy, below(node, &fix))
         }));
@@ -286,14 +312,14 @@ pub(super) fn guarantees(system: &System<'_>) -> Vec<Cure> {
 
 /// Longer leases for lock services, to outlast a paused holder.
 pub(super) fn leases(system: &System<'_>) -> Vec<Cure> {
-    let longer = |index: u16, node: &NodeShape| {
+    let extend_lease = |index: u16, node: &NodeShape| {
         let lease = system
             .parameters(index)
             .get("lease")
             .filter(|_| system.traits(index).grants_locks)?;
         let lease = typed::<Span>(lease)? * 5;
         let remedy = format!("Raise the lease of {} to {}", node.name, readable(lease));
-        Some(set(
+        Some(set_field(
             node,
             "double-spend",
             remedy,
@@ -303,23 +329,23 @@ pub(super) fn leases(system: &System<'_>) -> Vec<Cure> {
     };
     system
         .nodes()
-        .filter_map(|(index, node, _)| longer(index, node))
+        .filter_map(|(index, node, _)| extend_lease(index, node))
         .collect()
 }
 
-/// Each flag of a node that is off, such as fencing, and optionally each other value of a choice, such as an isolation level. Choices
-/// often trade correctness for speed, so they suit only checks of correctness.
+/// Candidate fixes that turn on one node flag, such as fencing. With `with_choices`, also tries each alternative value of a choice, such as the
+/// isolation level. Choices often trade correctness for speed, so try them only for correctness checks.
 pub(super) fn switches(system: &System<'_>, with_choices: bool) -> Vec<Cure> {
     let mut cures = Vec::new();
     for (index, node, _) in system.nodes() {
-        let mut declared = Vec::new();
-        system.scenario.nodes[&node.name].list("", &mut declared);
-        for (field, param) in declared {
+        let mut declared_params = Vec::new();
+        system.scenario.nodes[&node.name].list("", &mut declared_params);
+        for (field, param) in declared_params {
             let field = field.trim_start_matches('.');
             let parts = || field.split('.');
-            let old = parts().fold(system.parameters(index), |value, part| &value[part]);
+            let current_value = parts().fold(system.parameters(index), |value, part| &value[part]);
             if param.tag
-                || old.is_null()
+                || current_value.is_null()
                 || parts().any(|part| ["handlers", "queueing"].contains(&part))
             {
                 continue;
@@ -331,16 +357,22 @@ pub(super) fn switches(system: &System<'_>, with_choices: bool) -> Vec<Cure> {
                 }
                 _ => continue,
             };
-            cures.extend(values.into_iter().filter(|new| new != old).map(|new| {
-                let shown = new.as_str().map_or_else(|| new.to_string(), str::to_owned);
-                set(
-                    node,
-                    "",
-                    format!("Set {field} of {} to {shown}", node.name),
-                    field,
-                    new,
-                )
-            }));
+            cures.extend(
+                values
+                    .into_iter()
+                    .filter(|new| new != current_value)
+                    .map(|new| {
+                        let value_text =
+                            new.as_str().map_or_else(|| new.to_string(), str::to_owned);
+                        set_field(
+                            node,
+                            "",
+                            format!("Set {field} of {} to {value_text}", node.name),
+                            field,
+                            new,
+                        )
+                    }),
+            );
         }
     }
     cures.truncate(MAX_SWITCHES);
