@@ -1,4 +1,4 @@
-//! Released names of items that have moved. `docs/upgrading.md` lists the replacements.
+//! Re-exports that keep the released paths of moved items working. `docs/upgrading.md` lists the replacements.
 
 pub(crate) mod scenario {
     pub use crate::node_kinds::balancer::params::Balancer;

@@ -73,19 +73,19 @@ impl Link {
             form_urlencoded::parse(query.trim_start_matches('?').as_bytes())
                 .into_owned()
                 .collect();
-        let value = |name: &str| {
+        let value_of = |name: &str| {
             pairs
                 .iter()
                 .find(|(key, _)| key == name)
                 .map(|(_, value)| value.as_str())
         };
-        let (lab, original) = source(
-            value("lab"),
+        let (lab, original) = load_base_scenario(
+            value_of("lab"),
             fragment.trim_start_matches('#'),
             find,
             &mut problems,
         );
-        let start = Self {
+        let base_link = Self {
             document: original.clone(),
             original,
             lab,
@@ -94,7 +94,7 @@ impl Link {
             view: Vec::new(),
             problems,
         };
-        let mut link = start.resolve(&pairs);
+        let mut link = base_link.resolve(&pairs);
 
         if link.document != link.original
             && let Err(issues) = link.original.check_solution(&link.document)
@@ -149,11 +149,11 @@ impl Link {
         Self::follow_with_revisions(text, find, &[])
     }
 
-    /// Opens a whole link with `open`, and refuses it if it has any problem.
+    /// Parses a full URL with `open`, and fails if any part of the link is invalid.
     fn open_strictly(text: &str, open: impl FnOnce(&str, &str) -> Self) -> Result<Self, Issues> {
         let (query, fragment) = Self::parts(text);
-        let names_lab = query.split('&').any(|pair| pair.starts_with("lab="));
-        if !names_lab && !fragment.starts_with("s1=") {
+        let has_lab = query.split('&').any(|pair| pair.starts_with("lab="));
+        if !has_lab && !fragment.starts_with("s1=") {
             let problem =
                 "expected a link with ?lab=... or #s1=..., found no scenario in this link";
             return Err(Issue {
@@ -187,19 +187,22 @@ impl Link {
 
     /// Reads the parameters of a query in order.
     fn read_all(mut self, pairs: &[(String, String)]) -> Self {
-        for (place, (name, value)) in pairs.iter().enumerate() {
-            if pairs[..place].iter().any(|(before, _)| before == name) {
+        for (index, (name, value)) in pairs.iter().enumerate() {
+            if pairs[..index]
+                .iter()
+                .any(|(earlier_name, _)| earlier_name == name)
+            {
                 self.problems.push(duplicate_parameter(name));
             } else {
-                self.read(name, value);
+                self.read_parameter(name, value);
             }
         }
         self
     }
 
-    /// Reads one `name=value`.
-    fn read(&mut self, name: &str, value: &str) {
-        let problem = match name {
+    /// Applies one `name=value` query parameter, or records why it is invalid.
+    fn read_parameter(&mut self, name: &str, value: &str) {
+        let expected_format = match name {
             "lab" => None,
             "seed" => value
                 .parse()
@@ -219,7 +222,7 @@ impl Link {
             }
             _ => return self.apply_setting(name, value),
         };
-        let issue = problem.map(|allowed| Issue {
+        let issue = expected_format.map(|allowed| Issue {
             path: name.to_owned(),
             problem: format!("expected {allowed}, found \"{}\"", shorten(value)),
         });
@@ -228,18 +231,19 @@ impl Link {
 
     /// Applies a setting, unless it is refused or makes the scenario invalid.
     fn apply_setting(&mut self, name: &str, value: &str) {
-        let mut changed = self.document.clone();
-        let applied = apply(&mut changed, name, value).map_err(|issue| shortened(issue).into());
-        match applied.and_then(|()| changed.scenario()) {
-            Ok(_) => self.document = changed,
+        let mut candidate = self.document.clone();
+        let result =
+            apply(&mut candidate, name, value).map_err(|issue| with_short_path(issue).into());
+        match result.and_then(|()| candidate.scenario()) {
+            Ok(_) => self.document = candidate,
             Err(issues) => self.problems.extend(issues.0),
         }
     }
 
     fn add_interventions(&mut self, packed: &str) {
-        let before = self.document.clone();
+        let backup = self.document.clone();
         if let Err(problems) = self.try_interventions(packed) {
-            self.document = before;
+            self.document = backup;
             let path = || "x".to_owned();
             let issues = problems.into_iter().map(|problem| Issue {
                 path: path(),
@@ -273,9 +277,9 @@ impl Link {
         if self.document.get("challenge") != self.original.get("challenge") {
             return None;
         }
-        let states = controls(&self.document, &self.original);
+        let control_states = controls(&self.document, &self.original);
         let moves = moves_since(&self.document, &self.original);
-        let settings: Vec<_> = states
+        let settings: Vec<_> = control_states
             .into_iter()
             .filter(ControlState::is_changed)
             .map(|state| (state.name, state.text))
@@ -285,9 +289,9 @@ impl Link {
             Some(Value::Array(faults)) => faults.clone(),
             _ => Vec::new(),
         };
-        let kept = faults(&self.original).len();
-        let interventions =
-            faults(&self.document).split_off(kept.min(faults(&self.document).len()));
+        let original_fault_count = faults(&self.original).len();
+        let interventions = faults(&self.document)
+            .split_off(original_fault_count.min(faults(&self.document).len()));
         let mut rebuilt = self.original.clone();
         for (name, text) in &settings {
             apply(&mut rebuilt, name, text).ok()?;
@@ -295,8 +299,8 @@ impl Link {
         for fault in &interventions {
             rebuilt.intervene(fault.clone());
         }
-        let others = differences(&rebuilt, &self.document)?;
-        Some(([settings, others].concat(), interventions))
+        let other_settings = differences(&rebuilt, &self.document)?;
+        Some(([settings, other_settings].concat(), interventions))
     }
 }
 
@@ -336,13 +340,13 @@ fn duplicate_parameter(name: &str) -> Issue {
     }
 }
 
-fn shortened(mut issue: Issue) -> Issue {
+fn with_short_path(mut issue: Issue) -> Issue {
     issue.path = shorten(&issue.path);
     issue
 }
 
-/// The scenario that a link starts from.
-fn source(
+/// Loads the lab id and base scenario of a link. On an error, records it in `problems` and falls back to the default lab.
+fn load_base_scenario(
     lab: Option<&str>,
     fragment: &str,
     find: impl FnOnce(&str) -> Result<Document, String>,
@@ -379,9 +383,9 @@ fn source(
 
 /// The scenario of a preset.
 fn preset(id: &str) -> Result<Document, String> {
-    let known = presets::all().iter().map(|preset| preset.id);
+    let known_ids = presets::all().iter().map(|preset| preset.id);
     let document = presets::find(id).map(|preset| preset.document());
-    document.ok_or_else(|| presets::unknown(id, known))
+    document.ok_or_else(|| presets::unknown(id, known_ids))
 }
 
 fn open_packed(packed: &str) -> Result<Document, Issues> {
@@ -396,7 +400,7 @@ mod tests {
 
     use super::*;
 
-    fn reopened(link: &Link) -> Link {
+    fn round_trip(link: &Link) -> Link {
         let address = link.address();
         let (query, fragment) = address.split_once('#').unwrap_or((&address, ""));
         Link::open(query, fragment)
@@ -425,18 +429,18 @@ mod tests {
         );
         assert_eq!(Link::lab_of("lab=start", "#s1=AAAA"), None);
         assert_eq!(Link::lab_of("rate=5/s", ""), None);
-        let elsewhere = |id: &str| {
+        let find_custom_lab = |id: &str| {
             assert_eq!(id, "elsewhere");
             Ok(presets::first().document())
         };
         let text = "https://example.org/?lab=elsewhere&rate=300/s";
-        let link = Link::follow_with(text, elsewhere).unwrap();
+        let link = Link::follow_with(text, find_custom_lab).unwrap();
         assert_eq!(link.lab.as_deref(), Some("elsewhere"));
         assert!(link.address().starts_with("?lab=elsewhere&rate=300/s"));
         let (query, fragment) = Link::parts(text);
-        let refused = Link::open_with(query, fragment, |_| Err("found none".to_owned()));
-        assert_eq!(refused.lab.as_deref(), Some(DEFAULT_LAB));
-        assert_eq!(refused.problems[0].to_string(), "lab: found none");
+        let fallback_link = Link::open_with(query, fragment, |_| Err("found none".to_owned()));
+        assert_eq!(fallback_link.lab.as_deref(), Some(DEFAULT_LAB));
+        assert_eq!(fallback_link.problems[0].to_string(), "lab: found none");
     }
 
     #[test]
@@ -451,10 +455,14 @@ mod tests {
             address,
             format!("?lab=start&rate=300/s&latency=5ms&seed=7&t=12.43s&e={ENGINE}")
         );
-        let again = reopened(&link);
-        assert_eq!(again.document.scenario(), link.document.scenario());
+        let decoded_link = round_trip(&link);
+        assert_eq!(decoded_link.document.scenario(), link.document.scenario());
         assert_eq!(
-            (again.seed, again.at, again.problems.len()),
+            (
+                decoded_link.seed,
+                decoded_link.at,
+                decoded_link.problems.len()
+            ),
             (7, Some(12.43), 0)
         );
     }
@@ -470,7 +478,7 @@ mod tests {
             "{address}"
         );
         assert_eq!(
-            reopened(&link).document.scenario(),
+            round_trip(&link).document.scenario(),
             link.document.scenario()
         );
     }
@@ -483,7 +491,7 @@ mod tests {
         let settings = "nodes.db.concurrency=2&calls.app-%3Edb.breaker=default&calls.app-%3Edb.breaker.open=2s";
         assert_eq!(link.address(), format!("?lab=start&{settings}&e={ENGINE}"));
         assert_eq!(
-            reopened(&link).document.scenario(),
+            round_trip(&link).document.scenario(),
             link.document.scenario()
         );
     }
@@ -494,13 +502,16 @@ mod tests {
         link.document.set("story.cues", Value::Null).unwrap();
         link.document.set("story.try", Value::Null).unwrap();
         assert!(link.address().contains("#s1="));
-        let again = reopened(&link);
-        assert_eq!((again.lab, again.document), (None, link.document));
+        let decoded_link = round_trip(&link);
+        assert_eq!(
+            (decoded_link.lab, decoded_link.document),
+            (None, link.document)
+        );
     }
 
     #[test]
     fn a_broken_link_reports_errors_and_loads_its_valid_parts() {
-        for (query, fragment, part) in [
+        for (query, fragment, expected_text) in [
             ("lab=nowhere", "", "unknown lab \"nowhere\"; expected start"),
             ("lab=start&rate=fast", "", "expected a rate"),
             (
@@ -522,7 +533,7 @@ mod tests {
             let messages: Vec<_> = link.problems.iter().map(ToString::to_string).collect();
             assert_eq!(messages.len(), 1, "{query}#{fragment}: {messages:?}");
             assert!(
-                messages[0].contains(part) || part == "s1",
+                messages[0].contains(expected_text) || expected_text == "s1",
                 "{query}#{fragment}: {messages:?}"
             );
             assert!(link.document.scenario().is_ok());
@@ -549,13 +560,13 @@ mod tests {
     fn follow_rejects_a_link_with_any_invalid_part() {
         let link = Link::follow("https://example.org/netsplit/?lab=start&seed=7").unwrap();
         assert_eq!((link.lab.as_deref(), link.seed), (Some("start"), 7));
-        for (text, part) in [
+        for (text, expected_text) in [
             ("https://example.org/", "found no scenario in this link"),
             ("?lab=start&rate=fast", "expected a rate"),
             ("?lab=start&e=999", "a newer Netsplit"),
         ] {
             let issues = Link::follow(text).unwrap_err().to_string();
-            assert!(issues.contains(part), "{text}: {issues}");
+            assert!(issues.contains(expected_text), "{text}: {issues}");
         }
     }
 }

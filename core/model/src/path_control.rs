@@ -1,14 +1,15 @@
-//! The control for a parameter that a link or a block names by its path.
+//! Builds the control for a parameter that a link or an embedded block names by its path.
 
 use netsplit_base::params::Kind;
 
 use crate::runner;
 use crate::scenario::{ControlState, Document, Editor, apply, canonical_path, parameters};
 
-/// The slider spans this factor around the original value, within the parameter's range.
+/// The slider runs from the original value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
-/// The control of the parameter at `path`; `None` if there is none. Its range depends only on `original`, so it stays during a drag.
+/// The control for the parameter at `path`; `None` if there is no such parameter. The range depends only on `original`, so it does not change during a
+/// drag.
 pub fn path_control(document: &Document, original: &Document, path: &str) -> Option<ControlState> {
     let (parent, _) = path.rsplit_once('.')?;
     let canonical = canonical_path(document.value(), path);
@@ -42,9 +43,9 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
 fn largest_valid(document: &Document, path: &str, mut valid: f64, limit: f64) -> f64 {
     let (mut count, mut invalid) = (limit, limit + 1.0);
     while count > valid {
-        let mut changed = document.clone();
-        if apply(&mut changed, path, &Kind::Count.print(count)).is_ok()
-            && runner::plan(&changed).is_ok()
+        let mut candidate = document.clone();
+        if apply(&mut candidate, path, &Kind::Count.print(count)).is_ok()
+            && runner::plan(&candidate).is_ok()
         {
             valid = count;
         } else {

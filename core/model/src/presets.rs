@@ -1,6 +1,6 @@
 //! The labs, in gallery order.
 //!
-//! Without the feature `presets`, only the first is compiled in: the page fetches the others on demand.
+//! Without the feature `presets`, only the first lab is compiled in, and the playground fetches the other labs on demand.
 
 mod challenges;
 mod paths;
@@ -174,8 +174,8 @@ pub fn find(id: &str) -> Option<Preset> {
 /// If `id` is unknown. The error suggests the closest match.
 pub fn named(id: &str) -> Result<Preset, Issues> {
     find(id).ok_or_else(|| {
-        let known = PRESETS.iter().map(|preset| preset.id);
-        Issue::whole(unknown(id, known)).into()
+        let known_ids = PRESETS.iter().map(|preset| preset.id);
+        Issue::whole(unknown(id, known_ids)).into()
     })
 }
 

@@ -3,7 +3,7 @@
 //! A scenario is a JSON [`Document`]. Parsing it gives a [`Scenario`], in which every value has the right type and range but names are
 //! unresolved. The [planner](crate::planner) checks the rest.
 //!
-//! Run limits travel with the `Document`, outside its text, so an experiment that edits a clone honours the caller's limits.
+//! Run limits are stored in the `Document` but not in its JSON, so an experiment that edits a clone honours the caller's limits.
 
 #[doc(hidden)]
 pub use netsplit_scenario::internal::Locks;

@@ -1,6 +1,6 @@
 //! Validates the references of a story and its controls: figures, tiles, embed controls, labels and standard sliders.
 //!
-//! These checks are apart from planning, because an edit that removes a figure must not stop a run.
+//! These checks are separate from planning, because an edit that removes a figure must not stop a run.
 
 use netsplit_base::internal::NameSource;
 use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
@@ -12,10 +12,10 @@ use crate::scenario::{
 };
 use crate::{figures, runner};
 
-/// An embed has room for this many controls.
-const EMBED_CONTROLS: usize = 3;
+/// The maximum number of controls in an embedded view.
+const MAX_EMBED_CONTROLS: usize = 3;
 
-/// The simple view has room for this many sliders beside the control of a step.
+/// The maximum number of sliders in the simple view, in addition to the current step's control.
 const MAX_SLIDERS: usize = 2;
 
 /// Lists the plan's figures for an error message if `id` is not among them.
@@ -38,7 +38,8 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     }
     for (index, step) in story.tries.0.iter().enumerate() {
         if let Some(id) = &step.figure
-            && let Ok(plan) = changed(document, &step.set).and_then(|tried| runner::plan(&tried))
+            && let Ok(plan) =
+                changed(document, &step.set).and_then(|step_document| runner::plan(&step_document))
             && let Some(expected) = unknown_figure(id, &plan)
         {
             let path = path.child("tries").child(&index.to_string());
@@ -64,7 +65,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     .concat();
     check_names(
         &story.embed_controls,
-        ("control", EMBED_CONTROLS),
+        ("control", MAX_EMBED_CONTROLS),
         &states,
         &path.child("embed_controls"),
         issues,
@@ -77,13 +78,13 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     }
     for (index, control) in scenario.controls.iter().enumerate() {
         let path = Path::root().child("controls").child(&index.to_string());
-        let mut before = scenario.controls[..index].iter();
+        let mut earlier_controls = scenario.controls[..index].iter();
         if let Some(slot) = control.replaces
-            && let Some(earlier) = before.find(|earlier| earlier.replaces == Some(slot))
+            && let Some(earlier) = earlier_controls.find(|earlier| earlier.replaces == Some(slot))
         {
-            let (slot, first, second) = (slot.word(), &earlier.name, &control.name);
+            let (slot, first_name, second_name) = (slot.word(), &earlier.name, &control.name);
             let problem = format!(
-                "expected at most one control that replaces the built-in slider {slot}, found {first} and {second}"
+                "expected at most one control that replaces the built-in slider {slot}, found {first_name} and {second_name}"
             );
             issues.add(&path.child("replaces"), problem);
         }
@@ -105,31 +106,31 @@ fn check_names(
     issues: &mut Issues,
 ) {
     if names.len() > max {
-        let found = names.len();
+        let count = names.len();
         issues.add(
             path,
-            format!("expected at most {max} {noun}s, found {found}"),
+            format!("expected at most {max} {noun}s, found {count}"),
         );
     }
-    let known = || states.iter().map(|state| state.name.as_str());
+    let known_names = || states.iter().map(|state| state.name.as_str());
     for name in names
         .iter()
-        .filter(|name| known().all(|known| known != *name))
+        .filter(|name| known_names().all(|known_name| known_name != *name))
     {
-        issues.add(path, unknown(noun, name, known()));
+        issues.add(path, unknown(noun, name, known_names()));
     }
 }
 
 fn check_labels(control: &Control, state: &ControlState, path: &Path, issues: &mut Issues) {
     for value in control.labels.keys() {
-        let is_value = match &state.editor {
+        let is_valid = match &state.editor {
             Editor::Choice { options } | Editor::Several { options } => options.contains(value),
             Editor::Slider { kind, .. } => kind.parse(value).is_ok(),
             Editor::Flag => value.parse::<bool>().is_ok(),
             Editor::Text => value != "none",
             Editor::Part => value == "default",
         };
-        if !(is_value || state.optional && value == "none") {
+        if !(is_valid || state.optional && value == "none") {
             let expected = format!("a value of the control {}", control.name);
             issues.add(&path.child(value), mismatch(&expected, value));
         }

@@ -1,4 +1,4 @@
-//! Items that only other Netsplit crates need. They are no API, and any release may change them.
+//! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 pub use crate::editor::naming::NAMED;
 pub use crate::editor::operations::{OperationChoice, operation_choices};

@@ -31,7 +31,7 @@ use crate::workers::session::{Report, SessionClient};
 
 /// Subscribes to the simulation worker and installs the hooks that send it requests.
 #[hook]
-pub(crate) fn use_session(state: &Handle, client: &SessionClient, is_in_sight: bool) {
+pub(crate) fn use_session(state: &Handle, client: &SessionClient, is_visible: bool) {
     let player = use_mut_ref(|| None::<Player>);
     use_memo((), |()| {
         let (player, dispatch) = (Rc::clone(&player), state.dispatcher());
@@ -48,13 +48,13 @@ pub(crate) fn use_session(state: &Handle, client: &SessionClient, is_in_sight: b
     use_figure(state, client);
     use_latency_breakdown(state, client);
     use_explanation(state, client);
-    use_playing(state, client, player, is_in_sight);
+    use_playing(state, client, player, is_visible);
 }
 
 /// Routes exports to a download, and all other reports to the reducer. During playback, responses pass through the player.
 fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
     match report {
-        Report::Failed(why) => dispatch.dispatch(Action::WorkerFailed(why)),
+        Report::Failed(reason) => dispatch.dispatch(Action::WorkerFailed(reason)),
         Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
             (Response::Written { format, text, .. }, _) => files::written(format, text, dispatch),
@@ -64,12 +64,12 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
     }
 }
 
-/// Requests runs and pending changes. They are sent during rendering, not in an effect, so that the worker and the page
-/// work in parallel.
+/// Sends run requests and pending edits to the worker. They are sent during rendering, not in an effect, so that the worker and the page work in
+/// parallel.
 #[hook]
 fn use_runs(state: &Handle, client: &SessionClient) {
     let last_requested = use_mut_ref(|| 0);
-    // The first step is entered before anything runs, because it may change the settings and the time.
+    // Delay the first run until the first lesson step is applied, because the step may change the settings and the playback time.
     let is_opening = state.runs.summary().is_none() && state.edits.is_busy();
     if !is_opening && last_requested.replace(state.runs.newest()) != state.runs.newest() {
         let (design, seed) = match state.comparison.pending() {
@@ -83,8 +83,8 @@ fn use_runs(state: &Handle, client: &SessionClient) {
             at: state.playback.cursor(),
         });
     }
-    let sent = use_mut_ref(|| 0);
-    if sent.replace(state.edits.sent()) != state.edits.sent() {
+    let last_sent_edit = use_mut_ref(|| 0);
+    if last_sent_edit.replace(state.edits.sent()) != state.edits.sent() {
         match (state.pending_move(), state.edits.request(&state.settings)) {
             (Some(request), _) => client.make_move(request),
             (None, Some(request)) => client.request(Request::Read(request)),
@@ -104,16 +104,16 @@ pub(crate) fn write(state: &State, client: &SessionClient, format: Format) {
 /// Installs the keyboard shortcuts.
 #[hook]
 pub(crate) fn use_keys(state: &Handle, client: &SessionClient) {
-    let latest = use_mut_ref(|| state.clone());
-    latest.replace(state.clone());
+    let latest_state = use_mut_ref(|| state.clone());
+    latest_state.replace(state.clone());
     let client = client.clone();
     use_listener("keydown", move |event: &KeyboardEvent| {
         let command = KeyPress::read(event).and_then(|press| press.command());
-        if let Some(command) =
-            command.filter(|command| !latest.borrow().view.is_embed() || command.works_in_embeds())
+        if let Some(command) = command
+            .filter(|command| !latest_state.borrow().view.is_embed() || command.works_in_embeds())
         {
             event.prevent_default();
-            execute(command, &latest.borrow(), &client);
+            execute(command, &latest_state.borrow(), &client);
         }
     });
 }
@@ -157,11 +157,11 @@ fn execute(command: Command, state: &Handle, client: &SessionClient) {
 
 /// Exposes the page's status to style sheets and tests as attributes of the root element.
 #[hook]
-pub(crate) fn use_root(state: &Handle, drawn: bool) {
+pub(crate) fn use_root(state: &Handle, is_drawn: bool) {
     let status = if state.runs.is_broken() || state.is_stale() {
         "error"
     } else if state.stage().drawn_run() == 0
-        || !drawn
+        || !is_drawn
         || state
             .race
             .variants()
@@ -193,7 +193,7 @@ pub(crate) fn use_root(state: &Handle, drawn: bool) {
 }
 
 /// Builds the initial state from a link and the reader's preferences.
-pub(crate) fn opened(opening: InitialLink) -> State {
+pub(crate) fn initial_state(opening: InitialLink) -> State {
     let entry = Entry {
         is_home: address::is_home(),
         embeds_steps: crate::embed::wants_steps(),

@@ -17,14 +17,14 @@ pub(crate) struct HeaderProps {
     /// Whether anything differs from the original; `None` for the user's own design, which a reset would erase.
     pub changed: Option<bool>,
     pub theme: Theme,
-    /// Whether the simple view is shown; `None` where only Explore applies.
+    /// True if the simple view is shown; `None` if only the Explore view is available.
     pub is_simple: Option<bool>,
     /// The autosave indicator.
     pub status: Html,
     pub dispatch: Dispatch,
 }
 
-/// The other pages of the site, with their paths below its base.
+/// The name of each other page of the site, and its path relative to the site's base URL.
 const PAGES: [(&str, &str); 3] = [
     ("Check a history", "check/"),
     ("Manual", "docs/"),
@@ -34,13 +34,13 @@ const PAGES: [(&str, &str); 3] = [
 /// The local storage key of the view that the reader chose last.
 const VIEW_KEY: &str = "netsplit.view";
 
-/// True if the reader has left the page in Explore.
+/// True if the user last chose the Explore view.
 pub(crate) fn prefers_explore() -> bool {
     let stored = browser::storage().and_then(|storage| storage.get_item(VIEW_KEY).ok()?);
     stored.as_deref() == Some("explore")
 }
 
-/// The button that leads to the other view, and remembers the choice.
+/// The button that switches between the simple and Explore views, and stores the choice.
 fn view_switch(is_simple: bool, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| {
@@ -63,11 +63,11 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
-    let theme = {
-        let (dispatch, next) = (props.dispatch.clone(), props.theme.next());
+    let cycle_theme = {
+        let (dispatch, next_theme) = (props.dispatch.clone(), props.theme.next());
         Callback::from(move |_: MouseEvent| {
-            next.store();
-            dispatch.dispatch(Action::Theme(next));
+            next_theme.store();
+            dispatch.dispatch(Action::Theme(next_theme));
         })
     };
     let (base, menu) = (address::base(), use_state_eq(|| false));
@@ -76,13 +76,13 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
     let setter = menu.setter();
     let close = move |_: MouseEvent| setter.set(false);
     let setter = menu.setter();
-    let escape = Callback::from(move |event: KeyboardEvent| {
+    let close_on_escape = Callback::from(move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             setter.set(false);
         }
     });
     html! {
-        <header class={classes!("top", menu.then_some("open"))} onkeydown={escape}>
+        <header class={classes!("top", menu.then_some("open"))} onkeydown={close_on_escape}>
             <a class="logo" href={base.clone()}>{ logo() }<span>{ "Netsplit" }</span></a>
             <nav class="site" aria-label="Site">
                 <button type="button" class="quiet" aria-haspopup="dialog" onclick={send(|| Action::ShowDialog(Some(Dialog::Labs)))}>{ "Labs" }</button>
@@ -108,7 +108,7 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>
             <span class="extras">
-                { icon_button(Icon::Theme, "Theme", false, theme) }
+                { icon_button(Icon::Theme, "Theme", false, cycle_theme) }
                 { icon_button(Icon::Help, "Help", false, send(|| Action::ShowDialog(Some(Dialog::Help)))) }
             </span>
         </header>

@@ -35,7 +35,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
                 { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
             </p>
-            { changes() }
+            { changes_section() }
             <h3>{ "Steps" }</h3>
             <p>
                 { "Each step of a lab asks a question, marks one control or process, and waits for you to change it. \
@@ -87,7 +87,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
     }
 }
 
-fn changes() -> Html {
+fn changes_section() -> Html {
     html! {
         <>
             <h3>{ "See what a change did" }</h3>

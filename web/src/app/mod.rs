@@ -61,7 +61,7 @@ pub(crate) struct AppProps {
 
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
-    let state = use_reducer(|| effects::opened(props.opening.clone()));
+    let state = use_reducer(|| effects::initial_state(props.opening.clone()));
     let (client, is_embed, is_simple) = (
         props.opening.client.clone(),
         state.view.is_embed(),
@@ -70,8 +70,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let (node_ref, (_, height)) = use_size();
     let paint_stage = use_paint_stage(state.runs.summary().is_some());
     let is_drawn = paint_stage == PaintStage::Complete;
-    let is_in_sight = use_is_on_screen(&node_ref) && is_drawn;
-    effects::use_session(&state, &client, is_in_sight);
+    let is_visible = use_is_on_screen(&node_ref) && is_drawn;
+    effects::use_session(&state, &client, is_visible);
     use_address(&state);
     designs::use_resume(&state, !is_embed);
     effects::use_keys(&state, &client);
@@ -79,12 +79,12 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_drop(&state, !is_embed);
     let glossary = use_glossary(is_drawn && !is_simple);
     use_embed(&state, height);
-    prefetch::use_hint(&state, &client, is_in_sight && !state.race.is_active());
+    prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
     use_default_curves(&state);
     use_path_controls(&state);
     story::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);
-    let (outdated, label) = (
+    let (outdated_class, label) = (
         (is_outdated || state.is_stale()).then_some("outdated"),
         pending::label(is_outdated),
     );
@@ -96,11 +96,11 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, is_drawn && !is_simple);
     if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated)} ref={node_ref}>{ label }{ simple::draw(&state, embed::lead(&state), paint_stage, &on_step) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::lead(&state), paint_stage, &on_step) }</div> };
     }
     if is_simple {
         return html! {
-            <div class={classes!("app", "page", "is-simple", outdated)} ref={node_ref}>
+            <div class={classes!("app", "page", "is-simple", outdated_class)} ref={node_ref}>
                 <>{ page_header(&state) }{ label }</>
                 <>{ simple::draw(&state, simple::step(&state), paint_stage, &on_step) }</>
                 { dialog(&state, on_write) }
@@ -111,7 +111,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let is_editing = state.workspace.is_open();
     let is_covered = !is_editing && (sheet.is_some() || is_selected);
     html! {
-        <div class={classes!("app", "page", outdated, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={node_ref}>
+        <div class={classes!("app", "page", outdated_class, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::class(&sheet))} ref={node_ref}>
             <>{ page_header(&state) }{ label }</>
             <>
             { banner::draw(&state) }
@@ -129,18 +129,18 @@ pub(crate) fn App(props: &AppProps) -> Html {
     }
 }
 
-/// A callback that goes to the next or the previous event. It is memoised, because a new one would draw the timeline again.
+/// A callback that steps to the next or previous event. It is memoised, because a new callback would re-render the timeline.
 #[hook]
 fn use_step(state: &Handle, client: SessionClient) -> Callback<bool> {
     let view = (
         state.view.is_simple(),
         state.stage().drawn_figure().is_some(),
     );
-    let (moment, state) = (
+    let (dependencies, state) = (
         (state.runs.shown(), state.playback.cursor(), view),
         state.clone(),
     );
-    use_callback(moment, move |forward, _| {
+    use_callback(dependencies, move |forward, _| {
         requests::step(&state, &client, forward);
     })
 }
@@ -173,9 +173,13 @@ fn main_column(state: &Handle, paint_stage: PaintStage) -> Html {
     let reference = state
         .comparison
         .reference()
-        .filter(|before| state.comparison.baseline().is_some() || before.run != state.runs.shown())
+        .filter(|reference_run| {
+            state.comparison.baseline().is_some() || reference_run.run != state.runs.shown()
+        })
         .cloned();
-    let earlier = reference.as_ref().map(|before| before.summary.clone());
+    let earlier = reference
+        .as_ref()
+        .map(|reference_run| reference_run.summary.clone());
     let results = html! {
         <>
             { preview_notice(state) }

@@ -22,29 +22,29 @@ const SHEETS: [(Sheet, &str, &str); 3] = [
     (Sheet::Charts, "Charts", "sheet-charts"),
 ];
 
-/// The sheet that is open.
-pub(crate) type Open = UseStateHandle<Option<Sheet>>;
+/// The state handle that holds the open sheet, if any.
+pub(crate) type SheetHandle = UseStateHandle<Option<Sheet>>;
 
 /// Tracks the open sheet. Navigating to a tab or to evidence opens the charts sheet.
 #[hook]
-pub(crate) fn use_sheet(state: &Handle) -> Open {
+pub(crate) fn use_sheet(state: &Handle) -> SheetHandle {
     let sheet = use_state_eq(|| None);
-    let (open, selected) = (sheet.setter(), state.inspector.selection().cloned());
-    use_effect_with(selected, move |selected| {
+    let (setter, selection) = (sheet.setter(), state.inspector.selection().cloned());
+    use_effect_with(selection, move |selection| {
         // The open sheet would cover the inspector.
-        if selected.is_some() {
-            open.set(None);
+        if selection.is_some() {
+            setter.set(None);
         }
     });
-    let open = sheet.setter();
+    let setter = sheet.setter();
     let study = state.studies.current().map(|study| study.number);
     use_effect_with(study, move |study| {
         // The open sheet would cover the study card.
         if study.is_some() {
-            open.set(None);
+            setter.set(None);
         }
     });
-    let open = sheet.setter();
+    let setter = sheet.setter();
     let evidence = state
         .panel
         .evidence()
@@ -58,45 +58,47 @@ pub(crate) fn use_sheet(state: &Handle) -> Open {
         (state.panel.tab(), requested_view),
         move |(tab, requested_view)| {
             if *tab != Tab::Charts || requested_view.is_some() {
-                open.set(Some(Sheet::Charts));
+                setter.set(Some(Sheet::Charts));
             }
         },
     );
-    let open = sheet.setter();
+    let setter = sheet.setter();
     use_effect_with(state.lesson.reveal(), move |reveal| match reveal {
-        // A step may ask again for the tab that is already chosen.
-        (_, Reveal::Panel) => open.set(Some(Sheet::Charts)),
-        (1.., Reveal::Results) => open.set(None),
+        // A lesson step may request the tab that is already selected, which does not trigger the effect above.
+        (_, Reveal::Panel) => setter.set(Some(Sheet::Charts)),
+        (1.., Reveal::Results) => setter.set(None),
         _ => {}
     });
     use_effect_with(*sheet, |sheet| {
         if let Some(sheet) = sheet {
-            show_above(*sheet);
+            reveal_related_content(*sheet);
         }
     });
     sheet
 }
 
-/// Scrolls to the view that a sheet acts on, so that it stays in view above the sheet.
-fn show_above(sheet: Sheet) {
-    let preferred = match sheet {
+/// On a phone, scrolls to the content that a sheet relates to, so that the content is visible above the sheet.
+fn reveal_related_content(sheet: Sheet) {
+    let selector = match sheet {
         Sheet::Controls => "netsplit-challenge, .main > .diagram",
         Sheet::Story => ".main > .tiles",
         Sheet::Charts => ".main > .verdicts",
     };
-    if let Some(view) = browser::find(preferred).filter(|_| is_phone()) {
+    if let Some(view) = browser::find(selector).filter(|_| is_phone()) {
         view.scroll_into_view();
     }
 }
 
 /// The page's CSS class for the open sheet.
-pub(crate) fn class(open: &Open) -> Option<&'static str> {
-    let shown = SHEETS.iter().find(|(sheet, ..)| Some(*sheet) == **open);
-    shown.map(|(.., class)| *class)
+pub(crate) fn class(open_sheet: &SheetHandle) -> Option<&'static str> {
+    let entry = SHEETS
+        .iter()
+        .find(|(sheet, ..)| Some(*sheet) == **open_sheet);
+    entry.map(|(.., class)| *class)
 }
 
-/// The buttons that open sheets, and close them.
-pub(crate) fn buttons(open: &Open) -> Html {
+/// The buttons that toggle the sheets.
+pub(crate) fn buttons(open: &SheetHandle) -> Html {
     let button = |(sheet, name, class): (Sheet, &'static str, &'static str)| {
         let (is_open, open) = (**open == Some(sheet), open.clone());
         let toggle = move |_: MouseEvent| open.set((!is_open).then_some(sheet));

@@ -6,17 +6,17 @@ use web_sys::{Element, KeyboardEvent};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Command {
     Play,
-    /// To the next or the previous event.
+    /// Step to the next or previous event.
     Event {
         forward: bool,
     },
-    /// To the next or the previous cue or fault.
+    /// Jump to the next or previous cue or fault.
     Cue {
         forward: bool,
     },
-    /// To the start of the run.
+    /// Jump to the start of the run.
     Start,
-    /// To the end of the run.
+    /// Jump to the end of the run.
     End,
     /// Focus the control with this zero-based index.
     Control(u32),
@@ -45,7 +45,7 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    /// An embed leaves all other keys to the page around it, such as the arrows of a slide deck.
+    /// True if an embed handles this command. It leaves other keys to the host page, which may be a slide deck that needs the arrow keys.
     pub(crate) fn works_in_embeds(self) -> bool {
         let is_standalone =
             !crate::browser::host::get("inElement").is_some_and(|flag| flag.is_truthy());
@@ -60,7 +60,7 @@ impl Command {
 /// A shortcut and its row in the help dialog.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Binding {
-    /// The keys, as they are printed.
+    /// The key names that the help dialog shows.
     pub keys: &'static str,
     pub description: &'static str,
     matcher: fn(&KeyPress) -> Option<Command>,
@@ -82,7 +82,7 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Space",
         description: "Play or pause",
-        matcher: |press| press.plain(" ", Command::Play),
+        matcher: |press| press.without_modifiers(" ", Command::Play),
     },
     Binding {
         keys: "Left, Right",
@@ -97,12 +97,12 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Home",
         description: "Go to the start of the run",
-        matcher: |press| press.plain("Home", Command::Start),
+        matcher: |press| press.without_modifiers("Home", Command::Start),
     },
     Binding {
         keys: "End",
         description: "Go to the end of the run",
-        matcher: |press| press.plain("End", Command::End),
+        matcher: |press| press.without_modifiers("End", Command::End),
     },
     Binding {
         keys: "1 to 9",
@@ -112,17 +112,17 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "C",
         description: "Pin this run for comparison, or unpin it",
-        matcher: |press| press.plain("c", Command::Pin),
+        matcher: |press| press.without_modifiers("c", Command::Pin),
     },
     Binding {
         keys: "S",
         description: "Open the Share dialog",
-        matcher: |press| press.plain("s", Command::Share),
+        matcher: |press| press.without_modifiers("s", Command::Share),
     },
     Binding {
         keys: "G",
         description: "Open the list of labs",
-        matcher: |press| press.plain("g", Command::Labs),
+        matcher: |press| press.without_modifiers("g", Command::Labs),
     },
     Binding {
         keys: "?",
@@ -132,12 +132,12 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Esc",
         description: "Close the dialog or clear the selection",
-        matcher: |press| press.plain("Escape", Command::Deselect),
+        matcher: |press| press.without_modifiers("Escape", Command::Deselect),
     },
     Binding {
         keys: "Delete",
         description: "In the workspace: remove the selected node or call",
-        matcher: |press| press.plain("Delete", Command::Remove),
+        matcher: |press| press.without_modifiers("Delete", Command::Remove),
     },
     Binding {
         keys: "+, \u{2212}",
@@ -152,7 +152,7 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "0",
         description: "Operations and Space-time tabs: show the whole run",
-        matcher: |press| press.plain("0", Command::Whole),
+        matcher: |press| press.without_modifiers("0", Command::Whole),
     },
     Binding {
         keys: "Ctrl + Z",
@@ -167,25 +167,26 @@ pub(crate) const BINDINGS: &[Binding] = &[
 ];
 
 impl KeyPress {
-    /// Returns `None` if the focused element or the browser handles the key.
+    /// Reads a key press from an event; `None` if the focused element or the browser handles the key.
     pub(crate) fn read(event: &KeyboardEvent) -> Option<Self> {
         let target = event
             .target()
             .and_then(|target| target.dyn_into::<Element>().ok());
-        let within = |selector: &str| {
-            let found = target
+        let is_inside = |selector: &str| {
+            let ancestor = target
                 .as_ref()
                 .and_then(|target| target.closest(selector).ok());
-            found.flatten().is_some()
+            ancestor.flatten().is_some()
         };
         let control = event.ctrl_key() || event.meta_key();
-        // Only text fields have an undo of their own.
-        let typing = within(
+        // Ctrl + Z still applies in sliders, checkboxes and menus, because only text fields have their own undo.
+        let is_typing = is_inside(
             "dialog, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio])",
-        ) || !control && within("input, select");
-        let pressing = event.key() == " " && within("button, a, summary, [role=button]");
-        let taken = event.default_prevented() || event.alt_key() || typing || pressing;
-        (!taken).then(|| Self {
+        ) || !control && is_inside("input, select");
+        let activates_button = event.key() == " " && is_inside("button, a, summary, [role=button]");
+        let is_handled =
+            event.default_prevented() || event.alt_key() || is_typing || activates_button;
+        (!is_handled).then(|| Self {
             key: event.key(),
             shift: event.shift_key(),
             control,
@@ -196,7 +197,7 @@ impl KeyPress {
         BINDINGS.iter().find_map(|binding| (binding.matcher)(self))
     }
 
-    fn plain(&self, key: &str, command: Command) -> Option<Command> {
+    fn without_modifiers(&self, key: &str, command: Command) -> Option<Command> {
         (self.key == key && !self.shift && !self.control).then_some(command)
     }
 
@@ -214,7 +215,7 @@ impl KeyPress {
         (1..=9).contains(&digit).then(|| digit - 1)
     }
 
-    /// Ignores Shift, which some keyboard layouts need for `+`.
+    /// Matches a zoom key: true to zoom in, false to zoom out. Shift is ignored, because some keyboard layouts need it for `+`.
     fn zoom(&self) -> Option<bool> {
         let zoom_in = match self.key.as_str() {
             "+" | "=" => true,

@@ -11,7 +11,7 @@ use crate::ui::shared::Shared;
 struct BannerProps {
     /// Error messages that have not been dismissed.
     problems: Shared<Vec<String>>,
-    /// The lab that could not be fetched: offer to try again.
+    /// The failure to fetch a lab, if any. The banner offers a retry.
     missing: Option<LoadError>,
     /// True if the simulation worker has failed.
     broken: bool,
@@ -48,12 +48,12 @@ fn Banner(props: &BannerProps) -> Html {
     }
 }
 
-fn retry_callback(missing: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
+fn retry_callback(error: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |_| {
         let LoadError {
             query, fragment, ..
-        } = missing.clone();
+        } = error.clone();
         loading::visit(query, fragment, HistoryMode::Push, dispatch.clone());
     })
 }

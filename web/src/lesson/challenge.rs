@@ -39,13 +39,13 @@ pub(super) fn list(path: &LearningPath, dispatch: &Dispatch) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct PanelProps {
-    /// The challenge as it was opened. While an author adds the section, this has none, and nothing is locked.
+    /// The scenario as it was opened. If an author adds the `challenge` section later, this scenario lacks it, and nothing is locked.
     original: Shared<Design>,
     design: Shared<Design>,
     summary: Option<Shared<Summary>>,
     /// The link to the design; `None` while it is computed.
     link: Option<String>,
-    /// True for an unchanged built-in challenge. Any other link may hold a solution, and is graded when it opens.
+    /// True for an unchanged built-in challenge. Any other scenario may be a solution, so it is graded as soon as it opens.
     is_start: bool,
     dispatch: Dispatch,
 }
@@ -59,8 +59,8 @@ fn Panel(props: &PanelProps) -> Html {
     let dispatch = props.dispatch.clone();
     use_effect_with(
         locks.is_some_and(|locks| locks.in_workspace),
-        move |opens| {
-            if *opens {
+        move |opens_workspace| {
+            if *opens_workspace {
                 dispatch.dispatch(Action::Editor(true));
             }
         },
@@ -68,10 +68,10 @@ fn Panel(props: &PanelProps) -> Html {
     let (dispatch, redraw) = (props.dispatch.clone(), use_force_update());
     let id = position.map(|(path, index)| path.challenges[index].0);
     let onchange = move |event: Event| {
-        handle(&event, id, &dispatch);
+        handle_command(&event, id, &dispatch);
         redraw.force_update();
     };
-    let next = position.and_then(|(path, index)| onward(path, index));
+    let next = position.and_then(|(path, index)| next_destination(path, index));
     let rules = use_memo(props.design.clone(), |design| rule_names(design));
     html! {
         <aside class="story challenge" aria-label="Challenge">
@@ -90,7 +90,8 @@ fn Panel(props: &PanelProps) -> Html {
     }
 }
 
-/// The path of a built-in challenge, and its index there. The id comes from the scenario, because a long link names no lab.
+/// The learning path of a built-in challenge, and the challenge's index in that path. The id is read from the scenario, because a link that encodes a
+/// whole scenario has no lab id.
 fn position(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
     let scenario = read_json(challenge.locks().and(Some(challenge.text()))?.as_bytes()).ok()?;
     LEARNING_PATHS.iter().find_map(|path| {
@@ -102,16 +103,19 @@ fn position(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
     })
 }
 
-/// The id and the label of what follows a challenge: the next one, or the first lab of the next path.
-fn onward(path: &LearningPath, index: usize) -> Option<(&'static str, String)> {
+/// The id and link label of the next challenge or, at the end of a path, of the first lab of the next path.
+fn next_destination(path: &LearningPath, index: usize) -> Option<(&'static str, String)> {
     if let Some((id, title)) = path.challenges.get(index + 1) {
         return Some((id, format!("Next challenge: {title}")));
     }
-    let next = LEARNING_PATHS
+    let next_path = LEARNING_PATHS
         .iter()
         .skip_while(|candidate| *candidate != path)
         .nth(1)?;
-    Some((next.labs.first()?, format!("Next path: {}", next.title)))
+    Some((
+        next_path.labs.first()?,
+        format!("Next path: {}", next_path.title),
+    ))
 }
 
 /// The name of each setting that a solution may change, as a JSON array.
@@ -149,7 +153,7 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
     }
 }
 
-/// The label of each SLO by its text, as JSON.
+/// A JSON object that maps each SLO's text to its display label.
 fn labels(summary: &Summary) -> String {
     let mut labels = Value::Null;
     for slo in &summary.objectives {
@@ -161,17 +165,17 @@ fn labels(summary: &Summary) -> String {
 }
 
 /// Executes the command that the element reports with a `change` event.
-fn handle(event: &Event, id: Option<&str>, dispatch: &Dispatch) {
+fn handle_command(event: &Event, id: Option<&str>, dispatch: &Dispatch) {
     let command = scripts::texts_of(event, "command");
     match command.as_slice() {
         [name] if name == "solved" => id.into_iter().for_each(progress::complete),
         [name, seed] if name == "seed" => {
             dispatch.dispatch(Action::Seed(seed.parse().unwrap_or(1)));
         }
-        [name, unlocked, whole] if name == "edit" => {
-            let (name, text) = ("Challenge".to_owned(), unlocked.clone());
+        [name, unlocked_text, full_text] if name == "edit" => {
+            let (name, text) = ("Challenge".to_owned(), unlocked_text.clone());
             dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Push));
-            dispatch.dispatch(Action::Write(whole.clone(), Ok(whole.clone())));
+            dispatch.dispatch(Action::Write(full_text.clone(), Ok(full_text.clone())));
             dispatch.dispatch(Action::EndGesture);
             dispatch.dispatch(Action::Editor(true));
         }

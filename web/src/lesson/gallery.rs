@@ -30,12 +30,12 @@ enum IndexState {
 #[component]
 pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     let query = use_state(String::new);
-    let (list, again) = use_list();
+    let (index_state, retry) = use_lab_index();
     let close = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)))
     };
-    let begin = {
+    let new_design = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::ShowDialog(Some(Dialog::NewDesign)));
@@ -55,18 +55,18 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
                 <span>{ "Search" }</span>
                 <input type="search" value={(*query).clone()} oninput={search} />
             </label>
-            { match &*list {
+            { match &*index_state {
                 IndexState::Loading => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
                 IndexState::Failed(why) => html! {
                     <div class="refused" role="alert">
                         <p>{ format!("The list of labs could not be loaded: {why}.") }</p>
-                        <button type="button" onclick={again}>{ "Try again" }</button>
+                        <button type="button" onclick={retry}>{ "Try again" }</button>
                     </div>
                 },
                 IndexState::Loaded(index) => families(index, &query, props),
             } }
             <p class="hint elsewhere">
-                <button type="button" class="link" onclick={begin}>{ "New design" }</button>
+                <button type="button" class="link" onclick={new_design}>{ "New design" }</button>
                 { ": start from a template, a questionnaire or a blank diagram." }
             </p>
             <p class="hint elsewhere">
@@ -80,31 +80,31 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     }
 }
 
-/// Fetches the lab index on mount. The callback retries.
+/// Fetches the lab index on mount. Returns the loading state and a callback that retries the fetch.
 #[hook]
-fn use_list() -> (UseStateHandle<IndexState>, Callback<MouseEvent>) {
+fn use_lab_index() -> (UseStateHandle<IndexState>, Callback<MouseEvent>) {
     let list = use_state(|| IndexState::Loading);
     let attempt = use_state(|| 0_u32);
     let setter = list.setter();
     use_effect_with(*attempt, move |_| {
         spawn_local(async move {
-            let found = loading::index(&address::base()).await;
-            setter.set(found.map_or_else(IndexState::Failed, IndexState::Loaded));
+            let result = loading::index(&address::base()).await;
+            setter.set(result.map_or_else(IndexState::Failed, IndexState::Loaded));
         });
     });
-    let again = {
+    let retry = {
         let list = list.setter();
         Callback::from(move |_| {
             list.set(IndexState::Loading);
             attempt.set(*attempt + 1);
         })
     };
-    (list, again)
+    (list, retry)
 }
 
 /// Ranked search results, or all labs by family if the query is empty.
 fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
-    // The learning paths list the challenges.
+    // A search for "challenge" shows the whole gallery, because the challenges are listed in its learning paths.
     if !query.trim().is_empty() && !query.trim().starts_with("chall") {
         return search_results(index, query, props);
     }
@@ -117,7 +117,7 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     };
     html! {
         <>
-            <ul class="g-featured">{ for index.featured.iter().map(|lab| feature(lab, &props.dispatch)) }</ul>
+            <ul class="g-featured">{ for index.featured.iter().map(|lab| featured_lab(lab, &props.dispatch)) }</ul>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
                 <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all_labs, props)) }</div>
@@ -133,8 +133,8 @@ fn families(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
     }
 }
 
-/// A lab's poster below its question. `static/posters.js` plays it.
-fn feature((id, question): &(String, String), dispatch: &Dispatch) -> Html {
+/// A featured lab: its question and its poster, which `static/posters.js` animates.
+fn featured_lab((id, question): &(String, String), dispatch: &Dispatch) -> Html {
     html! {
         <li>
             <a href={format!("?lab={id}")} onclick={opens(id, dispatch)}>
@@ -145,19 +145,20 @@ fn feature((id, question): &(String, String), dispatch: &Dispatch) -> Html {
     }
 }
 
-/// The labs of a path in order, each under the pattern name that starts its title, or its whole title if that name is ambiguous.
+/// Lists the labs of a learning path in order. Each lab is labelled with the part of its title before the colon, or with its whole title if that part
+/// is ambiguous.
 fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps) -> Html {
     let step = |id: &&str| {
         let lab = all_labs.iter().find(|lab| lab.id == *id)?;
         let current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
-        let short = lab.title.split(':').next();
-        let is_alike = |other: &Listed| {
+        let short_title = lab.title.split(':').next();
+        let shares_short_title = |other: &Listed| {
             other.id != lab.id
                 && path.labs.contains(&&*other.id)
-                && other.title.split(':').next() == short
+                && other.title.split(':').next() == short_title
         };
-        let name = short
-            .filter(|_| !all_labs.iter().any(is_alike))
+        let name = short_title
+            .filter(|_| !all_labs.iter().any(shares_short_title))
             .unwrap_or(&lab.title);
         Some(html! {
             <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={current} onclick={opens(id, &props.dispatch)}>{ name }{ progress::mark(id) }</a></li>
@@ -167,10 +168,10 @@ fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps)
         .labs
         .iter()
         .chain(path.challenges.iter().map(|(id, _)| id));
-    let done = ids.clone().filter(|id| progress::is_complete(id)).count();
+    let completed_count = ids.clone().filter(|id| progress::is_complete(id)).count();
     html! {
         <div>
-            <b>{ path.title }<small>{ format!("{done} of {} done", ids.count()) }</small></b>
+            <b>{ path.title }<small>{ format!("{completed_count} of {} done", ids.count()) }</small></b>
             <ol>{ for path.labs.iter().filter_map(step) }</ol>
             { super::challenge::list(path, &props.dispatch) }
         </div>
@@ -178,16 +179,16 @@ fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps)
 }
 
 fn search_results(index: &loading::Index, query: &str, props: &GalleryProps) -> Html {
-    let (found, is_near) = search_with_keywords(&index.labs, &index.keywords, query);
-    if found.is_empty() {
+    let (matching_labs, is_approximate) = search_with_keywords(&index.labs, &index.keywords, query);
+    if matching_labs.is_empty() {
         return html! { <p class="nothing">{ "No lab matches your search." }</p> };
     }
     html! {
         <>
-            if is_near {
+            if is_approximate {
                 <p class="nothing">{ "No lab matches your search exactly. The labs below match words spelled similarly to your search terms." }</p>
             }
-            { group("Results".to_owned(), found, props) }
+            { group("Results".to_owned(), matching_labs, props) }
         </>
     }
 }

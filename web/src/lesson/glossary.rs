@@ -20,7 +20,7 @@ pub(crate) struct Term {
     says: String,
 }
 
-/// Fetches the glossary of the site. If that fails, the texts can be read without it.
+/// Fetches the site's glossary. If the fetch fails, the glossary is empty and texts have no tooltips.
 pub(crate) fn fetch(on_loaded: impl FnOnce(Vec<Term>) + 'static) {
     spawn_local(async move {
         let text = download::read(&format!("{}glossary/terms.json", address::base())).await;
@@ -34,25 +34,25 @@ pub(crate) struct ExplainedProps {
     pub text: String,
     pub place: &'static str,
     pub glossary: Shared<Vec<Term>>,
-    /// The names that have a colour in the figure, each with its class. Longer names come first.
+    /// The names that are coloured in the figure, each with its CSS class. Longer names come first.
     #[prop_or_default]
     pub names: Vec<(String, &'static str)>,
 }
 
-/// Text with tooltips. As a component, it searches the glossary only when the text changes.
+/// Text with glossary tooltips. It is a component so that the glossary is searched only when the props change.
 #[component]
 pub(crate) fn Explained(props: &ExplainedProps) -> Html {
-    super::inline::draw(&props.text, |text| explained(text, props))
+    super::inline::draw(&props.text, |text| with_tooltips(text, props))
 }
 
 /// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
-fn explained(text: &str, props: &ExplainedProps) -> Html {
+fn with_tooltips(text: &str, props: &ExplainedProps) -> Html {
     let (id_prefix, glossary) = (props.place, &props.glossary);
     let mut parts = Vec::new();
     let mut end = 0;
     for (from, to, index) in first_occurrences(text, glossary) {
         let (id, term) = (format!("{id_prefix}-{index}"), &glossary[index]);
-        parts.push(colored(&text[end..from], &props.names));
+        parts.push(color_names(&text[end..from], &props.names));
         parts.push(html! {
             <span class="term">
                 <button type="button" aria-describedby={id.clone()}>{ &text[from..to] }</button>
@@ -61,27 +61,27 @@ fn explained(text: &str, props: &ExplainedProps) -> Html {
         });
         end = to;
     }
-    parts.push(colored(&text[end..], &props.names));
+    parts.push(color_names(&text[end..], &props.names));
     parts.into_iter().collect()
 }
 
-/// Gives each name the colour that it has in the figure. A short name, such as `A`, must have its case too.
-fn colored(text: &str, names: &[(String, &'static str)]) -> Html {
-    let lower = text.to_ascii_lowercase();
+/// Gives each name the colour that it has in the figure. Names of up to two characters, such as `A`, are matched case-sensitively.
+fn color_names(text: &str, names: &[(String, &'static str)]) -> Html {
+    let lowercase_text = text.to_ascii_lowercase();
     let find = |(name, class): &(String, &'static str)| {
-        let wanted = name.to_ascii_lowercase();
-        let mut places = lower
-            .match_indices(&wanted)
+        let lowercase_name = name.to_ascii_lowercase();
+        let mut ranges = lowercase_text
+            .match_indices(&lowercase_name)
             .map(|(from, _)| from..from + name.len());
-        let is_it = |at: &Range<usize>| {
-            is_whole_word(&lower, at.start, at.end)
-                && (name.len() > 2 || text[at.clone()] == **name)
+        let is_match = |range: &Range<usize>| {
+            is_whole_word(&lowercase_text, range.start, range.end)
+                && (name.len() > 2 || text[range.clone()] == **name)
         };
-        Some((places.find(is_it)?, *class))
+        Some((ranges.find(is_match)?, *class))
     };
     match names.iter().find_map(find) {
-        Some((at, class)) => html! {
-            <>{ colored(&text[..at.start], names) }<span {class}>{ &text[at.clone()] }</span>{ colored(&text[at.end..], names) }</>
+        Some((range, class)) => html! {
+            <>{ color_names(&text[..range.start], names) }<span {class}>{ &text[range.clone()] }</span>{ color_names(&text[range.end..], names) }</>
         },
         None => html! { { text } },
     }
@@ -89,38 +89,42 @@ fn colored(text: &str, names: &[(String, &'static str)]) -> Html {
 
 /// The start, end and glossary index of each term's first occurrence.
 fn first_occurrences(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)> {
-    let lower = text.to_ascii_lowercase();
-    let first = |(index, term): (usize, &Term)| {
+    let lowercase_text = text.to_ascii_lowercase();
+    let first_match = |(index, term): (usize, &Term)| {
         let forms = term.also.iter().chain([&term.word]);
-        let found = forms.filter_map(|form| {
+        let form_matches = forms.filter_map(|form| {
             let form = form.to_ascii_lowercase();
-            let mut places = lower.match_indices(&form);
-            let (from, _) =
-                places.find(|(from, _)| is_whole_word(&lower, *from, from + form.len()))?;
+            let mut candidates = lowercase_text.match_indices(&form);
+            let (from, _) = candidates
+                .find(|(from, _)| is_whole_word(&lowercase_text, *from, from + form.len()))?;
             Some((from, from + form.len(), index))
         });
         // Prefer the longest match at the same position.
-        found.min_by_key(|(from, to, _)| (*from, usize::MAX - to))
+        form_matches.min_by_key(|(from, to, _)| (*from, usize::MAX - to))
     };
-    let mut found: Vec<_> = glossary.iter().enumerate().filter_map(first).collect();
-    sort::by_key(&mut found, |(from, to, _)| (*from, usize::MAX - to));
+    let mut occurrences: Vec<_> = glossary
+        .iter()
+        .enumerate()
+        .filter_map(first_match)
+        .collect();
+    sort::by_key(&mut occurrences, |(from, to, _)| (*from, usize::MAX - to));
     let mut end = 0;
-    found.retain(|(from, to, _)| {
-        let is_free = *from >= end;
-        if is_free {
+    occurrences.retain(|(from, to, _)| {
+        let is_disjoint = *from >= end;
+        if is_disjoint {
             end = *to;
         }
-        is_free
+        is_disjoint
     });
-    found
+    occurrences
 }
 
 /// True if the range starts and ends at word boundaries.
 fn is_whole_word(text: &str, from: usize, to: usize) -> bool {
-    let is_letter = |letter: Option<&u8>| letter.is_some_and(u8::is_ascii_alphanumeric);
+    let is_word_byte = |byte: Option<&u8>| byte.is_some_and(u8::is_ascii_alphanumeric);
     let bytes = text.as_bytes();
-    !is_letter(from.checked_sub(1).and_then(|before| bytes.get(before)))
-        && !is_letter(bytes.get(to))
+    !is_word_byte(from.checked_sub(1).and_then(|before| bytes.get(before)))
+        && !is_word_byte(bytes.get(to))
 }
 
 #[cfg(test)]
@@ -143,8 +147,8 @@ mod tests {
             term("sloppy mesh", &[]),
         ];
         let text = "Meshwork: a sloppy mesh keeps Hints. A mesh needs no hint.";
-        let found = first_occurrences(text, &glossary);
-        let words: Vec<_> = found
+        let occurrences = first_occurrences(text, &glossary);
+        let words: Vec<_> = occurrences
             .iter()
             .map(|(from, to, _)| &text[*from..*to])
             .collect();

@@ -1,6 +1,6 @@
-//! The inline Markdown of step text: bold, italics, code and http(s) links. Everything else stays text.
+//! Renders the inline Markdown of step text: bold, italics, code and http(s) links. Any other markup is shown literally.
 //!
-//! A Markdown library would add more to the download than all of this folder.
+//! A Markdown library is not used, because it would add more to the download size than the whole `lesson` module.
 
 use yew::prelude::*;
 
@@ -13,15 +13,15 @@ enum Span<'a> {
     Link { text: &'a str, address: &'a str },
 }
 
-/// Draws `text`. `plain` draws a text that has no markup.
-pub(crate) fn draw(text: &str, plain: impl FnOnce(&str) -> Html) -> Html {
+/// Renders the markup in `text`. If there is no markup, calls `draw_plain` instead.
+pub(crate) fn draw(text: &str, draw_plain: impl FnOnce(&str) -> Html) -> Html {
     match spans(text).as_slice() {
-        [] | [Span::Text(_)] if !text.contains('\\') => plain(text),
-        _ => nested(text, 0),
+        [] | [Span::Text(_)] if !text.contains('\\') => draw_plain(text),
+        _ => draw_spans(text, 0),
     }
 }
 
-fn nested(text: &str, depth: u32) -> Html {
+fn draw_spans(text: &str, depth: u32) -> Html {
     const MAX_DEPTH: u32 = 3;
     if depth > MAX_DEPTH {
         return html! { { text } };
@@ -29,10 +29,10 @@ fn nested(text: &str, depth: u32) -> Html {
     let draw = |span| match span {
         Span::Text(text) => html! { { text } },
         Span::Code(text) => html! { <code>{ text }</code> },
-        Span::Bold(text) => html! { <strong>{ nested(text, depth + 1) }</strong> },
-        Span::Italic(text) => html! { <em>{ nested(text, depth + 1) }</em> },
+        Span::Bold(text) => html! { <strong>{ draw_spans(text, depth + 1) }</strong> },
+        Span::Italic(text) => html! { <em>{ draw_spans(text, depth + 1) }</em> },
         Span::Link { text, address } => {
-            html! { <a href={address.to_owned()} target="_blank" rel="noopener noreferrer">{ nested(text, depth + 1) }</a> }
+            html! { <a href={address.to_owned()} target="_blank" rel="noopener noreferrer">{ draw_spans(text, depth + 1) }</a> }
         }
     };
     spans(text).into_iter().map(draw).collect()
@@ -55,15 +55,16 @@ fn spans(text: &str) -> Vec<Span<'_>> {
 }
 
 /// True for Thai, Lao, Chinese, Japanese and Korean, in which no space separates emphasis from the text around it.
-fn is_unspaced(letter: char) -> bool {
+fn is_unspaced_script(letter: char) -> bool {
     matches!(letter, '\u{e00}'..='\u{eff}' | '\u{2e80}'..)
 }
 
 fn continues_word(letter: char) -> bool {
-    letter.is_alphanumeric() && !is_unspaced(letter)
+    letter.is_alphanumeric() && !is_unspaced_script(letter)
 }
 
-/// The span that starts a text, and its length. Marks inside a word, as in `hit_ratio` or `2*3*4`, are text.
+/// Parses the span at the start of `text`, and returns it with its length in bytes. Delimiters inside a word, as in `hit_ratio` or `2*3*4`, are
+/// literal text.
 fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
     if let Some(rest) = text.strip_prefix('\\') {
         return rest
@@ -79,37 +80,43 @@ fn span_at(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
         let address = address(rest.strip_prefix('(')?)?;
         return Some((Span::Link { text, address }, text.len() + address.len() + 4));
     }
-    let count = text
+    let delimiter_len = text
         .bytes()
         .take(2)
         .take_while(|mark| *mark == text.as_bytes()[0])
         .count();
-    let (marks, rest) = text.split_at(count);
-    if follows_word && !rest.starts_with(is_unspaced) || rest.starts_with(char::is_whitespace) {
+    let (delimiter, rest) = text.split_at(delimiter_len);
+    if follows_word && !rest.starts_with(is_unspaced_script)
+        || rest.starts_with(char::is_whitespace)
+    {
         return None;
     }
-    let closes = |end: &usize| {
+    let closes_span = |end: &usize| {
         let (inner, after) = (&rest[..*end], &rest[*end..]);
-        let is_last = after.strip_prefix(marks).is_some_and(|after| {
-            (!after.starts_with(continues_word) || inner.ends_with(is_unspaced))
-                && !after.starts_with(&marks[..1])
+        let is_closing_delimiter = after.strip_prefix(delimiter).is_some_and(|after| {
+            (!after.starts_with(continues_word) || inner.ends_with(is_unspaced_script))
+                && !after.starts_with(&delimiter[..1])
         });
         // The delimiters of a nested span come in pairs.
-        is_last
+        is_closing_delimiter
             && !inner.ends_with(char::is_whitespace)
-            && (marks.starts_with('_') || inner.matches('*').count().is_multiple_of(2))
+            && (delimiter.starts_with('_') || inner.matches('*').count().is_multiple_of(2))
     };
     let end = rest
-        .match_indices(&marks[..1])
+        .match_indices(&delimiter[..1])
         .map(|(end, _)| end)
         .filter(|end| *end > 0)
         .take(20)
-        .find(closes)?;
-    let span = if count == 2 { Span::Bold } else { Span::Italic };
-    Some((span(&rest[..end]), end + 2 * count))
+        .find(closes_span)?;
+    let span = if delimiter_len == 2 {
+        Span::Bold
+    } else {
+        Span::Italic
+    };
+    Some((span(&rest[..end]), end + 2 * delimiter_len))
 }
 
-/// The address before the closing parenthesis. It may have balanced parentheses, as those of Wikipedia do.
+/// Parses a link's URL up to the closing parenthesis. The URL may contain balanced parentheses, as Wikipedia URLs do.
 fn address(text: &str) -> Option<&str> {
     if !text.starts_with("https://") && !text.starts_with("http://") {
         return None;

@@ -35,15 +35,19 @@ thread_local! {
 /// Opens the current URL, falling back to the default lab, and passes the result to `show`.
 pub(crate) async fn open_first(worker: Option<Worker>, show: Callback<InitialLink>) {
     let (query, fragment) = address::parts();
-    let source = source(query, fragment).await;
-    begin(
+    let source = fetch_source(query, fragment).await;
+    open_source(
         &SessionClient::start(worker, Callback::noop()),
         source,
         show,
     );
 }
 
-fn begin(client: &SessionClient, source: Result<Source, LoadError>, show: Callback<InitialLink>) {
+fn open_source(
+    client: &SessionClient,
+    source: Result<Source, LoadError>,
+    show: Callback<InitialLink>,
+) {
     let missing = source.as_ref().err().cloned();
     let source = source.unwrap_or(Source::Link {
         query: String::new(),
@@ -51,7 +55,7 @@ fn begin(client: &SessionClient, source: Result<Source, LoadError>, show: Callba
         lab: None,
     });
     let listener_client = client.clone();
-    client.set_listener(Callback::from(move |report| match amended(report) {
+    client.set_listener(Callback::from(move |report| match edit_result(report) {
         Some(Amended::Opened(link)) => show.emit(InitialLink {
             link: Shared::new(*link),
             missing: missing.clone(),
@@ -59,13 +63,13 @@ fn begin(client: &SessionClient, source: Result<Source, LoadError>, show: Callba
         }),
         Some(Amended::Refused(issues)) => {
             let (query, fragment) = address::parts();
-            begin(
+            open_source(
                 &listener_client,
                 Err(LoadError::unreadable(&query, &fragment, &issues)),
                 show.clone(),
             );
         }
-        // A worker failure is detected again by the first run request.
+        // A worker failure can be ignored here, because the first run request detects it again.
         _ => {}
     }));
     client.request(Request::Read(Reading::Amend {
@@ -76,11 +80,11 @@ fn begin(client: &SessionClient, source: Result<Source, LoadError>, show: Callba
     }));
 }
 
-fn amended(report: Report) -> Option<Amended> {
-    let Report::Response(answer) = report else {
+fn edit_result(report: Report) -> Option<Amended> {
+    let Report::Response(response) = report else {
         return None;
     };
-    match *answer {
+    match *response {
         session::Response::Amended(amended) => Some(amended),
         _ => None,
     }
@@ -88,11 +92,11 @@ fn amended(report: Report) -> Option<Amended> {
 
 /// Fetches a link's lab and opens it. A failed download adds no browser history entry.
 pub(crate) fn visit(query: String, fragment: String, mode: HistoryMode, dispatch: Dispatch) {
-    let visit = NAVIGATION_COUNT.get() + 1;
-    NAVIGATION_COUNT.set(visit);
+    let navigation_id = NAVIGATION_COUNT.get() + 1;
+    NAVIGATION_COUNT.set(navigation_id);
     spawn_local(async move {
-        let source = source(query, fragment).await;
-        if NAVIGATION_COUNT.get() == visit {
+        let source = fetch_source(query, fragment).await;
+        if NAVIGATION_COUNT.get() == navigation_id {
             dispatch.dispatch(
                 source.map_or_else(Action::LoadFailed, |source| Action::Open(source, mode)),
             );
@@ -100,27 +104,29 @@ pub(crate) fn visit(query: String, fragment: String, mode: HistoryMode, dispatch
     });
 }
 
-/// A link with its lab and revisions fetched.
-async fn source(query: String, fragment: String) -> Result<Source, LoadError> {
-    let home = address::base();
+/// Fetches the lab and the revisions that a link needs.
+async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadError> {
+    let base_url = address::base();
     let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
-    let missing = |message| LoadError {
+    let load_error = |message| LoadError {
         message,
         query: query.clone(),
         fragment: fragment.clone(),
     };
     let lab = match id {
         None => None,
-        Some(id) => match text(&id, &home).await {
+        Some(id) => match fetch_lab(&id, &base_url).await {
             Ok(Some(text)) => Some(Ok(text)),
             Ok(None) => Some(Err(format!(
                 "there is no lab called \"{}\"; open Labs to see the list",
                 shorten(&id)
             ))),
-            Err(cause) => return Err(missing(unreachable(&id, &cause))),
+            Err(cause) => return Err(load_error(load_failure_message(&id, &cause))),
         },
     };
-    let revisions = revisions(&query, &fragment, &home).await.map_err(missing)?;
+    let revisions = revisions(&query, &fragment, &base_url)
+        .await
+        .map_err(load_error)?;
     if revisions.is_empty() || matches!(lab, Some(Err(_))) {
         return Ok(Source::Link {
             query,
@@ -137,36 +143,36 @@ async fn source(query: String, fragment: String) -> Result<Source, LoadError> {
     })
 }
 
-/// Fetches the lab revisions that a link may need, each as its engine and its text.
+/// Fetches the lab revisions that a link may need, as `(engine version, scenario text)` pairs.
 ///
 /// # Errors
-/// If one could not be fetched.
+/// If a revision could not be fetched.
 pub(crate) async fn revisions(
     query: &str,
     fragment: &str,
-    home: &str,
+    base_url: &str,
 ) -> Result<Vec<(u32, String)>, String> {
     let mut texts = Vec::new();
     for revision in Link::revisions_of(query, fragment) {
         let file = revision.file_name();
-        let text = read(&format!("{home}labs/{file}")).await;
+        let text = read(&format!("{base_url}labs/{file}")).await;
         let text =
             text.and_then(|text| text.ok_or_else(|| format!("{file} was not found on the server")));
-        let text = text.map_err(|cause| unreachable(revision.lab, &cause))?;
+        let text = text.map_err(|cause| load_failure_message(revision.lab, &cause))?;
         texts.push((revision.engine, text));
     }
     Ok(texts)
 }
 
 /// Fetches a lab's JSON; `None` if the lab does not exist.
-async fn text(id: &str, home: &str) -> Result<Option<String>, String> {
+async fn fetch_lab(id: &str, base_url: &str) -> Result<Option<String>, String> {
     if !is_valid_lab_id(id) {
         return Ok(None);
     }
-    read(&format!("{home}labs/{id}.json")).await
+    read(&format!("{base_url}labs/{id}.json")).await
 }
 
-fn unreachable(id: &str, cause: &str) -> String {
+fn load_failure_message(id: &str, cause: &str) -> String {
     format!("the lab \"{}\" could not be loaded: {cause}", shorten(id))
 }
 
@@ -175,11 +181,11 @@ fn unreachable(id: &str, cause: &str) -> String {
 pub(crate) struct Index {
     pub(crate) labs: Vec<Listed>,
     pub(crate) keywords: Vec<Vec<String>>,
-    /// The id and the question of each lab that opens the gallery.
+    /// The id and question of each lab that is featured at the top of the gallery.
     pub(crate) featured: Vec<(String, String)>,
 }
 
-pub(crate) async fn index(home: &str) -> Result<Index, String> {
+pub(crate) async fn index(base_url: &str) -> Result<Index, String> {
     #[derive(serde::Deserialize)]
     struct Entry {
         #[serde(default)]
@@ -187,23 +193,23 @@ pub(crate) async fn index(home: &str) -> Result<Index, String> {
         id: String,
         featured: Option<String>,
     }
-    let text = read(&format!("{home}labs/index.json")).await?;
+    let text = read(&format!("{base_url}labs/index.json")).await?;
     let text = text.ok_or("labs/index.json was not found on the server")?;
-    let invalid = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
-    let entries: Vec<Entry> = serde_json::from_str(&text).map_err(invalid)?;
-    let featured = |entry: &Entry| Some((entry.id.clone(), entry.featured.clone()?));
+    let parse_error = |cause: serde_json::Error| format!("labs/index.json is invalid: {cause}");
+    let entries: Vec<Entry> = serde_json::from_str(&text).map_err(parse_error)?;
+    let featured_entry = |entry: &Entry| Some((entry.id.clone(), entry.featured.clone()?));
     Ok(Index {
-        featured: entries.iter().filter_map(featured).collect(),
-        labs: serde_json::from_str(&text).map_err(invalid)?,
+        featured: entries.iter().filter_map(featured_entry).collect(),
+        labs: serde_json::from_str(&text).map_err(parse_error)?,
         keywords: entries.into_iter().map(|entry| entry.keywords).collect(),
     })
 }
 
 /// True for a syntactically valid lab id.
 fn is_valid_lab_id(id: &str) -> bool {
-    let allowed =
+    let is_allowed =
         |letter: u8| letter.is_ascii_lowercase() || letter.is_ascii_digit() || letter == b'-';
-    !id.is_empty() && id.len() <= 80 && id.bytes().all(allowed)
+    !id.is_empty() && id.len() <= 80 && id.bytes().all(is_allowed)
 }
 
 #[cfg(test)]

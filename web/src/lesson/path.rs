@@ -16,7 +16,7 @@ fn find(lab: &str) -> Option<(&'static LearningPath, usize)> {
     })
 }
 
-/// Opens a lab in place. Clicks with a modifier key are left to the browser.
+/// A click handler that opens a lab without reloading the page. Clicks with a modifier key are left to the browser.
 pub(crate) fn opens(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let (query, dispatch) = (format!("lab={id}"), dispatch.clone());
     Callback::from(move |event: MouseEvent| {
@@ -38,7 +38,7 @@ pub(super) fn href(id: &str) -> String {
 
 /// The position of a lab on its path, with a link to each lab of the path.
 pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
-    let (path, current) = find(lab)?;
+    let (path, current_index) = find(lab)?;
     let link = |(index, id): (usize, &&str)| {
         let is_complete = progress::is_complete(id);
         let label = format!(
@@ -49,7 +49,7 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
         );
         html! {
             <a href={href(id)} class={is_complete.then_some("done")} title={label.clone()} aria-label={label}
-                aria-current={(index == current).then_some("page")} onclick={opens(id, dispatch)}>{ index + 1 }</a>
+                aria-current={(index == current_index).then_some("page")} onclick={opens(id, dispatch)}>{ index + 1 }</a>
         }
     };
     Some(html! {
@@ -62,14 +62,14 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
 
 /// The link after a lab's last step: the path's next lab or first challenge, or else the gallery. The first lab leads to the first path.
 pub(crate) fn onward(lab: &str, dispatch: &Dispatch) -> Html {
-    let next = match find(lab) {
+    let next_lab = match find(lab) {
         Some((path, index)) => path.labs.get(index + 1),
         None => LEARNING_PATHS[0]
             .labs
             .first()
             .filter(|_| lab == DEFAULT_LAB),
     };
-    if let Some(id) = next {
+    if let Some(id) = next_lab {
         return html! { <a class="onward" href={href(id)} onclick={opens(id, dispatch)}>{ "Next lab" }</a> };
     }
     if let Some((id, _)) = find(lab).and_then(|(path, _)| path.challenges.first()) {

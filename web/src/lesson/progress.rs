@@ -5,25 +5,25 @@ use yew::prelude::*;
 use crate::browser;
 
 /// The local storage key. Its value lists ids, separated by spaces.
-const KEY: &str = "netsplit.completed";
+const STORAGE_KEY: &str = "netsplit.completed";
 
-fn stored() -> String {
-    let ids = browser::storage().and_then(|storage| storage.get_item(KEY).ok()?);
+fn completed_ids() -> String {
+    let ids = browser::storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok()?);
     ids.unwrap_or_default()
 }
 
 pub(crate) fn is_complete(id: &str) -> bool {
-    stored().split(' ').any(|completed| completed == id)
+    completed_ids().split(' ').any(|completed| completed == id)
 }
 
-/// Records an id, if local storage is available.
+/// Records a lab or challenge as completed, if local storage is available.
 pub(crate) fn complete(id: &str) {
     if let Some(storage) = browser::storage().filter(|_| !is_complete(id)) {
-        let _ = storage.set_item(KEY, format!("{} {id}", stored()).trim());
+        let _ = storage.set_item(STORAGE_KEY, format!("{} {id}", completed_ids()).trim());
     }
 }
 
-/// A tick, if the id is recorded.
+/// Renders a check mark if the lab or challenge is completed.
 pub(crate) fn mark(id: &str) -> Html {
     html! { if is_complete(id) { <i class="completed" role="img" aria-label="completed" /> } }
 }

@@ -1,4 +1,4 @@
-//! Scrolls the view that a link or a try opens into view.
+//! Scrolls to the part of the page that a link or a lesson step opens.
 
 use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsCast;
@@ -8,7 +8,7 @@ use crate::browser;
 use crate::store::{Reveal, State, Step, Tab};
 use crate::ui::is_phone;
 
-/// Scrolls once for each request, when the view has its content and so its final height.
+/// Scrolls once for each reveal request. It waits for the target's content, so that the target has its final height.
 #[hook]
 pub(crate) fn use_reveal(state: &State, is_shown: bool) {
     let (request, target) = state.lesson.reveal();
@@ -20,10 +20,10 @@ pub(crate) fn use_reveal(state: &State, is_shown: bool) {
     let is_ready =
         is_shown && has_content && state.runs.is_current() && state.stage().drawn_run() > 0;
     let is_stepping = state.settings.position().step != Step::Introduction(0);
-    let handled = use_mut_ref(|| 0);
+    let last_handled = use_mut_ref(|| 0);
     use_effect_with((request, is_ready), move |_| {
-        if is_ready && handled.replace(request) != request {
-            // The page can scroll only after the shell is removed, which happens in this same task.
+        if is_ready && last_handled.replace(request) != request {
+            // Defer the scroll, because the page cannot scroll until the loading placeholder is removed in the current task.
             Timeout::new(0, move || {
                 if is_stepping && request > 1 {
                     keep_focus();
@@ -35,10 +35,13 @@ pub(crate) fn use_reveal(state: &State, is_shown: bool) {
     });
 }
 
-/// The last step replaces Next, and Restore removes itself. Either would drop the keyboard focus.
+/// Focuses the step's forward button if the page has lost the keyboard focus. That happens when the focused button is removed, as Next is on the last
+/// step.
 fn keep_focus() {
-    if let Some(onward) = browser::find(".page:not(:focus-within) .step .onward") {
-        let _ = onward.unchecked_into::<web_sys::HtmlElement>().focus();
+    if let Some(forward_button) = browser::find(".page:not(:focus-within) .step .onward") {
+        let _ = forward_button
+            .unchecked_into::<web_sys::HtmlElement>()
+            .focus();
     }
 }
 
@@ -47,9 +50,9 @@ pub(super) fn keep_focus_after_render() {
 }
 
 fn scroll_to(target: Reveal, is_stepping: bool) {
-    // Each is brought into view in turn, so the last one wins where both do not fit.
+    // The elements are scrolled into view in order, so the last element stays visible if they do not all fit.
     let selectors: &[&str] = match target {
-        // Next stays under the finger if every step starts at the top of a phone's screen.
+        // On a phone, align every step with the top of the screen, so that the Next button stays in the same place.
         Reveal::Results if is_stepping && is_phone() => {
             if let Some(step) = browser::find(".page .step") {
                 step.scroll_into_view();

@@ -10,7 +10,7 @@ use crate::store::target::{clicked_part, find, settings};
 use crate::store::{FieldInput, Handle, State, Step};
 use crate::ui::setting_name::setting_name;
 
-/// Further settings are listed as text, so that the figure stays in sight on a phone.
+/// The maximum number of controls in a step. Further settings are listed as text, so that the figure stays visible on a phone.
 const MAX_CONTROLS: usize = 3;
 
 /// A setting as `label: value`.
@@ -29,16 +29,17 @@ fn describe(design: &Design, setting: &TrySetting) -> String {
 /// A line with the step's settings that have no control among `shown`.
 pub(super) fn other_settings(state: &State, shown: &[ControlState]) -> Html {
     let position = state.settings.position();
-    let others = settings(&position.described, position.step)
+    let step_settings = settings(&position.described, position.step)
         .filter(|setting| clicked_part(setting).is_none());
-    let others = others.filter(|setting| shown.iter().all(|control| control.name != setting.name));
-    let others: Vec<_> = others
+    let hidden_settings =
+        step_settings.filter(|setting| shown.iter().all(|control| control.name != setting.name));
+    let descriptions: Vec<_> = hidden_settings
         .map(|setting| describe(&position.described, setting))
         .collect();
-    html! { if !others.is_empty() { <p class="hint">{ "With " }{ others.join(" \u{b7} ") }</p> } }
+    html! { if !descriptions.is_empty() { <p class="hint">{ "With " }{ descriptions.join(" \u{b7} ") }</p> } }
 }
 
-/// The step's controls and its other settings. An introduction ends with the lab's main control.
+/// Renders the step's controls and its other settings. Introduction pages after the first show the lab's main control.
 pub(super) fn draw(state: &Handle) -> Html {
     let controls = match state.settings.position().step {
         Step::Introduction(1..) => opening_controls(state.design(), 0)

@@ -31,7 +31,7 @@ struct Card {
     details: Html,
 }
 
-/// The card of the current step. `heading` stands before its number.
+/// Renders the card of the current step. `heading` is placed before the step's title.
 pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {
     let number = state.settings.try_index().map_or(0, |index| index + 1);
     let card = introduction_card(state).unwrap_or_else(|| step_card(state, glossary, number));
@@ -57,20 +57,20 @@ fn introduction_card(state: &Handle) -> Option<Card> {
         title: "How it works".to_owned(),
         text: html! { { text.clone() } },
         percent_done: 0,
-        back: page.checked_sub(1).map(|page| introduce(state, page)),
-        forward: html! { <button type="button" class="onward" data-go="next" onclick={introduce(state, page + 1)}>{ "Next" }</button> },
+        back: page.checked_sub(1).map(|page| go_to_page(state, page)),
+        forward: html! { <button type="button" class="onward" data-go="next" onclick={go_to_page(state, page + 1)}>{ "Next" }</button> },
         details: html! {
             <div class="step-details">
-                <button type="button" class="link" data-go="skip" aria-label="Skip the introduction" onclick={introduce(state, pages.len())}>{ "Skip" }</button>
+                <button type="button" class="link" data-go="skip" aria-label="Skip the introduction" onclick={go_to_page(state, pages.len())}>{ "Skip" }</button>
             </div>
         },
     })
 }
 
-fn introduce(state: &Handle, page: usize) -> Callback<MouseEvent> {
+fn go_to_page(state: &Handle, page: usize) -> Callback<MouseEvent> {
     let dispatch = state.dispatcher();
     Callback::from(move |_| {
-        // Skip, and Back on the first page, disappear with the focus.
+        // The clicked button (Skip, or Back on the first page) may be removed, which would lose the keyboard focus.
         super::reveal::keep_focus_after_render();
         dispatch.dispatch(Action::Introduce(page));
     })
@@ -78,7 +78,7 @@ fn introduce(state: &Handle, page: usize) -> Callback<MouseEvent> {
 
 fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card {
     let pages = opening_pages(state);
-    let (first_try, tries) = (pages.len() as u32, state.outline().tries.len() as u32);
+    let (page_count, step_count) = (pages.len() as u32, state.outline().tries.len() as u32);
     let (index, title) = match state.settings.position().step {
         Step::Introduction(page) => (
             page,
@@ -89,22 +89,26 @@ fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card 
             }
             .to_owned(),
         ),
-        Step::Try(index) => (first_try + index, format!("Step {} of {tries}", index + 1)),
+        Step::Try(index) => (
+            page_count + index,
+            format!("Step {} of {step_count}", index + 1),
+        ),
     };
     let step_at = |index: u32| {
         index
-            .checked_sub(first_try)
+            .checked_sub(page_count)
             .map_or(Step::Introduction(index), Step::Try)
     };
     // Skip an empty introduction, unless the first step changes the settings.
-    let first = u32::from(pages == [""] && !Step::Try(0).has_settings(state.design()) && tries > 0);
-    let back = (index > first).then(|| step_at(index - 1));
-    let next = (index + 1 < first_try + tries).then(|| step_at(index + 1));
+    let first_index =
+        u32::from(pages == [""] && !Step::Try(0).has_settings(state.design()) && step_count > 0);
+    let previous_step = (index > first_index).then(|| step_at(index - 1));
+    let next_step = (index + 1 < page_count + step_count).then(|| step_at(index + 1));
     let text = match state.settings.current_try() {
         Some(step) => &step.says,
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
-    let count = (first_try + tries - first).max(1);
+    let card_count = (page_count + step_count - first_index).max(1);
     let names = state
         .stage()
         .drawn_figure()
@@ -117,29 +121,31 @@ fn step_card(state: &Handle, glossary: &Shared<Vec<Term>>, number: u32) -> Card 
     Card {
         title,
         text,
-        percent_done: 100 * (index + 1).saturating_sub(first) / count,
-        back: match back {
-            Some(_) => Some(go(state, back, Action::Approach)),
-            None => last_page.map(|page| introduce(state, page)),
+        percent_done: 100 * (index + 1).saturating_sub(first_index) / card_count,
+        back: match previous_step {
+            Some(_) => Some(step_callback(state, previous_step, Action::Approach)),
+            None => last_page.map(|page| go_to_page(state, page)),
         },
-        forward: forward(state, next),
+        forward: forward(state, next_step),
         details: details(state, number),
     }
 }
 
-/// The scenario's question, while the run is the one that it asks about. A replaced question keeps its room, so nothing shifts during a drag.
+/// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise. The replaced question still
+/// takes up its space, so the layout does not shift during a drag.
 pub(crate) fn if_applicable(state: &State, question: Html) -> Html {
     let settings = &state.settings;
-    let mut changed = all_controls(state.design());
-    changed.retain(|control| control.is_changed());
-    // The home page asks for a fault. A link with a whole scenario has the sender's change built in.
+    let mut changed_controls = all_controls(state.design());
+    changed_controls.retain(|control| control.is_changed());
+    // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
+    // another run even though no control differs, because the sender's change is part of that scenario.
     let is_other_run = !settings.has_step_settings()
-        && (settings.position().prepared.is_none() || !changed.is_empty())
+        && (settings.position().prepared.is_none() || !changed_controls.is_empty())
         || settings.lab().is_none() && state.view.options().shows_change;
     if !is_other_run {
         return question;
     }
-    let replacement = match changed[..] {
+    let replacement = match changed_controls[..] {
         [control] if state.design().fault_list == settings.original().fault_list => {
             let value = match (&control.editor, control.text.as_str()) {
                 (Editor::Flag, "true") => "on",
@@ -153,7 +159,11 @@ pub(crate) fn if_applicable(state: &State, question: Html) -> Html {
     html! { <span class="replaced"><span>{ question }</span><span>{ replacement }</span></span> }
 }
 
-fn go(state: &Handle, step: Option<Step>, action: fn(Step) -> Action) -> Callback<MouseEvent> {
+fn step_callback(
+    state: &Handle,
+    step: Option<Step>,
+    action: fn(Step) -> Action,
+) -> Callback<MouseEvent> {
     let dispatch = state.dispatcher();
     Callback::from(move |_| {
         if let Some(step) = step {
@@ -162,7 +172,8 @@ fn go(state: &Handle, step: Option<Step>, action: fn(Step) -> Action) -> Callbac
     })
 }
 
-/// The Next button, or the link after the last step. While a step waits for the reader, the button applies it, and so keeps the focus.
+/// The Next button, or the link after the last step. While a step waits for the user's change, the same button makes that change, so the keyboard
+/// focus is kept.
 fn forward(state: &Handle, next: Option<Step>) -> Html {
     let is_waiting = state.settings.is_waiting();
     if let Some(lab) = state
@@ -176,15 +187,16 @@ fn forward(state: &Handle, next: Option<Step>) -> Html {
         (
             "do",
             "Do it for me",
-            go(state, Some(state.settings.position().step), Action::Step),
+            step_callback(state, Some(state.settings.position().step), Action::Step),
         )
     } else {
-        ("next", "Next", go(state, next, Action::Approach))
+        ("next", "Next", step_callback(state, next, Action::Approach))
     };
     html! { <button type="button" class="onward" data-go={name} aria-disabled={(next.is_none() && !is_waiting).then_some("true")} {onclick}>{ label }</button> }
 }
 
-/// The answer, and links to the views that would push the figure out of sight. An answer quotes one run, so it is shown only with that run.
+/// The step's answer, and links to views that would push the figure off screen if they opened automatically. An answer quotes the results of one run,
+/// so it is shown only with that run.
 fn details(state: &Handle, number: u32) -> Html {
     let (answer, shows) = match state.settings.current_try() {
         Some(step) => (step.answer.as_str(), &step.shows[..]),
@@ -198,9 +210,9 @@ fn details(state: &Handle, number: u32) -> Html {
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
     };
     let links: Html = shows.iter().filter_map(link).collect();
-    let is_true = state.settings.has_step_settings()
+    let answer_applies = state.settings.has_step_settings()
         && (state.settings.lab().is_none() || state.seed() == DEFAULT_SEED);
-    let (inside, beside) = if state.view.is_simple() {
+    let (inside_answer, beside_answer) = if state.view.is_simple() {
         (
             html! { <>{ step_controls::other_settings(state, &state.shown_controls()) }{ links }</> },
             Html::default(),
@@ -214,22 +226,22 @@ fn details(state: &Handle, number: u32) -> Html {
         .prepared
         .as_ref()
         .is_some_and(|prepared| **prepared == **state.design());
-    // The key closes the answer when the step changes. The answer follows its `details`, so that it can take a row of its own.
+    // The `key` collapses the answer when the step changes. The answer is a sibling of `details`, not a child, so that it can fill its own row.
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() {
-                <details class={(!is_true && is_untouched).then_some("other-run")}>
+                <details class={(!answer_applies && is_untouched).then_some("other-run")}>
                     <summary>{ if state.view.is_simple() { "Answer" } else { "Show the answer" } }</summary>
                 </details>
-                <div class="answer">if is_true { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside } } else { { restore(state) } }</div>
+                <div class="answer">if answer_applies { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside_answer } } else { { restore_prompt(state) } }</div>
             }
-            { beside }
+            { beside_answer }
         </div>
     }
 }
 
-/// Stands in for an answer whose run the reader has changed.
-fn restore(state: &Handle) -> Html {
+/// The prompt that replaces the answer after the user has changed the run. Its button restores the step's settings.
+fn restore_prompt(state: &Handle) -> Html {
     let (step, dispatch) = (state.settings.position().step, state.dispatcher());
     let seed = state.settings.lab().map_or(state.seed(), |_| DEFAULT_SEED);
     let onclick = move |_: MouseEvent| {
@@ -239,7 +251,7 @@ fn restore(state: &Handle) -> Html {
     html! { <p>{ "The answer describes other settings. " }<button type="button" class="link" {onclick}>{ "Apply them and show it" }</button></p> }
 }
 
-/// Metrics and verdicts need no link, because they are highlighted above the figure.
+/// The label of the link that opens a view. Metrics and verdicts have no link, because they are highlighted above the figure.
 fn view_label(state: &State, shown: &Shown) -> Option<String> {
     match shown {
         Shown::Metric(_) | Shown::Verdict(_) => None,

@@ -28,7 +28,7 @@ pub(crate) fn draw(state: &Handle, glossary: &Shared<Vec<Term>>) -> Html {
     }
 }
 
-/// Records a finished lab. It does so during the render, so that the learning path already shows it.
+/// Records a finished lab as completed. This happens during rendering, so that the learning path shows the completion in the same render.
 #[hook]
 pub(crate) fn use_progress(state: &State) {
     use_memo(
@@ -65,7 +65,7 @@ fn Kicker(props: &KickerProps) -> Html {
 struct NotesProps {
     outline: Shared<Outline>,
     glossary: Shared<Vec<Term>>,
-    /// Index of the current try.
+    /// The index of the current lesson step.
     current: Option<u32>,
     dispatch: Dispatch,
 }
@@ -82,22 +82,22 @@ fn Notes(props: &NotesProps) -> Html {
             if !story.source.is_empty() { <p class="source">{ "Source: " }{ &story.source }</p> }
         </>
     };
-    let limits = story
+    let limitations = story
         .not_modelled
         .iter()
-        .map(|what| html! { <li>{ what }</li> });
+        .map(|limitation| html! { <li>{ limitation }</li> });
     html! {
         <div class="notes">
             { section("All steps", story.tries.len(), all_steps(props)) }
             { section("About this lab", story.claim.len() + story.watch.len() + story.source.len(), about) }
             { section("Published and simulated results", story.rows.len(), comparison_table(story)) }
             { section("Key moments", story.cues.len(), cues(props)) }
-            { section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limits }</ul> }) }
+            { section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limitations }</ul> }) }
         </div>
     }
 }
 
-/// A collapsed section, or nothing if its content has a length of zero.
+/// Renders a collapsed section, or nothing if `length` is zero.
 fn section(title: &'static str, length: usize, content: Html) -> Html {
     html! { if length > 0 { <details><summary>{ title }</summary>{ content }</details> } }
 }
@@ -114,8 +114,8 @@ fn all_steps(props: &NotesProps) -> Html {
 
 /// The table that compares published and simulated results.
 fn comparison_table(table: &Outline) -> Html {
-    let cell = |(says, measured): &(String, String)| {
-        html! { <td>{ says }<b>{ measured }</b></td> }
+    let cell = |(published, simulated): &(String, String)| {
+        html! { <td>{ published }<b>{ simulated }</b></td> }
     };
     let row = |(name, cells): &(String, Vec<(String, String)>)| {
         let cells = cells.iter().map(cell);
@@ -144,13 +144,13 @@ pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
 
 fn cues(props: &NotesProps) -> Html {
     let cues = &props.outline.cues;
-    let cue = |index: usize, (at, says): &(f64, String)| {
+    let cue = |index: usize, (at, description): &(f64, String)| {
         let (at, dispatch) = (*at, props.dispatch.clone());
         let seek = move |_| dispatch.dispatch(Action::Seek(at));
         html! {
             <li key={index}>
                 <button type="button" class="link" onclick={seek}>{ Span::from_secs(at).to_string() }</button>
-                { " " }{ says }
+                { " " }{ description }
             </li>
         }
     };

@@ -1,4 +1,5 @@
-//! The row below the picture of the simple view: a hint at first, and message stepping, Undo and Reset after an action or a pause.
+//! The bar below the figure in the simple view. It shows a hint at first; after an action or a pause, it shows buttons to step through messages, undo
+//! and reset.
 
 use netsplit_model::internal::drawing::{self, Message};
 use yew::prelude::*;
@@ -8,15 +9,15 @@ use crate::store::{Action, FaultList, Handle, State};
 use crate::ui::fitted::Fitted;
 use crate::ui::icon::Icon;
 
-/// `on_step` receives true for a step forward.
+/// Renders the bar. `on_step` receives true to step forward and false to step back.
 pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
     let (settings, playback) = (&state.settings, &state.playback);
-    let is_open = !playback.is_playing() || settings.can_undo() || playback.fault().is_some();
-    if !is_open || state.runs.summary().is_none() {
+    let shows_buttons = !playback.is_playing() || settings.can_undo() || playback.fault().is_some();
+    if !shows_buttons || state.runs.summary().is_none() {
         return html! { <div class="c-actions is-hint"><div><p>{ hint(state) }</p></div></div> };
     }
     let figure = state.stage().drawn_figure();
-    let step = |forward: bool, icon, name| {
+    let step_button = |forward: bool, icon, name| {
         let has_step = figure.as_ref().is_none_or(|figure| {
             drawing::of(figure)
                 .step_time(playback.cursor(), forward)
@@ -32,7 +33,7 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
         let state = state.clone();
         Callback::from(move |_| state.dispatch(action(&state)))
     };
-    let [back, forward] = if figure.is_some() {
+    let [back_label, forward_label] = if figure.is_some() {
         ["Previous message", "Next message"]
     } else {
         ["Previous event", "Next event"]
@@ -41,8 +42,8 @@ pub(crate) fn draw(state: &Handle, on_step: &Callback<bool>) -> Html {
     let can_reset = settings.can_undo() || settings.is_changed() && !state.view.is_embed();
     html! {
         <div class="c-actions" role="group" aria-label="Step and undo">
-            { step(false, Some(Icon::Previous), back) }
-            { step(true, Some(Icon::Next), forward) }
+            { step_button(false, Some(Icon::Previous), back_label) }
+            { step_button(true, Some(Icon::Next), forward_label) }
             <div aria-live="polite"><Fitted class={classes!(sentence.is_some().then_some("is-message"))}>{ sentence.as_deref().unwrap_or(hint(state)) }</Fitted></div>
             { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| send(|_| Action::Undo))) }
             { button(None, "Reset", can_reset.then(|| send(|_| Action::ResetStep))) }
@@ -58,7 +59,7 @@ fn button(icon: Option<Icon>, name: &'static str, onclick: Option<Callback<Mouse
     }
 }
 
-/// Names what can be clicked. It does not depend on the cursor, so that it does not flicker.
+/// The hint that says which parts can be clicked. It does not depend on the playback cursor, so that it does not flicker.
 fn hint(state: &State) -> &'static str {
     let figure = state.stage().drawn_figure();
     match figure.as_deref().map(drawing::of) {
@@ -88,11 +89,12 @@ fn sentence(state: &State) -> Option<String> {
             .playback
             .event()
             .filter(|(at, _)| (at - cursor).abs() < 1e-9)
-            .map(|(_, says)| says.clone()),
+            .map(|(_, description)| description.clone()),
     }
 }
 
-/// The indices of the faults that take effect in the run. A fault that lasts throughout is a condition, such as the packet loss of a slider.
+/// The indices of the faults that take effect in the run. Faults that last for the whole run are excluded, because they model background conditions
+/// such as a slider's packet loss.
 fn effective_faults(state: &State) -> Vec<u32> {
     let mut indices = Vec::new();
     let summary = state
@@ -100,8 +102,8 @@ fn effective_faults(state: &State) -> Vec<u32> {
         .summary()
         .filter(|_| !state.settings.is_challenge() && !state.is_pending());
     for span in summary.iter().flat_map(|summary| &summary.faults) {
-        let is_condition = span.from <= 0.0 && span.to >= state.settings.duration();
-        if span.is_ever_active() && !is_condition && !indices.contains(&span.origin) {
+        let lasts_whole_run = span.from <= 0.0 && span.to >= state.settings.duration();
+        if span.is_ever_active() && !lasts_whole_run && !indices.contains(&span.origin) {
             indices.push(span.origin);
         }
     }

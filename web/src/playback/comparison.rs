@@ -15,7 +15,7 @@ use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
 
 /// Minimum width, in pixels, at which both diagrams are shown by default.
-const WIDE: f64 = 1000.0;
+const MIN_WIDE_WIDTH: f64 = 1000.0;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct SideBySideProps {
@@ -34,11 +34,11 @@ pub(crate) struct SideBySideProps {
 /// Shows A's diagram beside B's, if it fits or the user enables it.
 #[component]
 pub(crate) fn SideBySide(props: &SideBySideProps) -> Html {
-    let (side, (width, _)) = use_size();
-    let chosen = use_state_eq(|| None);
-    let both = chosen.unwrap_or(width >= WIDE);
-    let toggle = Callback::from(move |_: MouseEvent| chosen.set(Some(!both)));
-    let a = html! {
+    let (node_ref, (width, _)) = use_size();
+    let user_choice = use_state_eq(|| None);
+    let shows_both = user_choice.unwrap_or(width >= MIN_WIDE_WIDTH);
+    let toggle = Callback::from(move |_: MouseEvent| user_choice.set(Some(!shows_both)));
+    let baseline_figure = html! {
         <figure key="a" aria-label="Diagram of A">
             { caption("A", &props.names[0], "pinned") }
             <Pinned key={props.baseline.run} baseline={props.baseline.clone()} cursor={props.cursor}
@@ -46,19 +46,19 @@ pub(crate) fn SideBySide(props: &SideBySideProps) -> Html {
         </figure>
     };
     html! {
-        <div class={classes!("beside", (width >= WIDE).then_some("wide"))} ref={side}>
-            <button type="button" class="both" data-study="" aria-pressed={both.to_string()} onclick={toggle}>{ "Show A" }</button>
-            if both { { a } }
+        <div class={classes!("beside", (width >= MIN_WIDE_WIDTH).then_some("wide"))} ref={node_ref}>
+            <button type="button" class="both" data-study="" aria-pressed={shows_both.to_string()} onclick={toggle}>{ "Show A" }</button>
+            if shows_both { { baseline_figure } }
             <figure key="b" aria-label="Diagram of B">
-                if both { { caption("B", &props.names[1], "current settings") } }
+                if shows_both { { caption("B", &props.names[1], "current settings") } }
                 { for props.children.iter() }
             </figure>
         </div>
     }
 }
 
-fn caption(letter: &str, name: &str, otherwise: &str) -> Html {
-    let name = if name.is_empty() { otherwise } else { name };
+fn caption(letter: &str, name: &str, default_name: &str) -> Html {
+    let name = if name.is_empty() { default_name } else { name };
     html! { <figcaption><b>{ letter }</b>{ " " }{ name }</figcaption> }
 }
 
@@ -77,7 +77,7 @@ fn Pinned(props: &PinnedProps) -> Html {
     let frame = use_state(|| baseline.frame.clone());
     let setter = frame.setter();
     let rerun = use_rerun(&baseline.design, baseline.seed, move |frames| {
-        // Without a worker, the last picture stays.
+        // If the worker fails, keep the last frame.
         if let Some(frame) = frames.ok().and_then(|mut frames| frames.pop()) {
             setter.set(Shared::new(frame));
         }
@@ -105,7 +105,7 @@ pub(crate) struct DifferencesProps {
     pub dispatch: Dispatch,
 }
 
-/// Further differences are only counted.
+/// The maximum number of differences that are listed by name. The rest are shown as a count.
 const MAX_LISTED: usize = 4;
 
 /// The differences between A and B, in a line.
@@ -119,13 +119,13 @@ pub(crate) fn Differences(props: &DifferencesProps) -> Html {
     if differences.is_empty() {
         return html! { <p class="between">{ "This run is pinned as baseline A. Change a setting to see how the metrics and charts differ from the baseline on the same seed." }</p> };
     }
-    let more = differences.len().saturating_sub(MAX_LISTED);
+    let unlisted_count = differences.len().saturating_sub(MAX_LISTED);
     let describe_side = |side: usize| {
-        let named = differences.iter().take(MAX_LISTED);
-        let list = named.map(|(label, values)| format!("{label} {}", values[side]));
+        let listed_differences = differences.iter().take(MAX_LISTED);
+        let list = listed_differences.map(|(label, values)| format!("{label} {}", values[side]));
         let mut list = list.collect::<Vec<_>>().join(", ");
-        if more > 0 {
-            list = format!("{list} and {more} more");
+        if unlisted_count > 0 {
+            list = format!("{list} and {unlisted_count} more");
         }
         html! { <span>{ name_field(props, side) }{ list }</span> }
     };
@@ -153,11 +153,11 @@ fn name_field(props: &DifferencesProps, side: usize) -> Html {
 #[hook]
 fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
     let controls = differing_controls(a, b);
-    let is_unsaid = controls.is_empty() && a != b;
-    let parameters = use_query(is_unsaid.then(|| queries::Differences {
+    let needs_parameter_diff = controls.is_empty() && a != b;
+    let parameters = use_query(needs_parameter_diff.then(|| queries::Differences {
         scenarios: [a, b].map(|design| design.text().to_owned()),
     }));
-    if !is_unsaid {
+    if !needs_parameter_diff {
         controls
     } else if parameters.value.is_empty() {
         vec![(
@@ -165,9 +165,9 @@ fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
             ["as pinned", "changed"].map(str::to_owned),
         )]
     } else {
-        let named =
+        let with_label =
             |(path, values): &(String, [String; 2])| (setting_name(b, path), values.clone());
-        parameters.value.iter().map(named).collect()
+        parameters.value.iter().map(with_label).collect()
     }
 }
 
@@ -177,16 +177,18 @@ fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
         .standard
         .iter()
         .filter(|slider| !is_scenario_control(&slider.name));
-    let both = b.controls.iter().chain(standard).filter_map(|now| {
-        let before = a
+    let value_pairs = b.controls.iter().chain(standard).filter_map(|control_b| {
+        let control_a = a
             .controls
             .iter()
             .chain(&a.standard)
-            .find(|control| control.name == now.name)?;
+            .find(|control| control.name == control_b.name)?;
         Some((
-            now.label.clone(),
-            [before, now].map(|control| control.label_of(&control.text).to_owned()),
+            control_b.label.clone(),
+            [control_a, control_b].map(|control| control.label_of(&control.text).to_owned()),
         ))
     });
-    both.filter(|(_, [before, now])| before != now).collect()
+    value_pairs
+        .filter(|(_, [value_a, value_b])| value_a != value_b)
+        .collect()
 }

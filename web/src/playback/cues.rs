@@ -7,7 +7,8 @@ use netsplit_session::session::Outline;
 /// A cue without a duration stays in the narration line for at least this fraction of the run.
 const MIN_CUE_FRACTION: f64 = 0.04;
 
-/// The time and text of the latest event at or before the cursor. A story's cue hides the events that it covers.
+/// The time and text of the latest event at or before the cursor. While one of the story's cues applies, it takes precedence over the generated
+/// events.
 pub(super) fn narrated(outline: &Outline, summary: &Summary, cursor: f64) -> Option<(f64, String)> {
     story_cue(outline, summary, cursor).cloned().or_else(|| {
         let event = narration::events(summary)
@@ -28,16 +29,16 @@ pub(crate) fn story_cue<'a>(
     let cues = outline.cues.iter().filter(|cue| cue.0 <= cursor);
     let cue = cues.max_by(|cue, other_cue| cue.0.total_cmp(&other_cue.0));
     let is_current = |(at, says): &&(f64, String)| {
-        let duration = outline
+        let cue_range = outline
             .slow_motion
             .iter()
             .find(|slow_range| slow_range.0 == *at);
-        let until =
-            at + duration.map_or(MIN_CUE_FRACTION * summary.duration, |&(_, length)| length);
+        let cue_end =
+            at + cue_range.map_or(MIN_CUE_FRACTION * summary.duration, |&(_, length)| length);
         let is_derived = narration::cues(summary)
             .iter()
             .any(|derived| derived.says == *says);
-        !is_derived && (cursor <= until || event.is_none_or(|event| event.from <= *at))
+        !is_derived && (cursor <= cue_end || event.is_none_or(|event| event.from <= *at))
     };
     cue.filter(is_current)
 }
@@ -53,23 +54,23 @@ mod tests {
     use super::*;
     use crate::store::{Action, State};
 
-    fn line(query: &str, cursor: f64) -> String {
+    fn narration_at(query: &str, cursor: f64) -> String {
         let link = Link::open(query, "");
         let state = State::open(&Opened::of(&link).unwrap());
         let mut run = experiment::run(&link.document, link.seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
-        let ran = Response::Ran {
+        let response = Response::Ran {
             run: 1,
             summary: Box::new(run.summary.clone()),
             frame: Frame::default(),
         };
-        let state = std::rc::Rc::new(state).reduce(Action::Received(Box::new(ran)));
+        let state = std::rc::Rc::new(state).reduce(Action::Received(Box::new(response)));
         narrated(state.outline(), &run.summary, cursor).unwrap().1
     }
 
     #[test]
     fn a_story_narrates_only_its_own_run() {
-        assert!(line("lab=start", 14.0).contains("one request in three fails"));
-        assert!(line("lab=start&attempts=2", 14.0).ends_with("no request fails"));
+        assert!(narration_at("lab=start", 14.0).contains("one request in three fails"));
+        assert!(narration_at("lab=start&attempts=2", 14.0).ends_with("no request fails"));
     }
 }

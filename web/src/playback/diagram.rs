@@ -25,17 +25,17 @@ pub(crate) struct DiagramProps {
     /// The nodes and calls to draw.
     pub topology: Topology,
     pub positions: Positions,
-    /// State of everything at the cursor.
+    /// The state of the system at the playback cursor.
     pub frame: Shared<Frame>,
     /// The processes to mark as evidence of a verdict.
     pub evidence: Vec<u32>,
     pub selection: Option<Selection>,
-    /// True if the picture belongs to the current settings.
+    /// True if the frame comes from a run with the current settings.
     pub current: bool,
-    /// Largest height in pixels of a narrow diagram; a taller one scrolls.
+    /// The maximum height of a narrow diagram, in pixels. A taller diagram scrolls.
     #[prop_or_default]
     pub narrow_height: Option<f64>,
-    /// True if a wide diagram must share one screen with a step and its numbers.
+    /// True if a wide diagram must fit on one screen together with the lesson step and its metrics.
     #[prop_or_default]
     pub fits_screen: bool,
     pub dispatch: Dispatch,
@@ -43,17 +43,17 @@ pub(crate) struct DiagramProps {
 
 const MAX_SCALE: f64 = 1.15;
 
-/// A diagram that needs a smaller scale to fit is scrolled by default.
+/// The minimum readable scale. By default, a diagram scrolls instead of shrinking further.
 const MIN_SCALE: f64 = 0.7;
 
 /// Containers narrower than this, in pixels, use a vertical layout.
 pub(crate) const NARROW: f64 = 560.0;
 
-/// All narrow boxes share the layout for this width.
+/// The layout width for all narrow containers, in pixels.
 const PHONE_WIDTH: f64 = 364.0;
 
 /// Minimum and maximum height of a horizontal layout, in pixels.
-const HEIGHTS: (f64, f64) = (220.0, 460.0);
+const HEIGHT_RANGE: (f64, f64) = (220.0, 460.0);
 
 /// The height, in pixels, to which a horizontal layout may grow to avoid shrinking its text.
 const MAX_WIDE_HEIGHT: f64 = 820.0;
@@ -61,7 +61,7 @@ const MAX_WIDE_HEIGHT: f64 = 820.0;
 /// Maximum height of a vertical layout, in pixels.
 const MAX_NARROW_HEIGHT: f64 = 2400.0;
 
-/// Larger systems are drawn as on the canvas, with compact nodes.
+/// A system with more nodes than this is drawn with compact nodes, as on the editor's canvas.
 pub(crate) const MAX_DETAILED_NODES: usize = 20;
 
 /// Space around the picture in pixels.
@@ -70,17 +70,17 @@ const MARGIN: f64 = 14.0;
 #[component]
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let narrow = width < NARROW;
+    let is_narrow = width < NARROW;
     let layout = use_layout(props, width);
-    let whole = use_state_eq(|| None);
-    let room = use_memo(width, |_| available_height());
-    let fit = if props.fits_screen && !narrow {
-        Fit::within(&layout, (width, *room), *whole)
+    let show_all = use_state_eq(|| None);
+    let screen_height = use_memo(width, |_| available_height());
+    let fit = if props.fits_screen && !is_narrow {
+        Fit::within(&layout, (width, *screen_height), *show_all)
     } else {
-        Fit::of(&layout, width, *whole, props.narrow_height)
+        Fit::of(&layout, width, *show_all, props.narrow_height)
     };
-    let focus = use_focus(props);
-    use_scroll_to_node(&node_ref, &layout, &fit, focus);
+    let focused_node = use_focus(props);
+    use_scroll_to_node(&node_ref, &layout, &fit, focused_node);
     let select = {
         let dispatch = props.dispatch.clone();
         let topology = props.topology.clone();
@@ -100,21 +100,21 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         _ => move_focus(&event, "[data-diagram] [role=button]"),
     });
     // The height only grows, to prevent layout shifts during a drag. Resizing resets it.
-    let grown = use_mut_ref(|| ((None, 0.0), 0.0_f64));
-    let (of_size, before) = *grown.borrow();
-    let height = if of_size == (*whole, width) {
-        fit.height.max(before)
+    let previous_size = use_mut_ref(|| ((None, 0.0), 0.0_f64));
+    let (size_key, previous_height) = *previous_size.borrow();
+    let height = if size_key == (*show_all, width) {
+        fit.height.max(previous_height)
     } else {
         fit.height
     };
-    grown.replace(((*whole, width), height));
+    previous_size.replace(((*show_all, width), height));
     let max_height = fit.part.then(|| format!("max-height:{height:.0}px"));
     html! {
         <div class="diagram-place">
             if fit.too_small {
-                { size_button(&whole, fit.part, narrow) }
+                { size_button(&show_all, fit.part, is_narrow) }
             }
-            <div class={classes!("stage", (!props.current).then_some("stale"), narrow.then_some("narrow"), fit.part.then_some("in-part"))}
+            <div class={classes!("stage", (!props.current).then_some("stale"), is_narrow.then_some("narrow"), fit.part.then_some("in-part"))}
                 style={format!("min-height:{height:.0}px;{}", max_height.unwrap_or_default())} ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
                     { picture(props, &layout, fit.scale) }
@@ -147,7 +147,7 @@ fn use_layout(props: &DiagramProps, width: f64) -> Rc<Layout> {
     )
 }
 
-/// The layout outside the workspace, for a box of this width.
+/// Lays out a diagram outside the workspace, for a container of this width.
 pub(crate) fn layout(
     topology: &Topology,
     direction: Direction,
@@ -157,34 +157,35 @@ pub(crate) fn layout(
     if positions.is_empty() && topology.nodes.len() <= MAX_DETAILED_NODES {
         Layout::within(topology, direction, width)
     } else {
-        Layout::for_canvas(topology, direction, (width, HEIGHTS.1), positions)
+        Layout::for_canvas(topology, direction, (width, HEIGHT_RANGE.1), positions)
     }
 }
 
-/// The node to show first: the latest broken one, or else the client. It stays as it is while the user works on a selection.
+/// The node to scroll to: the most recently broken node, or else the client. The choice is frozen while the user has a selection.
 #[hook]
 fn use_focus(props: &DiagramProps) -> usize {
     let topology = &props.topology;
-    let latest = use_mut_ref(|| None);
+    let last_broken = use_mut_ref(|| None);
     if props.selection.is_none()
         && let Some(node) = broken_node(topology, &props.frame)
     {
-        latest.replace(Some(node));
+        last_broken.replace(Some(node));
     }
     let client = || topology.nodes.iter().position(|node| node.kind == "client");
-    let broken = *latest.borrow();
+    let broken = *last_broken.borrow();
     broken.or_else(client).unwrap_or_default()
 }
 
 /// The first node with an instance that is down or impaired, or else the callee of a partitioned or impaired call.
 fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
     let mut processes = topology.processes.iter().zip(&frame.processes);
-    let process = processes.find(|(_, now)| {
-        now.status != "absent" && (now.status != "up" || !now.impairments.is_empty())
+    let process = processes.find(|(_, snapshot)| {
+        snapshot.status != "absent" && (snapshot.status != "up" || !snapshot.impairments.is_empty())
     });
     let mut routes = topology.routes.iter().zip(&frame.routes);
     let callee = || {
-        let (route, _) = routes.find(|(_, now)| now.cut > 0.0 || !now.impairments.is_empty())?;
+        let (route, _) =
+            routes.find(|(_, snapshot)| snapshot.cut > 0.0 || !snapshot.impairments.is_empty())?;
         Some(route.to)
     };
     let node = process.map(|(process, _)| process.node).or_else(callee);
@@ -196,11 +197,11 @@ fn broken_node(topology: &Topology, frame: &Frame) -> Option<usize> {
 fn use_scroll_to_node(node_ref: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: usize) {
     let node_ref = node_ref.clone();
     let middle = layout.boxes.get(node).map(|node| node.rect.center());
-    let at = middle.filter(|_| fit.part).map(|middle| {
+    let scroll_center = middle.filter(|_| fit.part).map(|middle| {
         let pixels = |coordinate: f64| (coordinate * fit.scale) as i32;
         (pixels(middle.x), pixels(middle.y))
     });
-    use_effect_with(at, move |at| {
+    use_effect_with(scroll_center, move |at| {
         if let (Some((x, y)), Some(stage)) = (*at, node_ref.cast::<Element>()) {
             stage.set_scroll_left(x - stage.client_width() / 2);
             stage.set_scroll_top(y - stage.client_height() / 2);
@@ -209,14 +210,14 @@ fn use_scroll_to_node(node_ref: &NodeRef, layout: &Rc<Layout>, fit: &Fit, node: 
 }
 
 /// Toggles between fitting the whole diagram and scrolling it at a readable size.
-fn size_button(whole: &UseStateHandle<Option<bool>>, is_part: bool, is_narrow: bool) -> Html {
-    let label = match (is_part, is_narrow) {
+fn size_button(show_all: &UseStateHandle<Option<bool>>, is_clipped: bool, is_narrow: bool) -> Html {
+    let label = match (is_clipped, is_narrow) {
         (true, _) => "Show all",
         (false, true) => "Show less",
         (false, false) => "Enlarge",
     };
-    let whole = whole.clone();
-    let onclick = Callback::from(move |_: MouseEvent| whole.set(Some(is_part)));
+    let choice = show_all.clone();
+    let onclick = Callback::from(move |_: MouseEvent| choice.set(Some(is_clipped)));
     html! { <button class="size" {onclick}>{ label }</button> }
 }
 
@@ -233,60 +234,71 @@ struct Fit {
 }
 
 impl Fit {
-    /// Shrinks a diagram into a box. One that would become unreadable scrolls instead.
-    fn within(layout: &Layout, (width, height): (f64, f64), whole: Option<bool>) -> Self {
-        let fitting = (width / layout.width).min((height - MARGIN) / layout.height);
-        let too_small = fitting < 0.98;
-        let part = too_small && !whole.unwrap_or(fitting >= MIN_SCALE);
-        let scale = match (part, whole) {
+    /// Scales a diagram to fit a container. If the diagram would become unreadable, it scrolls instead.
+    fn within(layout: &Layout, (width, height): (f64, f64), show_all: Option<bool>) -> Self {
+        let fit_scale = (width / layout.width).min((height - MARGIN) / layout.height);
+        let too_small = fit_scale < 0.98;
+        let is_clipped = too_small && !show_all.unwrap_or(fit_scale >= MIN_SCALE);
+        let scale = match (is_clipped, show_all) {
             (true, None) => MIN_SCALE,
             (true, Some(_)) => 1.0,
-            (false, _) => fitting.min(MAX_SCALE),
+            (false, _) => fit_scale.min(MAX_SCALE),
         };
         Self {
             scale,
-            height: (layout.height * scale + MARGIN).max(HEIGHTS.0).min(height),
+            height: (layout.height * scale + MARGIN)
+                .max(HEIGHT_RANGE.0)
+                .min(height),
             too_small,
-            part,
+            part: is_clipped,
         }
     }
 
-    fn of(layout: &Layout, width: f64, whole: Option<bool>, narrow_height: Option<f64>) -> Self {
-        let high = |scale: f64| layout.height * scale + 2.0 * MARGIN;
+    fn of(layout: &Layout, width: f64, show_all: Option<bool>, narrow_height: Option<f64>) -> Self {
+        let height_at = |scale: f64| layout.height * scale + 2.0 * MARGIN;
         let max_height = match layout.direction {
-            Direction::Across => high(1.0).ceil().clamp(HEIGHTS.1, MAX_WIDE_HEIGHT),
+            Direction::Across => height_at(1.0).ceil().clamp(HEIGHT_RANGE.1, MAX_WIDE_HEIGHT),
             Direction::Down => MAX_NARROW_HEIGHT,
         };
-        let fitting = (width / layout.width).min((max_height - 2.0 * MARGIN) / layout.height);
+        let fit_scale = (width / layout.width).min((max_height - 2.0 * MARGIN) / layout.height);
         let is_narrow = layout.direction == Direction::Down && width > 0.0;
-        let scale = if fitting < MIN_SCALE {
+        let scale = if fit_scale < MIN_SCALE {
             1.0
         } else {
-            fitting.min(1.0)
+            fit_scale.min(1.0)
         };
-        if let Some(height) = narrow_height.filter(|height| is_narrow && high(scale) > *height) {
-            let (part, whole_scale) = (whole != Some(true), fitting.min(MAX_SCALE));
+        if let Some(height) = narrow_height.filter(|height| is_narrow && height_at(scale) > *height)
+        {
+            let (is_clipped, whole_scale) = (show_all != Some(true), fit_scale.min(MAX_SCALE));
             return Self {
-                scale: if part { scale } else { whole_scale },
-                height: if part { height } else { high(whole_scale) },
+                scale: if is_clipped { scale } else { whole_scale },
+                height: if is_clipped {
+                    height
+                } else {
+                    height_at(whole_scale)
+                },
                 too_small: true,
-                part,
+                part: is_clipped,
             };
         }
         // Shrinking by up to 2 % is not noticeable.
-        let too_small = width > 0.0 && fitting < 0.98;
-        let part = too_small && !whole.unwrap_or(fitting >= MIN_SCALE);
-        let scale = if part { 1.0 } else { fitting.min(MAX_SCALE) };
+        let too_small = width > 0.0 && fit_scale < 0.98;
+        let is_clipped = too_small && !show_all.unwrap_or(fit_scale >= MIN_SCALE);
+        let scale = if is_clipped {
+            1.0
+        } else {
+            fit_scale.min(MAX_SCALE)
+        };
         let height = match layout.direction {
-            _ if part => high(1.0).clamp(HEIGHTS.0, HEIGHTS.1),
-            Direction::Across => high(scale).max(HEIGHTS.0),
-            Direction::Down => high(scale),
+            _ if is_clipped => height_at(1.0).clamp(HEIGHT_RANGE.0, HEIGHT_RANGE.1),
+            Direction::Across => height_at(scale).max(HEIGHT_RANGE.0),
+            Direction::Down => height_at(scale),
         };
         Self {
             scale,
             height,
             too_small,
-            part,
+            part: is_clipped,
         }
     }
 }
@@ -301,12 +313,12 @@ fn picture(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
         interactive: true,
     };
     let scene = diagram::draw(&props.topology, layout, &props.frame, &marks);
-    let extra = vec![
+    let attributes = vec![
         ("data-diagram", String::new()),
         ("width", format!("{:.0}", scene.width * scale)),
         ("height", format!("{:.0}", scene.height * scale)),
     ];
-    scene::draw(&scene, extra)
+    scene::draw(&scene, attributes)
 }
 
 /// The processes involved in any verdict's evidence at time `at`.
@@ -335,17 +347,17 @@ pub(crate) fn mark(selection: &Selection, topology: &Topology) -> Option<Selecte
     }
 }
 
-/// The part that an event targets.
+/// The process, node or call that a DOM event targets.
 pub(crate) fn chosen(target: Option<EventTarget>, topology: &Topology) -> Option<Selection> {
     let target = target?.dyn_into::<Element>().ok()?;
     let part = target
         .closest("[data-process], [data-node], [data-call]")
         .ok()??;
-    let named = |name: &str| part.get_attribute(name);
-    if let Some(index) = named("data-process") {
+    let attribute = |name: &str| part.get_attribute(name);
+    if let Some(index) = attribute("data-process") {
         let process = topology.processes.get(index.parse::<usize>().ok()?)?;
         return Some(Selection::Process(process.name.clone()));
     }
-    let node = named("data-node").map(Selection::Node);
-    node.or_else(|| named("data-call").map(Selection::Call))
+    let node = attribute("data-node").map(Selection::Node);
+    node.or_else(|| attribute("data-call").map(Selection::Call))
 }

@@ -21,7 +21,7 @@ pub(super) fn duration_value(index: usize) -> Option<&'static str> {
     DURATIONS[index].1
 }
 
-/// The query for the faults that can hit a part.
+/// The query for the faults that can be injected into a node, process or connection.
 pub(crate) fn query(part: &str, design: &Design) -> FaultOptions {
     FaultOptions {
         part: part.to_owned(),
@@ -37,19 +37,19 @@ pub(crate) fn draw(
     duration: &UseStateHandle<usize>,
     on_action: &Callback<Action>,
 ) -> Html {
-    let fault = |option: &&FaultOption| {
+    let fault_button = |option: &&FaultOption| {
         let fault = option.faults[**duration].clone();
         let onclick = on_action.reform(move |_| Action::InjectFault(fault.clone()));
         html! { <button key={option.name.clone()} type="button" disabled={!is_enabled} {onclick}>{ &option.name }</button> }
     };
-    let choice = |index: usize| {
+    let duration_button = |index: usize| {
         let (is_chosen, setter) = (**duration == index, duration.setter());
         html! { <button key={index} type="button" aria-pressed={is_chosen.to_string()} onclick={move |_| setter.set(index)}>{ DURATIONS[index].0 }</button> }
     };
     html! {
         <>
-            <div class="buttons" role="group" aria-label="Inject a fault at the current time">{ for options.iter().map(fault) }</div>
-            <div class="seg small" role="group" aria-label="Fault duration">{ for (0..DURATIONS.len()).map(choice) }</div>
+            <div class="buttons" role="group" aria-label="Inject a fault at the current time">{ for options.iter().map(fault_button) }</div>
+            <div class="seg small" role="group" aria-label="Fault duration">{ for (0..DURATIONS.len()).map(duration_button) }</div>
         </>
     }
 }

@@ -1,4 +1,4 @@
-//! The choices of the fault menu that depend on the run: losing a message, crashing just before one, cutting off a pair, and healing.
+//! The fault menu's choices that depend on the run: losing a message, crashing its receiver, partitioning a pair of replicas, and ending a fault.
 
 use netsplit_base::time::Span;
 use netsplit_model::internal::drawing::{self, Delivery, Message};
@@ -8,10 +8,10 @@ use serde_json::{Value, json};
 use super::fault_menu::Run;
 use crate::store::{FaultList, Intervention};
 
-/// The most buttons in a row.
+/// The maximum number of buttons in a row.
 const MAX_BUTTONS: usize = 6;
 
-/// A line of the menu: buttons between two texts.
+/// A row of the menu: a leading label, buttons and a trailing note.
 #[derive(Default)]
 pub(super) struct Row {
     pub lead: &'static str,
@@ -29,7 +29,7 @@ impl Row {
     }
 }
 
-/// A fault that starts at `at`, with the cursor on a message in flight.
+/// An intervention that injects `fault` at time `at`, and moves the cursor to an instant at which `message` is in flight.
 fn on_message(message: &Message, fault: String, at: f64) -> Intervention {
     Intervention {
         edit: Intention::Intervene(fault, at),
@@ -46,7 +46,7 @@ fn partition(from: &[&str], to: &[&str], duration: Option<&str>) -> Value {
     json!({ "fault": "cut", "lasts": duration, "from": from, "to": to })
 }
 
-/// `crash` is the fault that crashes the receiver, unless that is a client.
+/// The menu rows for a message. `crash` is the fault that crashes the receiver; it is `None` if the receiver is a client.
 pub(super) fn of_message(
     run: &Run,
     message: &Message,
@@ -57,7 +57,7 @@ pub(super) fn of_message(
     let (at, length) = message.loss();
     let mut loss = partition(&[from], &[to], Some(&length.to_string()));
     loss["one_way"] = true.into();
-    let lose = |note| {
+    let loss_row = |note| {
         Row::single(
             "Lose this message",
             on_message(message, loss.to_string(), at.as_secs()),
@@ -65,9 +65,9 @@ pub(super) fn of_message(
         )
     };
     let mut rows = vec![match message.delivery {
-        Delivery::Datagram => lose("It never arrives."),
-        Delivery::Stream => lose("TCP resends it, so it is only delayed."),
-        Delivery::Replication => lose("The connection breaks and reopens."),
+        Delivery::Datagram => loss_row("It never arrives."),
+        Delivery::Stream => loss_row("TCP resends it, so it is only delayed."),
+        Delivery::Replication => loss_row("The connection breaks and reopens."),
         Delivery::Lost => Row {
             lead: "This message does not arrive.",
             ..Row::default()
@@ -89,7 +89,7 @@ pub(super) fn of_message(
     rows
 }
 
-/// Crashes a process before the first message of each kind that a sequence diagram sends it.
+/// Buttons that crash a process just before it receives a message: one button for the first message of each kind in the sequence diagram.
 pub(super) fn timed_crashes(run: &Run, part: &str, crash: &str) -> Option<Row> {
     let mut row = Row {
         lead: "Crash just before",
@@ -110,7 +110,7 @@ pub(super) fn timed_crashes(run: &Run, part: &str, crash: &str) -> Option<Row> {
     (!row.buttons.is_empty()).then_some(row)
 }
 
-/// Partitions a replica and one of its peers from the other replicas. Clients still reach both sides.
+/// Buttons that each partition a replica and one of its peers from the other replicas. Clients still reach both sides.
 pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row> {
     let topology = &run.summary.topology;
     let (mut peers, mut labels) = (Vec::new(), Vec::new());
@@ -125,9 +125,9 @@ pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row
         }
     }
     let button = |(index, label): (usize, String)| {
-        let mut others = peers.clone();
-        let pair = [part, others.remove(index)];
-        let fault = partition(&pair, &others, duration).to_string();
+        let mut other_peers = peers.clone();
+        let pair = [part, other_peers.remove(index)];
+        let fault = partition(&pair, &other_peers, duration).to_string();
         (label, Intervention::fault(fault, run.cursor))
     };
     let buttons = labels
@@ -143,11 +143,12 @@ pub(super) fn pairs(run: &Run, part: &str, duration: Option<&str>) -> Option<Row
     })
 }
 
-/// Ends each active fault of a part, and all network partitions at once. Faults do not undo each other, so a new one could not.
+/// Rows that end each active fault of `part`, and one row that ends all network partitions. They shorten the existing faults, because a new fault
+/// cannot undo another fault.
 pub(super) fn recoveries(run: &Run, part: &str) -> Vec<Row> {
-    let list = FaultList::of(&run.design);
+    let faults = FaultList::of(&run.design);
     let is_up = run.status(part) == Some("up") || part.contains("->");
-    let end = |settings| Intervention {
+    let end_faults = |settings| Intervention {
         edit: Intention::Change(settings),
         cursor: run.cursor,
         request: None,
@@ -162,11 +163,11 @@ pub(super) fn recoveries(run: &Run, part: &str) -> Vec<Row> {
     {
         let index = span.origin as usize;
         let setting = (
-            format!("{}.lasts", list.path(index)),
+            format!("{}.lasts", faults.path(index)),
             Span::from_secs(now - span.from).to_string(),
         );
-        let verb = match list.kind_if_targeting(index, part) {
-            _ if list.is_partition(index) => {
+        let verb = match faults.kind_if_targeting(index, part) {
+            _ if faults.is_partition(index) => {
                 partitions.push(setting);
                 continue;
             }
@@ -177,14 +178,14 @@ pub(super) fn recoveries(run: &Run, part: &str) -> Vec<Row> {
         };
         rows.push(Row::single(
             verb,
-            end(vec![setting]),
+            end_faults(vec![setting]),
             &format!("ends \u{201c}{}\u{201d}", span.label),
         ));
     }
     if !partitions.is_empty() {
         rows.push(Row::single(
             "Heal",
-            end(partitions),
+            end_faults(partitions),
             "ends every network partition",
         ));
     }

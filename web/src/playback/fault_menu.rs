@@ -1,4 +1,4 @@
-//! The menu of a process, connection or message in a picture. It starts or ends a fault.
+//! The menu that opens when the user clicks a process, connection or message in a figure. It starts or ends a fault.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
@@ -15,14 +15,14 @@ use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries::FaultOption;
 
-/// The fault types in the menu. The inspector has the others.
+/// The fault types that the menu offers for a process. The inspector offers the remaining types.
 const PROCESS_FAULTS: &[&str] = &["crash", "restart", "pause", "cut"];
 const CONNECTION_FAULTS: &[&str] = &["cut", "latency"];
 
 /// The part of a figure that the user chose.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Target {
-    /// A node, a process, or two of them joined by `->`. Empty for a message.
+    /// The name of a node or process, or of a connection as `from->to`. Empty for a message.
     pub part: String,
     pub message: Option<Message>,
     pub label: String,
@@ -30,7 +30,7 @@ pub(crate) struct Target {
     pub anchor: (f64, f64),
 }
 
-/// The run at the cursor.
+/// The displayed run and its state at the playback cursor.
 #[derive(Clone, PartialEq)]
 pub(crate) struct Run {
     pub design: Shared<Design>,
@@ -42,11 +42,12 @@ pub(crate) struct Run {
     dispatch: Dispatch,
 }
 
-/// The callback that opens the menu, and the menu. Playback waits while it is open, so the fault starts at the instant that the user saw.
+/// Returns a callback that opens the menu, and the rendered menu. Playback pauses while the menu is open, so the fault starts at the instant that the
+/// user saw.
 #[hook]
 pub(crate) fn use_fault_menu(run: Option<Run>) -> (Callback<Target>, Html) {
-    let open = use_state(|| None::<(Target, bool)>);
-    let setter = open.setter();
+    let menu_state = use_state(|| None::<(Target, bool)>);
+    let setter = menu_state.setter();
     let player = run
         .as_ref()
         .map(|run| (run.is_playing, run.dispatch.clone()));
@@ -56,13 +57,13 @@ pub(crate) fn use_fault_menu(run: Option<Run>) -> (Callback<Target>, Html) {
             setter.set(Some((target, *is_playing)));
         }
     });
-    let menu = (*open)
+    let menu = (*menu_state)
         .clone()
         .zip(run)
         .map(|((target, was_playing), run)| {
             let dispatch = run.dispatch.clone();
             let on_close = move |action: Option<Action>| {
-                open.set(None);
+                menu_state.set(None);
                 for action in action
                     .into_iter()
                     .chain(was_playing.then_some(Action::Play(true)))
@@ -91,14 +92,14 @@ fn FaultMenu(props: &FaultMenuProps) -> Html {
         .message
         .as_ref()
         .map(|message| run.process_name(message.ends[1]));
-    let possible = use_query(Some(fault_buttons::query(
+    let fault_options = use_query(Some(fault_buttons::query(
         receiver.unwrap_or(&target.part),
         &run.design,
     )));
     let node_ref = use_node_ref();
-    // Opening with the buttons in place focuses the first of them.
+    // Open the dialog only after its buttons are rendered, so that the first button gets the focus.
     use_effect_with(
-        (node_ref.clone(), possible.is_current),
+        (node_ref.clone(), fault_options.is_current),
         |(node_ref, is_ready)| {
             if let Some(dialog) = node_ref.cast::<HtmlDialogElement>().filter(|_| *is_ready) {
                 // Cannot fail for a mounted dialog.
@@ -109,7 +110,7 @@ fn FaultMenu(props: &FaultMenuProps) -> Html {
     let close = {
         let node_ref = node_ref.clone();
         props.on_close.reform(move |action| {
-            // Closing before the removal returns the focus to the figure.
+            // Close the dialog before it is unmounted, so that the browser returns the focus to the figure.
             node_ref
                 .cast::<HtmlDialogElement>()
                 .inspect(HtmlDialogElement::close);
@@ -130,7 +131,7 @@ fn FaultMenu(props: &FaultMenuProps) -> Html {
             onclick={move |event| on_backdrop.emit(event).unwrap_or_default()} oncancel={close.reform(|_| None)}>
             <div>
                 <p><b>{ &target.label }</b>{ format!(" at {at:.3} s") }</p>
-                { crate::ui::lock::guard(&run.design, "faults", choices(props, &possible.value, &duration, &on_action)) }
+                { crate::ui::lock::guard(&run.design, "faults", choices(props, &fault_options.value, &duration, &on_action)) }
             </div>
         </dialog>
     }
@@ -149,7 +150,7 @@ impl Run {
         })
     }
 
-    /// Empty if an early figure has a process that the results still lack.
+    /// The name of a process. It is empty if the figure arrived ahead of its run's summary, and the old summary lacks the process.
     pub(super) fn process_name(&self, process: u32) -> &str {
         self.summary
             .topology
@@ -166,22 +167,22 @@ impl Run {
             .processes
             .iter()
             .zip(&self.frame.processes);
-        let (_, now) = processes.find(|(process, _)| process.name == part)?;
-        Some(&now.status)
+        let (_, snapshot) = processes.find(|(process, _)| process.name == part)?;
+        Some(&snapshot.status)
     }
 }
 
 fn choices(
     FaultMenuProps { target, run, .. }: &FaultMenuProps,
-    possible: &[FaultOption],
+    fault_options: &[FaultOption],
     duration: &UseStateHandle<usize>,
     on_action: &Callback<Action>,
 ) -> Html {
-    let (part, lasts) = (
+    let (part, fault_duration) = (
         target.part.as_str(),
         fault_buttons::duration_value(**duration),
     );
-    let crash = possible
+    let crash = fault_options
         .iter()
         .find(|option| option.kind == "crash")
         .map(|option| option.faults[**duration].as_str());
@@ -191,18 +192,18 @@ fn choices(
             .collect::<Html>()
     };
     if let Some(message) = &target.message {
-        return html! { <>{ draw(fault_choices::of_message(run, message, crash, lasts)) }{ fault_buttons::draw(&[], true, duration, on_action) }</> };
+        return html! { <>{ draw(fault_choices::of_message(run, message, crash, fault_duration)) }{ fault_buttons::draw(&[], true, duration, on_action) }</> };
     }
     let kinds = match run.status(part) {
         _ if part.contains("->") => CONNECTION_FAULTS,
         None | Some("up" | "paused") => PROCESS_FAULTS,
         Some(_) => &["cut"],
     };
-    let options: Vec<_> = possible
+    let options: Vec<_> = fault_options
         .iter()
         .filter(|option| kinds.contains(&option.kind.as_str()))
         .collect();
-    let timed = crash.and_then(|crash| fault_choices::timed_crashes(run, part, crash));
+    let crash_row = crash.and_then(|crash| fault_choices::timed_crashes(run, part, crash));
     html! {
         <>
             if run.design.locks().is_none() { { draw(fault_choices::recoveries(run, part)) } }
@@ -210,7 +211,7 @@ fn choices(
                 <p>{ "No fault applies here." }</p>
             } else {
                 { fault_buttons::draw(&options, true, duration, on_action) }
-                { draw(timed.into_iter().chain(fault_choices::pairs(run, part, lasts)).collect()) }
+                { draw(crash_row.into_iter().chain(fault_choices::pairs(run, part, fault_duration)).collect()) }
             }
         </>
     }

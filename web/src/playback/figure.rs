@@ -1,4 +1,4 @@
-//! A mechanism figure, drawn for the size of its box.
+//! Draws the figure of a mechanism, such as a hash ring, at the size of its container.
 
 use netsplit_model::figures::Figure;
 use netsplit_model::internal::drawing::{self, Message};
@@ -13,7 +13,7 @@ use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{pointer, scene};
 
-const BUTTONS: &str = ".figure :is([data-part], [data-message])";
+const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
 
 /// Fills its parent with the figure, whose processes, connections and messages open the fault menu.
 pub(crate) fn interactive(state: &Handle, figure: Shared<Figure>) -> Html {
@@ -48,7 +48,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
         },
     );
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
-    // With a varying number of children, Yew would mount the figure again and drop its focus.
+    // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.
     html! { <><FigureView figure={props.figure.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} />{ stepper }{ menu }</> }
 }
 
@@ -56,37 +56,37 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
 struct FigureProps {
     /// The figure at the cursor.
     figure: Shared<Figure>,
-    /// The part to mark.
+    /// The part to highlight as the lesson step's click target.
     goal: Option<String>,
     on_pick: Callback<Target>,
 }
 
-/// The text alternative is the label of the SVG element.
+/// Renders the figure as an SVG element, whose label is the figure's text alternative.
 #[component]
 fn FigureView(props: &FigureProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let mut drawn = (width > 0.0).then(|| figure::draw_interactive(&props.figure, width, height));
     if let Some(scene) = &mut drawn {
-        let current = drawing::of(&props.figure).current_message(props.figure.at);
+        let current_message = drawing::of(&props.figure).current_message(props.figure.at);
         for (id, class) in [
             (props.goal.clone(), "is-goal"),
-            (current.map(Message::key), "is-current"),
+            (current_message.map(Message::key), "is-current"),
         ] {
             if let Some(id) = id {
-                mark(&mut scene.elements, &id, class);
+                add_class(&mut scene.elements, &id, class);
             }
         }
     }
-    // A message moves on between the press and the click.
-    let pressed = use_mut_ref(|| None);
+    // Record the target on pointer down, because an animated message may have moved by the time of the click.
+    let pressed_target = use_mut_ref(|| None);
     let onpointerdown = {
-        let (figure, pressed) = (props.figure.clone(), pressed.clone());
-        move |event: PointerEvent| drop(pressed.replace(target(&event, &figure)))
+        let (figure, pressed_target) = (props.figure.clone(), pressed_target.clone());
+        move |event: PointerEvent| drop(pressed_target.replace(target(&event, &figure)))
     };
     let (figure, on_pick) = (props.figure.clone(), props.on_pick.clone());
     let onclick = move |event: MouseEvent| {
         let has_pointer = event.detail() > 0;
-        if let Some(mut target) = pressed
+        if let Some(mut target) = pressed_target
             .take()
             .filter(|_| has_pointer)
             .or_else(|| target(&event, &figure))
@@ -100,7 +100,7 @@ fn FigureView(props: &FigureProps) -> Html {
     let (figure, on_pick) = (props.figure.clone(), props.on_pick.clone());
     let onkeydown = move |event: KeyboardEvent| {
         if !["Enter", " "].contains(&event.key().as_str()) {
-            move_focus(&event, BUTTONS);
+            move_focus(&event, BUTTON_SELECTOR);
         } else if let Some(target) = target(&event, &figure) {
             event.prevent_default();
             on_pick.emit(target);
@@ -113,9 +113,9 @@ fn FigureView(props: &FigureProps) -> Html {
     }
 }
 
-/// The part or message that an event hits, with its menu below it.
+/// The part or message that a DOM event targets, with the menu anchored below it.
 fn target(event: &Event, figure: &Figure) -> Option<Target> {
-    let button = pointer::part(event, BUTTONS)?;
+    let button = pointer::part(event, BUTTON_SELECTOR)?;
     let (rect, key) = (
         button.get_bounding_client_rect(),
         button.get_attribute("data-message"),
@@ -138,8 +138,8 @@ fn is_within(part: &str, goal: &str) -> bool {
     part == goal || !part.contains("->") && part.split('/').next() == Some(goal)
 }
 
-/// Adds a class to the buttons of a part or message.
-fn mark(elements: &mut [picture::Element], id: &str, class: &str) {
+/// Adds a CSS class to the buttons of the part or message `id`.
+fn add_class(elements: &mut [picture::Element], id: &str, class: &str) {
     for element in elements {
         if let picture::Shape::Group(group) = &mut element.shape {
             if group
@@ -149,7 +149,7 @@ fn mark(elements: &mut [picture::Element], id: &str, class: &str) {
             {
                 element.class = format!("{} {class}", element.class).into();
             }
-            mark(&mut group.children, id, class);
+            add_class(&mut group.children, id, class);
         }
     }
 }

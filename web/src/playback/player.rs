@@ -26,7 +26,7 @@ const FRAMES_PER_REQUEST: usize = 10;
 /// More frames are requested when the buffer holds at most this many.
 const LOW_WATERMARK: usize = 6;
 
-/// Maximum elapsed seconds per tick, so that playback does not jump after a suspension.
+/// The maximum real time that one tick accounts for, in seconds, so that playback does not jump after the tab was suspended.
 const MAX_CATCH_UP: f64 = 0.15;
 
 /// Playback parameters.
@@ -44,14 +44,14 @@ pub(crate) struct Playback {
     pub(crate) profile: SpeedProfile,
 }
 
-/// Plays until it is dropped.
+/// Drives playback with a timer. Dropping the player stops playback.
 pub(crate) struct Player {
     buffer: Rc<RefCell<FrameBuffer>>,
     figure: Rc<HeldFigure>,
     _timer: Interval,
 }
 
-/// A figure that waits for the next tick, so that the page draws once for both.
+/// A figure response that is held until the next tick, so that the page renders the figure and the frame together.
 struct HeldFigure {
     response: Cell<Option<Box<Response>>>,
     dispatch: UseReducerDispatcher<State>,
@@ -127,12 +127,12 @@ impl Player {
         if let Response::Frames { run, frames } = response {
             return self.buffer.borrow_mut().load(run, frames);
         }
-        // Responses keep their order.
+        // Dispatch any held figure first, so that responses stay in order.
         self.figure.flush();
-        let playing = self.buffer.borrow().playback.run;
-        let waits = matches!(response, Response::Figure { run, .. } if run == playing);
+        let playing_run = self.buffer.borrow().playback.run;
+        let should_hold = matches!(response, Response::Figure { run, .. } if run == playing_run);
         self.figure.response.set(Some(Box::new(response)));
-        if !waits {
+        if !should_hold {
             self.figure.flush();
         }
     }
@@ -145,7 +145,7 @@ impl Drop for Player {
 }
 
 impl FrameBuffer {
-    /// Frames that were requested before a seek would never be due, and would block all others.
+    /// Buffers the frames of the latest request. Frames requested before a seek are ignored, because they would block the queue.
     fn load(&mut self, run: u32, frames: Vec<Frame>) {
         if run == self.playback.run
             && frames
@@ -157,14 +157,18 @@ impl FrameBuffer {
         }
     }
 
-    /// Returns the frame that is due and the next request, if any.
+    /// Returns the frame to show now and the request for more frames, if either is needed.
     fn tick(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
-        let passed = ((now - self.shown) / 1000.0).min(self.interval.max(MAX_CATCH_UP));
+        let elapsed_secs = ((now - self.shown) / 1000.0).min(self.interval.max(MAX_CATCH_UP));
         // Half an interval of tolerance keeps timer jitter from skipping frames.
-        let distance = (passed + self.interval / 2.0) * self.playback.speed;
-        let reached = self.playback.profile.advance(self.cursor, distance);
+        let distance = (elapsed_secs + self.interval / 2.0) * self.playback.speed;
+        let target_time = self.playback.profile.advance(self.cursor, distance);
         let mut frame = None;
-        while self.frames.front().is_some_and(|next| next.at <= reached) {
+        while self
+            .frames
+            .front()
+            .is_some_and(|next| next.at <= target_time)
+        {
             frame = self.frames.pop_front();
         }
         if let Some(frame) = &frame {
@@ -187,11 +191,11 @@ impl FrameBuffer {
         self.waiting = true;
         let mut at = Vec::with_capacity(FRAMES_PER_REQUEST);
         while at.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
-            let next = self
+            let next_time = self
                 .playback
                 .profile
                 .advance(self.requested_until, self.interval * speed);
-            self.requested_until = next.min(duration);
+            self.requested_until = next_time.min(duration);
             at.push(self.requested_until);
         }
         Some(Request::Frames { run, at })
@@ -246,12 +250,15 @@ mod tests {
             buffer.interval = interval;
             buffer.playback.profile =
                 SpeedProfile::new(1.0, &[(0.5, String::new())], &[(0.5, 0.005)]);
-            let mut inside = 0_usize;
+            let mut event_frames = 0_usize;
             while let Some(Request::Frames { at, .. }) = buffer.next_request() {
-                inside += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
+                event_frames += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
                 buffer.waiting = false;
             }
-            assert!(inside.abs_diff(expected) <= 1, "{inside} frames");
+            assert!(
+                event_frames.abs_diff(expected) <= 1,
+                "{event_frames} frames"
+            );
         }
     }
 
@@ -280,7 +287,7 @@ mod tests {
             buffer.tick(FRAME_INTERVAL * 1000.0).0.map(|frame| frame.at),
             Some(FRAME_INTERVAL)
         );
-        let later = buffer.tick(FRAME_INTERVAL * 4000.0).0.map(|frame| frame.at);
-        assert_eq!(later, Some(4.0 * FRAME_INTERVAL));
+        let frame_time = buffer.tick(FRAME_INTERVAL * 4000.0).0.map(|frame| frame.at);
+        assert_eq!(frame_time, Some(4.0 * FRAME_INTERVAL));
     }
 }

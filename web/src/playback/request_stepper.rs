@@ -1,4 +1,4 @@
-//! Steps through the examples of the request figure. The figure follows the cursor, so a step is a seek.
+//! Buttons that step through the example requests of the request figure. The figure follows the playback cursor, so each step is a seek.
 
 use netsplit_model::figures::{Body, Figure};
 use yew::prelude::*;
@@ -7,7 +7,7 @@ use crate::store::{Action, Dispatch};
 use crate::ui::chosen;
 use crate::ui::icon::{Icon, icon_button};
 
-/// Empty for other figures. Stepping wraps around, so a button never loses the focus by being disabled.
+/// Renders the stepper if the figure has several example requests. Stepping wraps around, because a disabled button would lose the focus.
 pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
     let trace = match &figure.body {
         Body::Request(trace) if trace.examples.len() > 1 => trace,
@@ -26,7 +26,8 @@ pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
     let previous = button(Icon::Earlier, "Previous request", count - 1);
     let next = button(Icon::Later, "Next request", 1);
     let onchange = move |event: Event| seek(chosen(&event).parse().unwrap_or(0.0));
-    // An option that the user has chosen ignores its `selected` attribute, so the key replaces it.
+    // After the user chooses an option, the browser ignores its `selected` attribute. The key therefore changes with the position, which recreates the
+    // options.
     let option = |(index, (at, text)): (usize, &(f64, String))| {
         html! { <option key={position * count + index} value={at.to_string()} selected={index == position}>{ text }</option> }
     };

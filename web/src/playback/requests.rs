@@ -29,22 +29,23 @@ pub(crate) fn use_frames(state: &Handle, client: &SessionClient) {
     });
 }
 
-/// The figure follows the cursor. The request is sent before the page renders, so that the worker and the page work in parallel.
+/// Requests the figure whenever the cursor moves. The request is sent before the page renders, so that the worker and the page work in parallel.
 #[hook]
 pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
     let (run, id) = (state.runs.shown(), state.stage().wanted_figure());
     // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
     let at = (id != DIAGRAM).then_some(state.playback.cursor());
-    let is_due = run > 0 && (at.is_some() || !state.settings.is_dragging());
-    let sent = use_mut_ref(|| None);
+    let is_needed = run > 0 && (at.is_some() || !state.settings.is_dragging());
+    let last_request = use_mut_ref(|| None);
     let id = state.playback.query(id, &state.view);
-    // A figure can name a cause only once the worker has measured it for the finding.
-    let wanted = Some((run, at, id.clone(), state.findings.covers(run)));
-    if is_due && *sent.borrow() != wanted {
-        let is_new_run = sent
-            .replace(wanted)
-            .is_some_and(|(before, _, query, _)| before != run && query == id);
-        // A figure that is still in flight would replace the current one, so only a new run may skip the request.
+    // Request the figure again when the run's finding arrives, because only then can the figure name a cause.
+    let request_key = Some((run, at, id.clone(), state.findings.covers(run)));
+    if is_needed && *last_request.borrow() != request_key {
+        let is_new_run = last_request
+            .replace(request_key)
+            .is_some_and(|(previous_run, _, query, _)| previous_run != run && query == id);
+        // Skip the request only if a new run already came with this figure. Otherwise an older response that is still in flight could replace the
+        // current figure.
         if !(is_new_run && state.stage().has_figure_at(state.playback.cursor())) {
             let at = state.playback.cursor();
             client.request(Request::Figure { run, at, id });
@@ -52,31 +53,31 @@ pub(crate) fn use_figure(state: &Handle, client: &SessionClient) {
     }
 }
 
-/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback waits while it is out of
-/// sight. In the simple view it also waits for a result, which then gets the whole worker.
+/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback pauses while the view is off screen. In the
+/// simple view, it also pauses while a result is pending, so that the worker is free to compute the result.
 #[hook]
 pub(crate) fn use_playing(
     state: &Handle,
     client: &SessionClient,
     player: Rc<RefCell<Option<Player>>>,
-    is_in_sight: bool,
+    is_visible: bool,
 ) {
     let (state, client) = (state.clone(), client.clone());
-    // At the default speed, the consequence of a fault could be over before its slow motion is known.
-    let awaits_loop = state.playback.awaits_consequence() && !state.runs.is_heavy();
-    let waits = state.view.is_simple()
-        && (awaits_loop
+    // After a fault is injected, wait until its slow-motion range is known. At the default speed, the fault's effect could be over before then.
+    let awaits_slow_motion = state.playback.awaits_consequence() && !state.runs.is_heavy();
+    let should_wait = state.view.is_simple()
+        && (awaits_slow_motion
             || state.edits.is_busy()
             || !state.runs.is_current()
             || state.view.dialog().is_some());
-    let what = (
-        state.playback.is_playing() && is_in_sight && !waits && state.runs.shown() > 0,
+    let dependencies = (
+        state.playback.is_playing() && is_visible && !should_wait && state.runs.shown() > 0,
         state.playback.speed(state.design()),
         state.runs.shown(),
         state.playback.seeks(),
         state.playback.clip().clone(),
     );
-    use_effect_with(what, move |(playing, speed, run, _, clip)| {
+    use_effect_with(dependencies, move |(playing, speed, run, _, clip)| {
         let playback = Playback {
             run: *run,
             from: state.playback.cursor(),
@@ -84,13 +85,13 @@ pub(crate) fn use_playing(
             speed: *speed,
             profile: clip.speed(state.outline()),
         };
-        let next = playing.then(|| Player::start(playback, client, state.dispatcher()));
+        let new_player = playing.then(|| Player::start(playback, client, state.dispatcher()));
         // Dropping the previous player stops it.
-        let _ = player.replace(next);
+        let _ = player.replace(new_player);
     });
 }
 
-/// Steps to the next or previous event, or to such a message in a figure of the simple view.
+/// Steps to the next or previous event. If the simple view shows a figure, steps to the next or previous message instead.
 pub(crate) fn step(state: &Handle, client: &SessionClient, forward: bool) {
     if state.view.is_simple() && state.stage().drawn_figure().is_some() {
         state.dispatch(Action::StepMessage(forward));

@@ -8,7 +8,7 @@ use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
 /// The number of the dedicated worker's only run.
-const RUN: u32 = 1;
+const RUN_ID: u32 = 1;
 
 pub(crate) struct Rerun {
     client: SessionClient,
@@ -20,7 +20,7 @@ impl Rerun {
     /// Requests frames at these times, in seconds.
     pub(crate) fn request(&self, at: Vec<f64>) {
         if self.is_done {
-            self.client.request(Request::Frames { run: RUN, at });
+            self.client.request(Request::Frames { run: RUN_ID, at });
         }
     }
 }
@@ -32,13 +32,13 @@ pub(crate) fn use_rerun(
     seed: u32,
     on_frames: impl Fn(Result<Vec<Frame>, String>) + 'static,
 ) -> Rerun {
-    let done = use_state_eq(|| false);
-    let setter = done.setter();
+    let is_finished = use_state_eq(|| false);
+    let setter = is_finished.setter();
     let client = use_memo((), move |()| {
         let on_report = move |report| match report {
-            Report::Failed(why) => on_frames(Err(why)),
+            Report::Failed(reason) => on_frames(Err(reason)),
             Report::Update(_) => {}
-            Report::Response(answer) => match *answer {
+            Report::Response(response) => match *response {
                 Response::Ran { .. } => setter.set(true),
                 Response::Frames { frames, .. } => on_frames(Ok(frames)),
                 _ => {}
@@ -49,7 +49,7 @@ pub(crate) fn use_rerun(
     let (sender, design) = (client.clone(), design.clone());
     use_effect_with((), move |()| {
         sender.request(Request::Run {
-            run: RUN,
+            run: RUN_ID,
             scenario: design.text().to_owned(),
             seed,
             at: 0.0,
@@ -57,6 +57,6 @@ pub(crate) fn use_rerun(
     });
     Rerun {
         client: (*client).clone(),
-        is_done: *done,
+        is_done: *is_finished,
     }
 }

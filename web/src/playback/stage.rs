@@ -10,8 +10,8 @@ use crate::store::{Action, Dispatch, Handle};
 use crate::ui::chosen;
 use crate::ui::shared::Shared;
 
-/// Height in pixels of the visible part of a phone's diagram.
-const PHONE_DIAGRAM: f64 = 264.0;
+/// The visible height of the diagram on a phone, in pixels.
+const PHONE_DIAGRAM_HEIGHT: f64 = 264.0;
 
 pub(crate) fn draw(state: &Handle) -> Html {
     let (shows_figure, dispatch) = (state.stage().shows_figure(), state.dispatcher());
@@ -26,7 +26,7 @@ pub(crate) fn draw(state: &Handle) -> Html {
     }
 }
 
-/// The figure, which keeps its height while it is in flight.
+/// Renders the figure's container, which keeps its height while the figure loads.
 fn figure(state: &Handle) -> Html {
     let is_stale = state.is_stale();
     let figure = state.stage().drawn_figure();
@@ -39,7 +39,7 @@ fn figure(state: &Handle) -> Html {
     }
 }
 
-/// The diagram, with that of A beside it once a run is pinned.
+/// Renders the current run's diagram, beside the baseline's diagram if a run is pinned.
 fn diagrams(state: &Handle) -> Html {
     let Some((topology, frame)) = state.stage().drawn_frame() else {
         return Html::default();
@@ -52,7 +52,7 @@ fn diagrams(state: &Handle) -> Html {
     let evidence = summary.map_or_else(Vec::new, |summary| evidence(summary, frame.at));
     let diagram = html! {
         <Diagram key={state.settings.lab().map(str::to_owned).unwrap_or_default()} {topology} {frame} {evidence} selection={selection.clone()}
-            current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM}
+            current={!state.is_stale()} positions={state.design().positions().to_vec()} narrow_height={PHONE_DIAGRAM_HEIGHT}
             fits_screen={!state.outline().tries.is_empty() && state.comparison.baseline().is_none()} dispatch={dispatch.clone()} />
     };
     match state.comparison.baseline().cloned() {
@@ -66,7 +66,7 @@ fn diagrams(state: &Handle) -> Html {
 #[derive(Properties, PartialEq)]
 struct SwitcherProps {
     figures: Shared<Vec<FigureName>>,
-    /// The figure that has a button; the others are in a list.
+    /// The figure that has its own button. The other figures are in a dropdown.
     featured: Option<FigureName>,
     shows_figure: bool,
     dispatch: Dispatch,
@@ -100,7 +100,7 @@ fn other_figures(props: &SwitcherProps) -> Html {
     let dispatch = props.dispatch.clone();
     let onchange = Callback::from(move |event: Event| {
         dispatch.dispatch(Action::Figure(chosen(&event)));
-        // The button beside the list names the choice, so the list returns to its prompt.
+        // Reset the dropdown to its prompt, because the button beside it shows the chosen figure.
         if let Some(list) = event.target_dyn_into::<web_sys::HtmlSelectElement>() {
             list.set_selected_index(0);
         }

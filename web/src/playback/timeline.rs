@@ -33,7 +33,7 @@ pub(crate) struct TimelineProps {
     pub dispatch: Dispatch,
 }
 
-/// The bar that is clicked and dragged.
+/// The CSS selector of the track, which the user clicks or drags to seek.
 const TRACK_SELECTOR: &str = "[data-timeline]";
 
 /// The pointer snaps to a cue within this many pixels.
@@ -86,19 +86,21 @@ pub(crate) fn play(playing: bool, dispatch: &Dispatch) -> Html {
 /// The line that narrates the run, with a button that jumps to the next cue, or from the last cue to the first.
 fn narration(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
-    let stepped = props.event.clone().filter(|(at, _)| *at == cursor);
-    let shown = stepped.or_else(|| narrated(&props.outline, &props.summary, cursor));
+    let stepped_event = props.event.clone().filter(|(at, _)| *at == cursor);
+    let narrated_event = stepped_event.or_else(|| narrated(&props.outline, &props.summary, cursor));
     let cues = props.outline.cues.iter().map(|(at, _)| *at);
-    let later = cues.clone().filter(|at| *at > cursor + 1e-9);
-    let next = later.reduce(f64::min).or_else(|| cues.reduce(f64::min));
-    let jump = next.map(|at| {
+    let later_cues = cues.clone().filter(|at| *at > cursor + 1e-9);
+    let next_cue = later_cues
+        .reduce(f64::min)
+        .or_else(|| cues.reduce(f64::min));
+    let jump = next_cue.map(|at| {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
     });
     html! {
         <div class="t-narration">
             <p>
-                if let Some((at, says)) = shown {
+                if let Some((at, says)) = narrated_event {
                     <b>{ trimmed(&format!("{at:.3}")).to_owned() }{ " s " }</b>{ says }
                 }
             </p>
@@ -111,7 +113,7 @@ fn narration(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     }
 }
 
-/// The simulated time. A slow-motion event is narrower than a pixel of the track, so it gets a slider of its own.
+/// Shows the simulated time. During a slow-motion event, also shows a slider for that event, which may be narrower than one pixel of the track.
 fn clock(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cursor = props.cursor;
     let Some((from, to)) = profile.event(cursor) else {
@@ -146,22 +148,22 @@ pub(crate) struct TrackProps {
     pub dispatch: Dispatch,
 }
 
-/// The run as a slider.
+/// The seek bar: a slider over the run's duration.
 #[component]
 pub(crate) fn Track(props: &TrackProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let summary = &props.summary;
     let (cursor, duration) = (props.cursor, summary.duration);
     let drag_state = use_mut_ref(|| None::<Drag>);
-    let under = move |event: &PointerEvent| {
+    let time_at_pointer = move |event: &PointerEvent| {
         let (x, width) = pointer::across(event, TRACK_SELECTOR)?;
         Some(TimeAxis::new(width, duration).seconds(x))
     };
     let onpointerdown = {
         let (drag_state, props) = (drag_state.clone(), props.clone());
         Callback::from(move |event: PointerEvent| {
-            if let Some(at) = under(&event).filter(|_| event.button() == 0) {
-                drag_state.replace(Drag::on(&event, &props.summary, at));
+            if let Some(at) = time_at_pointer(&event).filter(|_| event.button() == 0) {
+                drag_state.replace(Drag::from_event(&event, &props.summary, at));
                 pointer::capture(&event, TRACK_SELECTOR);
                 seek(&props, drag_state.borrow().as_ref(), at, width);
             }
@@ -170,7 +172,7 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     let onpointermove = {
         let (drag_state, props) = (drag_state.clone(), props.clone());
         Callback::from(move |event: PointerEvent| {
-            if let Some(at) = under(&event).filter(|_| event.buttons() == 1) {
+            if let Some(at) = time_at_pointer(&event).filter(|_| event.buttons() == 1) {
                 seek(&props, drag_state.borrow().as_ref(), at, width);
             }
         })
@@ -178,9 +180,10 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     let onpointerup = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: PointerEvent| {
-            let moved = drag_state.take().zip(under(&event));
-            let moved = moved.and_then(|(drag_state, at)| drag_state.moved(at, duration));
-            if let Some(setting) = moved {
+            let drag_and_time = drag_state.take().zip(time_at_pointer(&event));
+            let new_setting =
+                drag_and_time.and_then(|(drag_state, at)| drag_state.move_setting(at, duration));
+            if let Some(setting) = new_setting {
                 dispatch.dispatch(Action::Change(vec![setting]));
             }
         })
@@ -188,7 +191,7 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     let onkeydown = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if let Some(at) = moved(&event, cursor, duration) {
+            if let Some(at) = cursor_after_key(&event, cursor, duration) {
                 event.prevent_default();
                 dispatch.dispatch(Action::Seek(round_time(at, duration)));
             }
@@ -219,7 +222,7 @@ struct Drag {
 }
 
 impl Drag {
-    fn on(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
+    fn from_event(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
         let fault = pointer::on(event, "data-fault")?.parse().ok()?;
         let mut faults = summary.faults.iter();
         let from = faults.find(|span| span.origin == fault)?.from;
@@ -230,7 +233,7 @@ impl Drag {
         })
     }
 
-    /// The time at which the fault would begin now.
+    /// The fault's new start time if it is dropped at time `at`.
     fn start(&self, at: f64, duration: f64) -> f64 {
         round_time(
             (self.from + at - self.grabbed_at).clamp(0.0, duration),
@@ -239,10 +242,10 @@ impl Drag {
     }
 
     /// The setting that moves the fault; `None` below the drag threshold.
-    fn moved(&self, at: f64, duration: f64) -> Option<(String, String)> {
-        const DRAG_THRESHOLD: f64 = 0.005;
+    fn move_setting(&self, at: f64, duration: f64) -> Option<(String, String)> {
+        const MIN_DRAG_FRACTION: f64 = 0.005;
         let start = Span::from_secs(self.start(at, duration));
-        let is_moved = (at - self.grabbed_at).abs() > DRAG_THRESHOLD * duration;
+        let is_moved = (at - self.grabbed_at).abs() > MIN_DRAG_FRACTION * duration;
         is_moved.then(|| (format!("faults.{}.at", self.fault), start.to_string()))
     }
 }
@@ -250,20 +253,22 @@ impl Drag {
 /// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
 fn seek(props: &TrackProps, drag_state: Option<&Drag>, at: f64, width: f64) {
     let duration = props.summary.duration;
-    let (mut target, mut reach) = (
+    let (mut target, mut snap_distance) = (
         round_time(at, duration),
         SNAP_PIXELS * duration / width.max(1.0),
     );
-    // A pixel is wider than a millisecond, so take the roundest time that is within a pixel or two.
-    let mut steps = [10.0, 1.0, 0.1, 0.01]
+    // One pixel covers many milliseconds, so snap to the roundest time within a pixel or two.
+    let mut round_times = [10.0, 1.0, 0.1, 0.01]
         .into_iter()
         .map(|step| (at / step).round() * step);
-    if let Some(round) = steps.find(|round| (round - at).abs() <= reach / 2.0) {
-        target = round_time(round, duration).min(duration);
+    if let Some(rounded) =
+        round_times.find(|candidate| (candidate - at).abs() <= snap_distance / 2.0)
+    {
+        target = round_time(rounded, duration).min(duration);
     }
     for (cue, _) in &props.outline.cues {
-        if (cue - at).abs() < reach {
-            (target, reach) = (*cue, (cue - at).abs());
+        if (cue - at).abs() < snap_distance {
+            (target, snap_distance) = (*cue, (cue - at).abs());
         }
     }
     let at = match drag_state {
@@ -294,7 +299,7 @@ fn picture(props: &TrackProps, width: f64, height: f64) -> Html {
 }
 
 /// New position of the cursor after a key; `None` if the key does not move it.
-fn moved(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
+fn cursor_after_key(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
     let step = if event.shift_key() {
         PAGE_KEY_FRACTION
     } else {
@@ -313,13 +318,13 @@ fn moved(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
 
 /// The logarithmic speed slider.
 fn speed(props: &TimelineProps) -> Html {
-    let ratio = libm::log(MAX_SPEED / MIN_SPEED);
-    let position = (SPEED_STEPS * libm::log(props.speed / MIN_SPEED) / ratio).round();
+    let log_range = libm::log(MAX_SPEED / MIN_SPEED);
+    let position = (SPEED_STEPS * libm::log(props.speed / MIN_SPEED) / log_range).round();
     let oninput = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: InputEvent| {
-            let share = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
-            dispatch.dispatch(Action::Speed(MIN_SPEED * libm::exp(ratio * share)));
+            let fraction = typed(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
+            dispatch.dispatch(Action::Speed(MIN_SPEED * libm::exp(log_range * fraction)));
         })
     };
     let label = format!("{}\u{d7}", format_speed(props.speed));

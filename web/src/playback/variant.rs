@@ -1,4 +1,4 @@
-//! Runs one design of a race in its own worker, and fetches its picture at the cursor.
+//! Runs one design of a race (a side-by-side comparison) in its own worker, and fetches its figure or frame at the cursor.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -22,14 +22,14 @@ pub(crate) enum Picture {
     Diagram(Shared<Baseline>, Shared<Frame>),
 }
 
-/// The worker has one job at a time, so that every response belongs to it.
+/// The state of a variant's worker. The worker has one job at a time, so every response belongs to the current job.
 #[derive(Default)]
 struct Worker {
     /// The shared design and seed of the job in progress.
     job: Option<(Shared<Design>, u32)>,
     /// The shared design and seed of the last finished job.
     done: Option<(Shared<Design>, u32)>,
-    /// The job's design with the variant's settings, before and during its run.
+    /// The job's design with the variant's settings applied. It moves to `running` when its run starts.
     design: Option<Shared<Design>>,
     running: Option<Shared<Design>>,
     /// The number of the last run that was requested.
@@ -39,13 +39,13 @@ struct Worker {
     figures: Option<Vec<FigureName>>,
 }
 
-/// Keeps the variant's result in step with the `shared` design and seed. `wanted` is the time and the figure of the picture.
+/// Reruns the variant whenever the `shared` design or seed changes. `wanted_picture` is the time and figure id to draw.
 #[hook]
 pub(crate) fn use_variant(
     index: usize,
     variant: &Variant,
     shared: &(Shared<Design>, u32),
-    wanted: Option<(f64, Option<String>)>,
+    wanted_picture: Option<(f64, Option<String>)>,
     finding: Option<FindingKey>,
     dispatch: &Dispatch,
 ) -> Option<Picture> {
@@ -60,12 +60,12 @@ pub(crate) fn use_variant(
             if let Report::Update(update) = report {
                 return dispatch.dispatch(Action::Updated(update));
             }
-            let (result, drawn) = receive(&worker, report);
+            let (result, new_picture) = receive(&worker, report);
             if let Some(result) = result {
                 dispatch.dispatch(Action::Raced(index, Shared::new(result)));
             }
-            match drawn {
-                Some(drawn) => picture.set(Some(drawn)),
+            match new_picture {
+                Some(next_picture) => picture.set(Some(next_picture)),
                 None => refresh.force_update(),
             }
         };
@@ -75,8 +75,8 @@ pub(crate) fn use_variant(
     if let Some(request) = request {
         client.request(request);
     }
-    let request =
-        wanted.and_then(|(at, figure)| worker.borrow().picture_request(at, figure.as_deref()));
+    let request = wanted_picture
+        .and_then(|(at, figure)| worker.borrow().picture_request(at, figure.as_deref()));
     use_memo(request, |request| {
         request.clone().map(|request| client.request(request))
     });
@@ -92,12 +92,12 @@ pub(crate) fn use_variant(
     (*picture).clone()
 }
 
-/// Returns the result that a report completes, and the picture that it brings.
+/// Handles a worker report. Returns the variant's result if the job has finished, and the report's picture if it has one.
 fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, Option<Picture>) {
     let mut worker = worker.borrow_mut();
     let response = match report {
         Report::Response(response) => *response,
-        Report::Failed(why) => return (worker.finish(Err(why)), None),
+        Report::Failed(reason) => return (worker.finish(Err(reason)), None),
         Report::Update(_) => return (None, None),
     };
     match response {
@@ -132,13 +132,13 @@ fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, 
             );
         }
         Response::Frames { run, mut frames } => {
-            let completed = worker
+            let finished_run = worker
                 .completed
                 .clone()
                 .filter(|completed| completed.run == run);
             return (
                 None,
-                completed
+                finished_run
                     .zip(frames.pop())
                     .map(|(completed, frame)| Picture::Diagram(completed, Shared::new(frame))),
             );
@@ -149,7 +149,7 @@ fn receive(worker: &RefCell<Worker>, report: Report) -> (Option<VariantResult>, 
 }
 
 impl Worker {
-    /// Applies the variant's settings if its result is outdated, and then runs the design.
+    /// The next request to send, if the variant's result is outdated: first a request to apply its settings, then a request to run the design.
     fn next_request(
         &mut self,
         variant: &Variant,
@@ -181,7 +181,7 @@ impl Worker {
         }))
     }
 
-    /// If the design lacks the figure, its most specific one stands in.
+    /// The request for the picture at time `at`. If the design lacks `figure`, its first (most specific) figure is used instead.
     fn picture_request(&self, at: f64, figure: Option<&str>) -> Option<Request> {
         let run = self.completed.as_ref()?.run;
         let id = figure

@@ -32,31 +32,31 @@ struct ControlsProps {
     original: Shared<Design>,
     entries: Shared<Vec<FieldInput>>,
     target: Option<Target>,
-    /// The current curves, and those before the last gesture.
+    /// The current curves, and the curves from before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
-    /// The shown numbers.
+    /// The metrics on display.
     metrics: Vec<Metric>,
-    /// A race has no curves, because each would describe only one design.
+    /// True in a race (a side-by-side comparison). A race has no curves, because a curve describes only one design.
     is_race: bool,
     dispatch: Dispatch,
 }
 
 #[component]
 fn Controls(props: &ControlsProps) -> Html {
-    let mut named = None;
+    let mut previous_metric = None;
     let fields = props.controls.iter().map(|control| {
         let curve = coarse_scale(&props.original, control).map(|(kind, scale)| {
             if props.is_race {
                 return (scale, html! { <div class="c-curve"><div class="c-track" /></div> });
             }
-            let samples = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
-            let [now, ghost] = props.curves.each_ref().map(|curves| Samples::of(samples(curves).map(|index| &curves[index]), kind, &scale));
+            let curve_index = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
+            let [current, previous] = props.curves.each_ref().map(|curves| Samples::of(curve_index(curves).map(|index| &curves[index]), kind, &scale));
             let position = match control.editor {
                 Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
                 _ => scale.last(),
             };
-            let drawn = curve::draw([&now, &ghost], &props.metrics, position, is_immune(&props.original, control), &mut named);
-            (scale, drawn)
+            let curve_html = curve::draw([&current, &previous], &props.metrics, position, is_immune(&props.original, control), &mut previous_metric);
+            (scale, curve_html)
         });
         let target = props.target.as_ref().and_then(|target| target.value_of(control));
         let field = html! {
@@ -68,16 +68,16 @@ fn Controls(props: &ControlsProps) -> Html {
     html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }
 }
 
-/// Looks up the controls of the parameters that are shown by their paths. During a drag, the state updates their values itself.
+/// Fetches the controls of the parameters that the view names by path. Nothing is fetched during a drag, when the reducer updates their values.
 #[hook]
 pub(crate) fn use_path_controls(state: &Handle) {
     let paths = state.wanted_paths();
-    let is_due = !paths.is_empty() && state.view.is_simple() && !state.settings.is_dragging();
+    let should_fetch = !paths.is_empty() && state.view.is_simple() && !state.settings.is_dragging();
     let state = state.clone();
     use_effect_with(
-        is_due.then(|| (paths, state.design().clone())),
-        move |wanted| {
-            let Some((paths, design)) = wanted.clone() else {
+        should_fetch.then(|| (paths, state.design().clone())),
+        move |request| {
+            let Some((paths, design)) = request.clone() else {
                 return;
             };
             let query = PathControls {
@@ -95,7 +95,8 @@ pub(crate) fn use_path_controls(state: &Handle) {
     );
 }
 
-/// Fetches the curves of a lab or the home page whenever its default run is shown. Without them, the worker computes the curves after the first action.
+/// Fetches the precomputed curves of a lab or the home page whenever its default run is shown. If they are unavailable, the worker computes the curves
+/// after the user's first action.
 #[hook]
 pub(crate) fn use_default_curves(state: &Handle) {
     let (lab, dispatch) = (
@@ -104,13 +105,13 @@ pub(crate) fn use_default_curves(state: &Handle) {
         state.dispatcher(),
     );
     use_effect_with(lab.map(str::to_owned), move |lab| {
-        // A downloaded file has no site.
-        if let Some((lab, home)) = lab
+        // The base URL is empty in a page that was downloaded as a file, so there is nothing to fetch.
+        if let Some((lab, base_url)) = lab
             .clone()
-            .zip(Some(address::base()).filter(|home| !home.is_empty()))
+            .zip(Some(address::base()).filter(|url| !url.is_empty()))
         {
             spawn_local(async move {
-                let text = download::read(&format!("{home}labs/{lab}.curves.json")).await;
+                let text = download::read(&format!("{base_url}labs/{lab}.curves.json")).await;
                 if let Some(curves) = text
                     .ok()
                     .flatten()

@@ -1,4 +1,4 @@
-//! The curve behind a slider: a metric at each position, and where a check fails.
+//! The curve behind a slider, which shows a metric's value at each position and the positions at which a check fails.
 
 use netsplit_base::params::Kind;
 use netsplit_base::summary::Metric;
@@ -23,7 +23,8 @@ struct FailureBoundary<'a> {
     /// The position on the failing side of the boundary.
     position: u32,
     text: &'a str,
-    /// `From`, `Up to` or `At`: the first two only if the check fails at every position beyond.
+    /// The label's prefix: `From` if the check also fails at all higher positions, `Up to` if it also fails at all lower positions, and otherwise
+    /// `At`.
     extent: &'static str,
 }
 
@@ -66,18 +67,18 @@ impl<'a> Samples<'a> {
                     (above.first(), below, "Up to"),
                 ];
                 // Next to a position that has not been run, the exact boundary is unknown.
-                let is_edge =
+                let is_passing_neighbour =
                     |other: &(u32, &str, &Point)| other.0.abs_diff(position) == 1 && !fails(other);
                 for (_, beyond, extent) in sides
                     .into_iter()
-                    .filter(|(neighbour, ..)| neighbour.is_some_and(is_edge))
+                    .filter(|(neighbour, ..)| neighbour.is_some_and(is_passing_neighbour))
                 {
-                    let is_lasting = !beyond.is_empty() && beyond.iter().all(fails);
+                    let fails_beyond = !beyond.is_empty() && beyond.iter().all(fails);
                     boundaries.push(FailureBoundary {
                         check,
                         position,
                         text,
-                        extent: if is_lasting { extent } else { "At" },
+                        extent: if fails_beyond { extent } else { "At" },
                     });
                 }
             }
@@ -87,7 +88,7 @@ impl<'a> Samples<'a> {
 
     /// Colours the track's segments by whether their checks pass. Positions without a result stay neutral.
     fn track(&self) -> Html {
-        let tone = |point: &Point| {
+        let css_class = |point: &Point| {
             if point.passes {
                 "c-passes"
             } else if point.failed.is_empty() {
@@ -96,15 +97,15 @@ impl<'a> Samples<'a> {
                 "c-fails"
             }
         };
-        let segments = self
-            .points
-            .chunk_by(|sample, next| sample.0 + 1 == next.0 && tone(sample.2) == tone(next.2));
+        let segments = self.points.chunk_by(|sample, next| {
+            sample.0 + 1 == next.0 && css_class(sample.2) == css_class(next.2)
+        });
         let draw_segment = |segment: &[(u32, &str, &Point)]| {
             let (from, to) = (
                 f64::from(segment[0].0) - 0.5,
                 f64::from(segment[segment.len() - 1].0) + 0.5,
             );
-            html! { <i class={tone(segment[0].2)} style={plot::between(self.x(from), self.x(to))} /> }
+            html! { <i class={css_class(segment[0].2)} style={plot::between(self.x(from), self.x(to))} /> }
         };
         segments.map(draw_segment).collect()
     }
@@ -112,12 +113,12 @@ impl<'a> Samples<'a> {
     /// The values at both ends and in the middle, as a sentence.
     fn describe(&self, metric: &Metric) -> String {
         let count = self.points.len();
-        let chosen = self
+        let key_points = self
             .points
             .iter()
             .enumerate()
             .filter(|(index, _)| [0, count / 2, count - 1].contains(index));
-        let values = chosen.filter_map(|(_, (_, text, point))| {
+        let values = key_points.filter_map(|(_, (_, text, point))| {
             Some(format!(
                 "{} at {text}",
                 metric.unit.print((*point.metric(&metric.id)?)?)
@@ -133,29 +134,29 @@ impl<'a> Samples<'a> {
 }
 
 /// The label of the failure boundary nearest to `position`, and its offset on the track.
-fn note(now: &Samples<'_>, ghost: &Samples<'_>, position: u32) -> Option<(String, f64)> {
-    let boundary = now
+fn note(current: &Samples<'_>, previous: &Samples<'_>, position: u32) -> Option<(String, f64)> {
+    let boundary = current
         .failure_boundaries()
         .into_iter()
         .min_by_key(|boundary| boundary.position.abs_diff(position))?;
-    let mut before = ghost.failure_boundaries().into_iter();
-    let before = before.find(|other| {
+    let mut old_boundaries = previous.failure_boundaries().into_iter();
+    let old_boundary = old_boundaries.find(|other| {
         other.check == boundary.check && other.extent == boundary.extent && boundary.extent != "At"
     });
-    let was = before
+    let old_value_note = old_boundary
         .filter(|other| other.text != boundary.text)
         .map_or_else(String::new, |other| format!(" (was {})", other.text));
     Some((
         format!(
-            "{} {}{was}: {}",
+            "{} {}{old_value_note}: {}",
             boundary.extent, boundary.text, boundary.check
         ),
-        now.x(boundary.position.into()),
+        current.x(boundary.position.into()),
     ))
 }
 
-/// The index of the first metric that clearly varies along the curve, or between it and the earlier curve.
-fn varying(curves: [&Samples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
+/// The index of the first metric whose values clearly vary across the current and previous curves.
+fn first_varying_metric(curves: [&Samples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
     metrics.iter().position(|metric| {
         let (mut min, mut max) = (f64::NAN, f64::NAN);
         for (_, value) in curves.map(|curve| curve.series(metric)).concat() {
@@ -165,43 +166,44 @@ fn varying(curves: [&Samples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
     })
 }
 
-/// The plot, the track and the note of a slider at `position`. `named` is the index of the metric that the previous slider plots,
-/// whose name is not repeated.
+/// Renders the plot, track and note of a slider at `position`. `previous_metric` is the index of the metric that the previous slider plots; it avoids
+/// repeating the headline metric's name.
 pub(super) fn draw(
-    [now, ghost]: [&Samples<'_>; 2],
+    [samples, old_samples]: [&Samples<'_>; 2],
     metrics: &[Metric],
     position: u32,
     is_immune: bool,
-    named: &mut Option<usize>,
+    previous_metric: &mut Option<usize>,
 ) -> Html {
-    let varying = varying([now, ghost], metrics);
-    let index = varying.unwrap_or(0);
-    let is_named = named.replace(index) != Some(index) || index > 0;
+    let varying_index = first_varying_metric([samples, old_samples], metrics);
+    let index = varying_index.unwrap_or(0);
+    let shows_legend = previous_metric.replace(index) != Some(index) || index > 0;
     let plot = metrics.get(index).map(|metric| {
-        let (current, earlier) = (now.series(metric), ghost.series(metric));
+        let (current, earlier) = (samples.series(metric), old_samples.series(metric));
         let range = Range::over(metric.unit, metric.better, [&current, &earlier]);
         let has_points = !current.is_empty() || !earlier.is_empty();
         html! {
             <>
                 { plot::draw(&current, &earlier, range) }
                 if has_points { { range.draw(metric.unit) } }
-                if has_points && is_named { <span class={classes!("c-legend", (index == 0).then_some("is-headline"))} aria-hidden="true">{ &metric.name }</span> }
-                <span class="unseen">{ now.describe(metric) }</span>
+                if has_points && shows_legend { <span class={classes!("c-legend", (index == 0).then_some("is-headline"))} aria-hidden="true">{ &metric.name }</span> }
+                <span class="unseen">{ samples.describe(metric) }</span>
             </>
         }
     });
-    let (note, at) = note(now, ghost, position).unzip();
-    let is_flat = is_immune && varying.is_none() && now.points.len() > now.last as usize;
+    let (note, at) = note(samples, old_samples, position).unzip();
+    let is_flat =
+        is_immune && varying_index.is_none() && samples.points.len() > samples.last as usize;
     let note = note.or_else(|| is_flat.then(|| "Has almost no effect here".to_owned()));
     html! {
-        <div class="c-curve" data-points={now.points.len().to_string()}>
+        <div class="c-curve" data-points={samples.points.len().to_string()}>
             { plot.unwrap_or_default() }
             <div class="c-track">
-                { now.track() }
+                { samples.track() }
                 if let Some(at) = at { <b style={format!("--at:{at:.4}")} /> }
             </div>
             if let Some(note) = note { <Fitted class="c-note">{ note }</Fitted> }
-            <p class="c-ends" aria-hidden="true"><span>{ &now.ends[0] }</span><span>{ &now.ends[1] }</span></p>
+            <p class="c-ends" aria-hidden="true"><span>{ &samples.ends[0] }</span><span>{ &samples.ends[1] }</span></p>
         </div>
     }
 }
@@ -210,7 +212,7 @@ pub(super) fn draw(
 mod tests {
     use super::*;
 
-    /// A curve over the values from 1, which fails where the pattern has an `x` and is unknown where it has a `?`.
+    /// Builds a curve with one character of `pattern` for each value, starting at 1: `x` fails a check, and `?` has not been simulated.
     fn curve(pattern: &str) -> Curve {
         let point = |(index, letter): (usize, char)| {
             let failed = (letter == 'x')
@@ -233,13 +235,13 @@ mod tests {
         }
     }
 
-    fn note_text(now: &str, ghost: &str, position: u32) -> Option<String> {
+    fn note_text(pattern: &str, old_pattern: &str, position: u32) -> Option<String> {
         let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
-        let curves = [now, ghost].map(curve);
-        let [now, ghost] = curves
+        let curves = [pattern, old_pattern].map(curve);
+        let [samples, old_samples] = curves
             .each_ref()
             .map(|curve| Samples::of(Some(curve), Kind::Count, &scale));
-        note(&now, &ghost, position).map(|(text, _)| text)
+        note(&samples, &old_samples, position).map(|(text, _)| text)
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! The simple view, in which labs, shared links and embeds open: a step, the figure, two numbers, one sentence, a timeline and about
-//! three controls.
+//! The simple view, in which labs, shared links and embeds open. It has a lesson step, a figure, two metrics, a one-sentence explanation, a timeline
+//! and about three controls.
 
 pub(crate) mod controls;
 mod curve;
@@ -47,24 +47,24 @@ pub(crate) fn draw(
     }
 }
 
-/// The step card with the lab's title. A question replaces the second half of the title.
+/// The step card with the lab's title. If the lab has a question, the part of the title after the colon is visually hidden.
 pub(crate) fn step(state: &Handle) -> Html {
     let title = state.outline().title.as_str();
     let is_welcome =
         state.settings.try_index().is_none() && state.settings.position().prepared.is_some();
-    let cut = title
+    let visible_len = title
         .find(':')
         .filter(|_| !question(state.design()).is_empty())
         .unwrap_or(title.len());
     let heading = if is_welcome {
         html! { <h1>{ WELCOME }</h1> }
     } else {
-        html! { <h1>{ &title[..cut] }<span class="unseen">{ &title[cut..] }</span></h1> }
+        html! { <h1>{ &title[..visible_len] }<span class="unseen">{ &title[visible_len..] }</span></h1> }
     };
     steps::draw(state, &Shared::default(), heading)
 }
 
-/// Invalid settings, a truncated run, and unknown metrics in the link.
+/// Lists the errors for invalid settings, a truncated run, and unknown metrics in the link.
 fn errors(state: &State) -> Html {
     let mut lines: Vec<_> = state
         .runs
@@ -80,11 +80,13 @@ fn errors(state: &State) -> Html {
         };
         lines.insert(0, heading.to_owned());
     }
-    // An attribute can set a control that is not shown.
-    let shown = state.shown_controls();
+    // An embed's attribute can set a hidden control, which has no field to show its error.
+    let shown_controls = state.shown_controls();
     for entry in state.edits.entries().iter() {
         if let Some(problem) = &entry.problem
-            && shown.iter().all(|control| control.name != entry.name)
+            && shown_controls
+                .iter()
+                .all(|control| control.name != entry.name)
         {
             lines.push(format!("{}: {problem}", entry.name));
         }

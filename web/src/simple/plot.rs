@@ -1,4 +1,4 @@
-//! Line plots. They stretch to their box, so they need no measuring, and their labels are HTML.
+//! Line plots. The SVG stretches to fill its container, so no size has to be measured; the labels are separate HTML elements.
 
 use std::fmt::Write;
 
@@ -10,26 +10,27 @@ use yew::prelude::*;
 /// Points as `(x from 0 to 1, value)`. NaN leaves a gap.
 pub(super) type Series = Vec<(f64, f64)>;
 
-/// The leading digits that the end of a range may have.
-const LIMITS: [f64; 7] = [1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0];
+/// An axis limit is one of these values times a power of ten.
+const AXIS_MANTISSAS: [f64; 7] = [1.0, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0];
 
 /// The values at the bottom and at the top of a plot.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Range(pub(super) f64, pub(super) f64);
 
 impl Range {
-    /// A range that starts at zero. For availability it ends at 100 % instead, so that small drops are visible. Both ends are round.
+    /// A range with round ends that covers both series. It normally starts at zero. For a ratio such as availability, it ends at 100 % instead, so
+    /// that small drops are visible.
     pub(super) fn over(unit: Unit, better: Better, series: [&Series; 2]) -> Self {
         let values = || series.into_iter().flatten().map(|(_, value)| *value);
         if unit == Unit::Share && better == Better::Higher {
-            let drop = 1.0 - values().fold(0.99, f64::min);
-            return Self((1.0 - round_up(drop, &LIMITS)).max(0.0), 1.0);
+            let max_drop = 1.0 - values().fold(0.99, f64::min);
+            return Self((1.0 - round_up(max_drop, &AXIS_MANTISSAS)).max(0.0), 1.0);
         }
         let top = values().fold(0.0, f64::max);
-        Self(values().fold(0.0, f64::min), round_up(top, &LIMITS))
+        Self(values().fold(0.0, f64::min), round_up(top, &AXIS_MANTISSAS))
     }
 
-    /// The labels of the top and the bottom.
+    /// Renders the labels of the range's maximum and minimum.
     pub(super) fn draw(self, unit: Unit) -> Html {
         html! { <div class="c-scale" aria-hidden="true"><span>{ label(unit, self.1) }</span><span>{ label(unit, self.0) }</span></div> }
     }
@@ -40,7 +41,7 @@ impl Range {
     }
 }
 
-/// The smallest product of one of `digits` and a power of ten that reaches `value`; 1 for zero.
+/// Rounds `value` up to one of `digits` times a power of ten. Returns 1 for zero.
 pub(super) fn round_up(value: f64, digits: &[f64]) -> f64 {
     let mut power = if value > 0.0 { 1e-6 } else { 1.0 };
     loop {
@@ -54,7 +55,7 @@ pub(super) fn round_up(value: f64, digits: &[f64]) -> f64 {
     }
 }
 
-/// A round value in few characters.
+/// Formats a round value compactly, as in `60k /s`.
 pub(super) fn label(unit: Unit, value: f64) -> String {
     if value == 0.0 {
         return "0".to_owned();
@@ -71,7 +72,7 @@ pub(super) fn label(unit: Unit, value: f64) -> String {
     }
 }
 
-/// The path of a series, with the area below it if `is_filled`.
+/// The SVG path data of a series, including the area below the line if `is_filled`.
 fn path(series: &Series, range: Range, is_filled: bool) -> String {
     let mut data = String::new();
     for piece in series
@@ -87,7 +88,7 @@ fn path(series: &Series, range: Range, is_filled: bool) -> String {
                 range.depth(*value) * 1e3
             );
         }
-        // A single point becomes a dot.
+        // The zero-length segment `h0` makes an isolated point visible as a dot.
         let _ = if is_filled {
             write!(data, "V1000H{:.0}Z", piece[0].0 * 1e3)
         } else {
@@ -98,17 +99,17 @@ fn path(series: &Series, range: Range, is_filled: bool) -> String {
 }
 
 /// Draws the current series over the previous run's series.
-pub(super) fn draw(now: &Series, ghost: &Series, range: Range) -> Html {
+pub(super) fn draw(current: &Series, previous: &Series, range: Range) -> Html {
     html! {
         <svg class="c-plot" viewBox="0 0 1000 1000" preserveAspectRatio="none" aria-hidden="true">
-            <path class="c-area" d={path(now, range, true)} />
-            <path class="c-ghost" d={path(ghost, range, false)} />
-            <path class="c-line" d={path(now, range, false)} />
+            <path class="c-area" d={path(current, range, true)} />
+            <path class="c-ghost" d={path(previous, range, false)} />
+            <path class="c-line" d={path(current, range, false)} />
         </svg>
     }
 }
 
-/// The style of a box between two positions from 0 to 1.
+/// The inline CSS for an element that spans `from` to `to`, both fractions of the plot's width.
 pub(super) fn between(from: f64, to: f64) -> String {
     format!("--from:{:.4};--to:{:.4}", from.max(0.0), to.min(1.0))
 }

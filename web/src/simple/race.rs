@@ -1,4 +1,4 @@
-//! A race: the designs of a block side by side, each with its number and its picture at the shared cursor.
+//! A race: the designs of an embedded block side by side, each with its metric and its figure at the shared playback cursor.
 
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_model::figures::Figure;
@@ -19,7 +19,7 @@ use crate::ui::size::use_size;
 use crate::ui::{quantize_cursor, scene};
 
 pub(super) fn draw(state: &Handle) -> Html {
-    // A link's step changes the settings before anything is shown.
+    // Render nothing until the link's lesson step has applied its settings.
     if state.runs.summary().is_none() && state.edits.is_busy() {
         return html! { <div class="c-race" /> };
     }
@@ -37,7 +37,7 @@ pub(super) fn draw(state: &Handle) -> Html {
             <section class="c-design" aria-label={variant.name.clone()}>
                 <div class="c-results">
                     <h2><i class={format!("swatch s{}", index + 1)} />{ &variant.name }</h2>
-                    { for summary.map(|summary| numbers(state, summary)) }
+                    { for summary.map(|summary| metric_tiles(state, summary)) }
                     { for summary.map(|summary| results::outcome(state, summary, None, false)) }
                 </div>
                 <Pane {index} variant={variant.clone()} shared={(state.design().clone(), state.seed())} cursor={state.playback.cursor()}
@@ -45,12 +45,12 @@ pub(super) fn draw(state: &Handle) -> Html {
             </section>
         }
     };
-    let race = state.race.variants();
-    html! { <div class="c-race" data-designs={race.len().to_string()}>{ for race.iter().enumerate().map(panel) }</div> }
+    let variants = state.race.variants();
+    html! { <div class="c-race" data-designs={variants.len().to_string()}>{ for variants.iter().enumerate().map(panel) }</div> }
 }
 
-/// The metrics that the block lists, or else the headline metric of the first design.
-fn numbers(state: &State, summary: &Summary) -> Html {
+/// Renders the metrics that the embedded block lists, or else the headline metric of the first design.
+fn metric_tiles(state: &State, summary: &Summary) -> Html {
     let metrics = match state.view.options().tiles {
         Some(_) => state.metrics_of(summary),
         None => state
@@ -60,13 +60,17 @@ fn numbers(state: &State, summary: &Summary) -> Html {
             .filter_map(|metric| summary.metric(&metric.id))
             .collect(),
     };
-    let mut failed = checks(summary);
-    failed.retain(|check| check.holds == Holds::No && !results::is_later(state, summary, check));
-    let numbers = metrics.into_iter().map(|metric| {
-        let is_failing = failed.iter().any(|check| check.subject() == metric.id);
+    let mut failed_checks = checks(summary);
+    failed_checks.retain(|check| {
+        check.holds == Holds::No && !results::is_decided_later(state, summary, check)
+    });
+    let tiles = metrics.into_iter().map(|metric| {
+        let is_failing = failed_checks
+            .iter()
+            .any(|check| check.subject() == metric.id);
         results::number(metric, old_and_new(metric, None, metric.value), is_failing)
     });
-    html! { <div class="c-numbers">{ for numbers }</div> }
+    html! { <div class="c-numbers">{ for tiles }</div> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -79,16 +83,16 @@ struct PaneProps {
     cursor: f64,
     /// The figure; `None` for the architecture diagram.
     figure: Option<String>,
-    /// The finding to compute, if this design drives the race.
+    /// The finding to compute, if this design's finding controls the race's playback.
     finding: Option<FindingKey>,
-    /// The chart that takes the figure's place, with its id.
+    /// `Some` to show a chart instead of the figure. The inner value is the chart's id, if one is specified.
     chart: Option<Option<String>>,
     dispatch: Dispatch,
 }
 
 #[component]
 fn Pane(props: &PaneProps) -> Html {
-    let wanted = props
+    let wanted_picture = props
         .chart
         .is_none()
         .then(|| (props.cursor, props.figure.clone()));
@@ -96,7 +100,7 @@ fn Pane(props: &PaneProps) -> Html {
         props.index,
         &props.variant,
         &props.shared,
-        wanted,
+        wanted_picture,
         props.finding.clone(),
         &props.dispatch,
     );
@@ -106,9 +110,9 @@ fn Pane(props: &PaneProps) -> Html {
         picture,
     ) {
         (Some(Err(problem)), ..) => html! { <p class="c-errors" role="alert">{ problem }</p> },
-        (Some(Ok(run)), Some(wanted), _) => {
+        (Some(Ok(run)), Some(chart_id), _) => {
             let cursor = quantize_cursor(props.cursor, run.summary.duration);
-            html! { <FittedChart summary={run.summary.clone()} baseline={None} {cursor} wanted={wanted.clone()} /> }
+            html! { <FittedChart summary={run.summary.clone()} baseline={None} {cursor} wanted={chart_id.clone()} /> }
         }
         (_, _, Some(Picture::Figure(figure))) => html! { <FittedFigure {figure} /> },
         (_, _, Some(Picture::Diagram(run, frame))) => html! {

@@ -1,4 +1,4 @@
-//! The numbers of the simple view, its sentence, and the outcome of all checks in one line.
+//! The results in the simple view: the metrics, a one-sentence explanation, and a one-line summary of all checks.
 
 use netsplit_base::internal::run_notices;
 use netsplit_base::summary::{Holds, Metric, Summary};
@@ -23,13 +23,13 @@ pub(super) fn draw(state: &State) -> Html {
         .comparison
         .baseline()
         .map(|baseline| &*baseline.summary);
-    // A verdict whose evidence has no tab of its own is explained in the list.
+    // Expand the list of checks if the open verdict has no tab that shows its evidence.
     let is_open = state.panel.evidence().proof.is_some()
         && state.panel.tab() == Tab::Charts
         && state.view.options().tried.is_none();
     html! {
         <section class="c-results" aria-label="Results">
-            { numbers(state, summary) }
+            { metric_tiles(state, summary) }
             { change::draw(state, prompt(state)) }
             { outcome(state, summary, baseline, is_open) }
         </section>
@@ -50,41 +50,41 @@ fn pending_point(state: &State) -> Option<&Point> {
     state.sliders.point(control, text)
 }
 
-fn numbers(state: &State, summary: &Summary) -> Html {
+fn metric_tiles(state: &State, summary: &Summary) -> Html {
     let (metrics, checks) = (state.shown_metrics(), checks(summary));
-    let ahead = pending_point(state).filter(|point| {
+    let preview_point = pending_point(state).filter(|point| {
         metrics
             .iter()
             .all(|metric| point.metric(&metric.id).is_some())
     });
-    let begins_gesture = ahead.is_some()
+    let begins_gesture = preview_point.is_some()
         && state.runs.is_current()
         && !state.settings.is_dragging()
         && state.comparison.baseline().is_none();
     let reference = state
         .comparison
         .reference()
-        .filter(|before| ahead.is_some() || before.run != state.runs.shown());
-    let before = if begins_gesture {
+        .filter(|reference_run| preview_point.is_some() || reference_run.run != state.runs.shown());
+    let old_summary = if begins_gesture {
         Some(summary)
     } else {
-        reference.map(|before| &*before.summary)
+        reference.map(|reference_run| &*reference_run.summary)
     };
-    let numbers = metrics.iter().map(|metric| {
-        let value = ahead
+    let tiles = metrics.iter().map(|metric| {
+        let value = preview_point
             .and_then(|point| point.metric(&metric.id))
             .map_or(metric.value, |value| *value);
         let fails = |check: &Check<'_>| {
-            ahead.map_or(check.holds == Holds::No, |point| {
+            preview_point.map_or(check.holds == Holds::No, |point| {
                 point.failed.contains(&check.failure)
             })
         };
         let is_failing = checks.iter().any(|check| {
-            check.subject() == metric.id && fails(check) && !is_later(state, summary, check)
+            check.subject() == metric.id && fails(check) && !is_decided_later(state, summary, check)
         });
-        number(metric, old_and_new(metric, before, value), is_failing)
+        number(metric, old_and_new(metric, old_summary, value), is_failing)
     });
-    html! { <div class={classes!("c-numbers", state.view.options().tiles.is_none().then_some("is-default"), ahead.is_some().then_some("is-ahead"))}>{ for numbers }</div> }
+    html! { <div class={classes!("c-numbers", state.view.options().tiles.is_none().then_some("is-default"), preview_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
 
 pub(super) fn number(metric: &Metric, value: Html, is_failing: bool) -> Html {
@@ -95,25 +95,26 @@ pub(super) fn number(metric: &Metric, value: Html, is_failing: bool) -> Html {
     }
 }
 
-/// True if an embed's step shows a time before the violation of a check, or else before the first fault.
-pub(super) fn is_later(state: &State, summary: &Summary, check: &Check<'_>) -> bool {
+/// True if an embed's step shows a time at which the check is not decided yet. A check is decided at its violation, or else at the first fault.
+pub(super) fn is_decided_later(state: &State, summary: &Summary, check: &Check<'_>) -> bool {
     let Some(at) = state.settings.current_try().and_then(|step| step.at) else {
         return false;
     };
     let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
     let first_fault = || faults.map(|fault| fault.from).reduce(f64::min);
-    // A verdict on the final state, such as recovery, has its evidence at the end.
+    // Ignore evidence near the end of the run, which belongs to a verdict on the final state, such as recovery.
     let violation = check
         .evidence
         .filter(|evidence| check.holds == Holds::No && evidence.at < 0.9 * summary.duration);
-    let decided = violation.map(|evidence| evidence.at).or_else(first_fault);
+    let decided_at = violation.map(|evidence| evidence.at).or_else(first_fault);
     let now = at
         .max(state.playback.clip().still)
         .max(state.playback.cursor());
-    state.view.is_embed() && decided.is_some_and(|decided| now < decided)
+    state.view.is_embed() && decided_at.is_some_and(|time| now < time)
 }
 
-/// The sentence before any change: what the step asks for, else the finding's cause, else the story's cue at the cursor, else an invitation.
+/// The sentence to show before the user changes anything. In order of preference: the step's instruction, the run's finding, the story's cue at the
+/// cursor, or a prompt to change a setting.
 fn prompt(state: &State) -> Html {
     match state.target() {
         Some(Target::Control(control)) => {
@@ -155,8 +156,8 @@ fn prompt(state: &State) -> Html {
                 .summary()
                 .and_then(|summary| story_cue(state.outline(), summary, state.playback.cursor()));
             match cue {
-                Some((at, says)) => {
-                    html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ says }</> }
+                Some((at, description)) => {
+                    html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ description }</> }
                 }
                 None if state.shown_controls().is_empty() => Html::default(),
                 None => html! { "Change a setting to see what it does, and why." },
@@ -165,34 +166,35 @@ fn prompt(state: &State) -> Html {
     }
 }
 
-/// The worst outcome. It opens the list of all checks and notices.
+/// Renders the worst check outcome, which expands to the list of all checks and notices.
 pub(super) fn outcome(
     state: &State,
     summary: &Summary,
     baseline: Option<&Summary>,
     is_open: bool,
 ) -> Html {
-    let (current_checks, before) = (checks(summary), baseline.map(checks).unwrap_or_default());
+    let (current_checks, baseline_checks) =
+        (checks(summary), baseline.map(checks).unwrap_or_default());
     let notices = [crate::store::finding::caveats(state), run_notices(summary)].concat();
-    let due: Vec<_> = current_checks
+    let decided_checks: Vec<_> = current_checks
         .iter()
-        .filter(|check| !is_later(state, summary, check))
+        .filter(|check| !is_decided_later(state, summary, check))
         .collect();
-    let first = |holds| due.iter().find(|check| check.holds == holds);
-    let worst = first(Holds::No)
-        .or_else(|| first(Holds::Undecided))
-        .or_else(|| due.iter().find(|check| !check.is_plain_pass()));
-    let is_early = due.len() < current_checks.len();
+    let find_outcome = |holds| decided_checks.iter().find(|check| check.holds == holds);
+    let worst = find_outcome(Holds::No)
+        .or_else(|| find_outcome(Holds::Undecided))
+        .or_else(|| decided_checks.iter().find(|check| !check.is_plain_pass()));
+    let has_later_checks = decided_checks.len() < current_checks.len();
     let (class, icon) = match worst.map(|check| check.holds) {
         Some(Holds::No) => ("c-failed", Icon::Bad),
-        None if is_early => ("c-later", Icon::Unknown),
+        None if has_later_checks => ("c-later", Icon::Unknown),
         None if !current_checks.is_empty() => ("c-passed", Icon::Good),
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
-    let count = worst.map(|worst| {
+    let count_label = worst.map(|worst| {
         let outcome = worst.outcome();
-        match due
+        match decided_checks
             .iter()
             .filter(|check| check.outcome() == outcome)
             .count()
@@ -204,18 +206,20 @@ pub(super) fn outcome(
     let text = match worst {
         Some(worst) if worst.holds == Holds::No => worst.failure.as_str(),
         Some(worst) => &worst.name,
-        None if is_early => "Checks are decided later",
+        None if has_later_checks => "Checks are decided later",
         None if current_checks.is_empty() => "No checks",
         None => "All checks passed",
     };
     let line = |check: &Check<'_>| {
-        let before = before.iter().find(|pinned| pinned.name == check.name);
-        let before = before.map(|pinned| format!(" (A: {})", pinned.outcome()));
-        html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ before }</b>{ check.says }{ warnings(&check.warnings) }</li> }
+        let baseline_check = baseline_checks
+            .iter()
+            .find(|pinned| pinned.name == check.name);
+        let baseline_note = baseline_check.map(|pinned| format!(" (A: {})", pinned.outcome()));
+        html! { <li><b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warnings(&check.warnings) }</li> }
     };
     html! {
         <details class="c-checks" open={is_open}>
-            <summary {class}>{ icon.draw() }<span><b>{ count }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
+            <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::notice(&notice.text) }</li> }) }

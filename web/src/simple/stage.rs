@@ -1,4 +1,4 @@
-//! The pictures of the simple view. Each is drawn for the box that the layout leaves to it.
+//! The figures, diagrams and charts of the simple view, each drawn at the size of its container.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::{Chart, Summary};
@@ -29,9 +29,9 @@ pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     else {
         return html! { <div class="c-stage" /> };
     };
-    let is_asked = state.panel.tab() != Tab::Charts || state.panel.chart().is_some();
+    let is_detail_requested = state.panel.tab() != Tab::Charts || state.panel.chart().is_some();
     let has_detail = match state.view.options().pictures {
-        Pictures::Figure => is_asked,
+        Pictures::Figure => is_detail_requested,
         Pictures::Diagram => false,
         Pictures::Both | Pictures::Charts => true,
     };
@@ -60,7 +60,7 @@ fn picture(state: &Handle, topology: Topology, frame: Shared<Frame>) -> Html {
     }
 }
 
-/// One chart, or the tab that the link or its try opens.
+/// Renders one chart, or the tab that the link or its lesson step opens.
 fn detail(state: &Handle, summary: Shared<Summary>) -> Html {
     let baseline = state.comparison.reference().cloned();
     if state.panel.tab() == Tab::Charts {
@@ -103,10 +103,10 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         interactive: props.run.is_some(),
         ..Marks::default()
     };
-    let drawn = (size.0 > 0.0).then(|| {
-        let (drawn, mut attributes) = fitted.draw(topology, &props.frame, &marks);
+    let svg = (size.0 > 0.0).then(|| {
+        let (diagram_scene, mut attributes) = fitted.draw(topology, &props.frame, &marks);
         attributes.push(("data-diagram", String::new()));
-        scene::draw(&drawn, attributes)
+        scene::draw(&diagram_scene, attributes)
     });
     let (open_menu, menu) = use_fault_menu(props.run.clone());
     let topology = topology.clone();
@@ -121,10 +121,10 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
         "Enter" | " " => on_pick.emit(event.into()),
         _ => move_focus(&event, "[data-diagram] [role=button]"),
     };
-    html! { <><div class="c-diagram" ref={node_ref} {onclick} {onkeydown}>{ for drawn }</div>{ menu }</> }
+    html! { <><div class="c-diagram" ref={node_ref} {onclick} {onkeydown}>{ for svg }</div>{ menu }</> }
 }
 
-/// The node, process or call of the diagram that an event hits.
+/// The node, process or call in the diagram that a DOM event targets.
 fn target(event: &Event, topology: &Topology) -> Option<Target> {
     let part = chosen(event.target(), topology)?.name().to_owned();
     let label = |name: &str| {
@@ -160,24 +160,24 @@ pub(super) struct FittedChartProps {
     pub wanted: Option<String>,
 }
 
-/// One chart with its legend, and a list of the others.
+/// Renders one chart with its legend, and a dropdown for choosing another chart.
 #[component]
 pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
     let (node_ref, (width, height)) = use_size();
-    let wanted = use_state(|| props.wanted.clone());
+    let selected_id = use_state(|| props.wanted.clone());
     let summary = &props.summary;
     let has_values = |chart: &&Chart| {
         let mut values = chart.lines.iter().flat_map(|line| &line.values);
         values.any(|value| !value.is_nan())
     };
     let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
-    let chosen = charts
+    let selected_chart = charts
         .iter()
-        .find(|chart| Some(&chart.id) == wanted.as_ref());
-    let Some(&shown) = chosen.or(charts.first()) else {
+        .find(|chart| Some(&chart.id) == selected_id.as_ref());
+    let Some(&shown_chart) = selected_chart.or(charts.first()) else {
         return html! { <p class="c-chart" ref={node_ref}>{ "This run has no charts." }</p> };
     };
-    let mut others = props
+    let mut baseline_charts = props
         .baseline
         .iter()
         .flat_map(|baseline| &baseline.summary.charts);
@@ -188,22 +188,22 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         duration: summary.duration,
         window: summary.window,
         faults: &summary.faults,
-        baseline: others.find(|chart| chart.id == shown.id),
+        baseline: baseline_charts.find(|chart| chart.id == shown_chart.id),
         ..ChartOptions::default()
     };
     let names = charts
         .iter()
         .map(|chart| (chart.id.clone(), chart.title.clone()));
     html! {
-        <div class="c-chart" data-chart={shown.id.clone()}>
+        <div class="c-chart" data-chart={shown_chart.id.clone()}>
             <div class="c-chart-legend">
-                { choice("Chart", &shown.id, names.collect(), &Callback::from(move |id| wanted.set(Some(id)))) }
-                { for shown.lines.iter().enumerate().map(|(index, line)| html! {
+                { choice("Chart", &shown_chart.id, names.collect(), &Callback::from(move |id| selected_id.set(Some(id)))) }
+                { for shown_chart.lines.iter().enumerate().map(|(index, line)| html! {
                     <span><i class={format!("swatch s{}", index % 6 + 1)} />{ &line.name }</span>
                 }) }
             </div>
             <div class="c-chart-plot" ref={node_ref}>
-                if width > 0.0 { { scene::draw(&chart::draw(shown, &options), Vec::new()) } }
+                if width > 0.0 { { scene::draw(&chart::draw(shown_chart, &options), Vec::new()) } }
             </div>
         </div>
     }

@@ -10,14 +10,14 @@ use crate::playback::timeline::{Track, play};
 use crate::store::Handle;
 use crate::ui::shared::Shared;
 
-/// The most faults that are shaded.
+/// The maximum number of faults that are shaded on the timeline.
 const MAX_FAULTS: usize = 60;
 
-/// The most labels on the time axis.
+/// The maximum number of labels on the time axis.
 const MAX_TICKS: u32 = 8;
 
-/// The first of the metrics that has a line over time, or else the availability.
-fn charted<'a>(
+/// Finds the first of `metrics` that has a time series, falling back to availability. Returns the metric with its chart and line.
+fn find_time_series<'a>(
     summary: &'a Summary,
     metrics: &[&'a Metric],
 ) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
@@ -50,13 +50,13 @@ pub(super) fn draw(state: &Handle) -> Html {
     };
     let (cursor, duration) = (state.playback.cursor(), summary.duration);
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
-    let charted = charted(runs.first().unwrap_or(summary), &state.shown_metrics());
-    let metric = charted.map(|(metric, ..)| metric);
+    let time_series = find_time_series(runs.first().unwrap_or(summary), &state.shown_metrics());
+    let metric = time_series.map(|(metric, ..)| metric);
     let earlier = state
         .comparison
         .reference()
-        .filter(|before| before.run != state.runs.shown() && !state.race.is_active())
-        .map(|before| before.summary.clone());
+        .filter(|reference| reference.run != state.runs.shown() && !state.race.is_active())
+        .map(|reference| reference.summary.clone());
     // There is room for one label, so name the latest fault that is active at the cursor.
     let faults = runs
         .iter()
@@ -75,7 +75,7 @@ pub(super) fn draw(state: &Handle) -> Html {
                 <i class="c-cursor" style={format!("--at:{:.4}", cursor / duration)} />
             </div>
             <div class="c-axis">
-                <span>{ charted.map_or("", |(metric, chart, _)| caption(metric, chart)) }</span>
+                <span>{ time_series.map_or("", |(metric, chart, _)| caption(metric, chart)) }</span>
                 <span class="c-fault">{ for fault.map(|fault| html! { <><i />{ &fault.label }</> }) }</span>
                 <span><b>{ format!("{cursor:.decimals$}") }</b>{ " / " }{ trimmed(&format!("{duration:.3}")).to_owned() }{ " s" }</span>
             </div>
@@ -89,7 +89,7 @@ pub(super) fn draw(state: &Handle) -> Html {
     }
 }
 
-/// The faults of all runs, each once.
+/// The faults that take effect in any of the runs, without duplicates.
 fn active_faults(runs: &[Shared<Summary>]) -> Vec<&FaultSpan> {
     let mut distinct: Vec<&FaultSpan> = Vec::new();
     for fault in runs.iter().flat_map(|run| &run.faults) {
@@ -109,7 +109,7 @@ struct TimelinePlotProps {
     metric: Option<Metric>,
 }
 
-/// The part of the timeline that does not move.
+/// The static part of the timeline, which does not depend on the cursor.
 #[component]
 fn TimelinePlot(props: &TimelinePlotProps) -> Html {
     let duration = props.duration;
@@ -124,9 +124,11 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
         };
         let series = |run: &Shared<Summary>| series(run).unwrap_or_default();
         let run_series: Vec<_> = props.runs.iter().map(series).collect();
-        let ghost = props.earlier.as_ref().map(series).unwrap_or_default();
-        let range = Range::over(unit, metric.better, [&run_series.concat(), &ghost]);
-        let plots = run_series.iter().map(|now| plot::draw(now, &ghost, range));
+        let earlier_series = props.earlier.as_ref().map(series).unwrap_or_default();
+        let range = Range::over(unit, metric.better, [&run_series.concat(), &earlier_series]);
+        let plots = run_series
+            .iter()
+            .map(|points| plot::draw(points, &earlier_series, range));
         Some(plots.chain([range.draw(unit)]).collect::<Html>())
     });
     let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);

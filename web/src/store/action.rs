@@ -16,13 +16,13 @@ use super::{
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 
-/// The start or end of a fault, at an instant that the reader sees.
+/// An edit that starts or ends a fault at the instant on screen.
 #[derive(Clone, Debug)]
 pub struct Intervention {
     pub(crate) edit: Intention,
     /// The time from which playback continues, in seconds.
     pub(crate) cursor: f64,
-    /// The request to follow, if it is not the one that the figure follows.
+    /// The request to trace afterwards, if it differs from the request that the figure shows now.
     pub(crate) request: Option<Focus>,
 }
 
@@ -67,13 +67,13 @@ pub enum Action {
     ShowText(bool),
     /// Edits the diagram.
     Edit(Edit),
-    /// The typed text, with its JSON or its syntax error.
+    /// Replaces the scenario with the editor's text. The second field is that text as JSON, or its syntax error.
     Write(String, Result<String, String>),
-    /// Follows [`Self::Open`] for the user's own design. It has no effect if opening fails.
+    /// Marks the scenario of the preceding [`Self::Open`] as the user's own design. It has no effect if opening fails.
     SetOwnership(Ownership),
     /// Goes to a step of the story and applies its settings.
     Step(Step),
-    /// Goes to a step of the story, and leaves its target to the reader.
+    /// Goes to a step of the story, but leaves the step's main change for the user to make.
     Approach(Step),
     /// Shows the page of the lab's introduction with this index, or the question after the last page.
     Introduce(usize),
@@ -115,11 +115,11 @@ pub enum Action {
     StepMessage(bool),
     /// Advances playback to this frame.
     Tick(Shared<Frame>),
-    /// Play or pause.
+    /// Starts (true) or pauses playback.
     Play(bool),
     /// Sets the playback speed.
     Speed(f64),
-    /// Part that the inspector shows.
+    /// Selects the part that the inspector shows, or clears the selection.
     Select(Option<Selection>),
     /// Shows a figure, or the architecture diagram, by its id.
     Figure(String),
@@ -135,7 +135,7 @@ pub enum Action {
     Deselect,
     /// Opens or closes a dialog.
     ShowDialog(Option<Dialog>),
-    /// The run that is shown becomes the baseline.
+    /// Pins the displayed run as the baseline.
     Pin,
     /// Removes the baseline.
     Unpin,
@@ -145,7 +145,7 @@ pub enum Action {
     Swap,
     /// The first scenario becomes the baseline of the second; both are JSON.
     Compare(String, String),
-    /// The design of a race with this index has run.
+    /// Delivers the result of the race variant with this index.
     Raced(usize, Shared<super::race::VariantResult>),
     /// Starts a study; `None` closes it.
     Study(Option<Topic>),
@@ -158,7 +158,7 @@ pub enum Action {
 }
 
 impl Action {
-    /// True if the action replaces the design. Of several undos in a row, only the first counts.
+    /// True if the action replaces the design, discarding the user's edits. In a series of undos, only the first undo counts.
     pub(super) fn discards_edits(&self, can_redo: bool) -> bool {
         matches!(
             self,
@@ -171,7 +171,7 @@ impl Action {
         ) || matches!(self, Self::Undo) && !can_redo
     }
 
-    /// True if the reader uses a control, a step or a fault.
+    /// True if the action uses a control, goes to a lesson step or injects a fault.
     pub(super) fn is_experiment(&self) -> bool {
         matches!(
             self,

@@ -11,11 +11,11 @@ use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Address {
-    /// The link to the settings.
+    /// The link prefix that encodes the current settings.
     stem: Shared<Stem>,
     /// The number of the run that `stem` encodes.
     run: u32,
-    /// The run that those settings are compared with.
+    /// The run that the encoded settings are compared with.
     reference: Option<Shared<Baseline>>,
     /// `reference`, encoded as a link parameter.
     encoded_reference: Shared<Option<String>>,

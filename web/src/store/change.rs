@@ -19,15 +19,16 @@ pub(super) enum PendingChange {
     EndGesture,
     Seed(u32),
     Reset,
-    /// A step of the story that has no settings.
+    /// Enters a lesson step that has no settings.
     Step(Step),
-    /// Looks up the design that the try with this index describes, without running it.
+    /// Computes the design of the lesson step with this index, without running it.
     Approach(u32),
-    /// Looks up the same design, and then enters the try with the current settings.
+    /// Computes the design of the lesson step with this index, and then enters the step while keeping the current settings.
     Resume(u32),
-    /// Looks up an edit of the base design, and compares the current run with it.
+    /// Applies this edit to the base design, and uses the result as the run to compare with.
     CompareWith(Intention),
-    /// Enters a step that describes this design, with an edit of the base design that leaves the step's target to the reader.
+    /// Enters a step whose main change is left to the user. The fields are the step, its final design, and the edit that applies its other settings to
+    /// the base design.
     Prepare(Step, Shared<Design>, Intention),
     Rerun,
     Undo,
@@ -57,7 +58,7 @@ impl PendingChange {
         Self::Amend(Intention::Set(name, text), mode)
     }
 
-    /// Goes to a step and applies its settings. Only a try with settings needs the worker.
+    /// The change that goes to a step and applies its settings. Only a step with settings needs the worker.
     pub(super) fn step(step: Step, design: &Design) -> Self {
         match step {
             Step::Try(index) if step.has_settings(design) => {
@@ -67,18 +68,18 @@ impl PendingChange {
         }
     }
 
-    /// The change that follows once the design of a try is known.
-    pub(super) fn after_approach(index: u32, described: Amended) -> Self {
+    /// The change to queue after the worker has computed a step's design for [`Self::Approach`].
+    pub(super) fn after_approach(index: u32, result: Amended) -> Self {
         let step = Step::Try(index);
-        if let Amended::Changed(described) = described
-            && let Some(intention) = preparation(&described, step)
+        if let Amended::Changed(step_design) = result
+            && let Some(intention) = preparation(&step_design, step)
         {
-            return Self::Prepare(step, described.into(), intention);
+            return Self::Prepare(step, step_design.into(), intention);
         }
         Self::Amend(Intention::Try(index), HistoryMode::Push)
     }
 
-    /// True if an invalid draft, once fixed, would overwrite this change.
+    /// True if this change would be lost when the user fixes an invalid draft in the text editor.
     pub(super) fn conflicts_with_draft(&self) -> bool {
         !self.opens()
             && matches!(
@@ -115,7 +116,7 @@ impl PendingChange {
 /// The gesture name for editing the scenario text. It cannot collide with a control's name.
 pub(super) const TYPING_GESTURE: &str = "";
 
-/// The change of a node's key.
+/// A rename of a node's key from `old` to `new`.
 pub(super) struct Rename {
     pub old: String,
     pub new: String,

@@ -33,7 +33,7 @@ pub struct Baseline {
 }
 
 impl Baseline {
-    /// The run that is shown, if it is the newest. `design` and `seed` are its settings.
+    /// Captures the displayed run, whose settings are `design` and `seed`; `None` if it is not the newest run.
     fn shown(runs: &Runs, design: &Shared<Design>, seed: u32) -> Option<Shared<Self>> {
         Some(Shared::new(Self {
             run: runs.is_current().then_some(runs.shown())?,
@@ -45,12 +45,12 @@ impl Baseline {
     }
 }
 
-/// The settings of a run to compare with, before it has run.
+/// The settings of a comparison run that has not been simulated yet.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Reference {
     pub design: Shared<Design>,
     pub seed: u32,
-    /// True for the baseline, false for the earlier run.
+    /// True if the run will be the pinned baseline; false if it will be the run before the last change.
     pub is_pinned: bool,
 }
 
@@ -64,7 +64,7 @@ pub(crate) struct Comparison {
     baseline: Option<Shared<Baseline>>,
     /// The user's names for A and B; empty if unnamed.
     names: Shared<[String; 2]>,
-    /// The reference that the newest run computes, in place of the current settings. Those run next.
+    /// The comparison run that the worker is simulating. The current settings run after it.
     pending: Option<Reference>,
     /// The run that was shown when the last gesture began.
     earlier: Option<Shared<Baseline>>,
@@ -79,12 +79,12 @@ pub(super) enum ComparisonMessage {
     Name(usize, String),
     /// Makes the first design the baseline of the second.
     Compare(Shared<Design>, Shared<Design>),
-    /// Runs a reference without showing it, unless its results are at hand. A change of the settings cancels it.
+    /// Simulates a comparison run in the background, unless its results are already available. A change to the settings cancels it.
     Fetch(Reference),
     /// The reader has completed a step. This edit of the base design gives the run to compare with.
     StepDone(Intention),
     Fetched(Result<(Shared<Summary>, Shared<Frame>), Issues>),
-    /// Precedes the run of new settings. At the start of a gesture, it has the previous design and seed.
+    /// Sent before new settings run. If the change starts a gesture, `gesture_start` holds the previous design and seed.
     SettingsChanged {
         gesture_start: Option<(Shared<Design>, u32)>,
     },
@@ -123,10 +123,13 @@ impl Comparison {
             }
             ComparisonMessage::Unpin => (self.baseline, self.names) = (None, Shared::default()),
             ComparisonMessage::Swap => {
-                if let Some(other) = self.baseline.clone() {
+                if let Some(old_baseline) = self.baseline.clone() {
                     self.pin(settings, runs);
                     self.names.change().reverse();
-                    return effects![SettingsMessage::Replace(other.design.clone(), other.seed)];
+                    return effects![SettingsMessage::Replace(
+                        old_baseline.design.clone(),
+                        old_baseline.seed
+                    )];
                 }
             }
             ComparisonMessage::Name(run, name) => self.names.change()[run] = run_name(&name),
@@ -144,9 +147,11 @@ impl Comparison {
                     })
                 ];
             }
-            ComparisonMessage::StepDone(before) => {
+            ComparisonMessage::StepDone(reference_edit) => {
                 if self.baseline.is_none() && self.pending.is_none() && !race.is_active() {
-                    return effects![EditsMessage::Prepend(PendingChange::CompareWith(before))];
+                    return effects![EditsMessage::Prepend(PendingChange::CompareWith(
+                        reference_edit
+                    ))];
                 }
             }
             ComparisonMessage::Fetch(reference) => return self.fetch(reference),
@@ -181,7 +186,7 @@ impl Comparison {
         settings: &Settings,
         run: u32,
     ) -> Effects {
-        // A change in flight has claimed the next run number, so the run waits in the queue.
+        // Queue the rerun instead of starting it, because a change in flight may have claimed the next run number.
         let mut effects = effects![EditsMessage::Enqueue(PendingChange::Rerun)];
         match (self.pending.take(), result) {
             (
@@ -215,7 +220,7 @@ impl Comparison {
                 let problem = format!("The run to compare with is invalid: {issues}");
                 effects.push(ErrorsMessage::Report(problem).into());
             }
-            // The earlier run is optional, and a step's other settings may be valid only with its move.
+            // Ignore a failure of an unpinned run: it is optional, and a step's other settings may be invalid without its main change.
             (None, _) | (_, Err(_)) => {}
         }
         effects
@@ -251,12 +256,12 @@ impl Comparison {
         self.baseline.is_some() || self.pending().is_some_and(|run| run.is_pinned)
     }
 
-    /// The scenario of A.
+    /// The scenario of the pinned baseline (A).
     pub(crate) fn pinned_design(&self) -> Option<Shared<Design>> {
         Some(self.baseline()?.design.clone())
     }
 
-    /// The run that numbers, ghost lines and the explanation refer to: the pinned one, or else the earlier one.
+    /// The run that metrics, dashed lines and the explanation compare with: the pinned baseline, or else the run before the last gesture.
     pub(crate) fn reference(&self) -> Option<&Shared<Baseline>> {
         self.baseline().or(self.earlier.as_ref())
     }
@@ -264,7 +269,7 @@ impl Comparison {
     /// The names of A and B as link parameters.
     pub(crate) fn link_params(&self) -> impl Iterator<Item = (String, String)> {
         let names = NAME_PARAMS.into_iter().zip(self.names.iter());
-        let given = names.filter(|(_, name)| self.baseline.is_some() && !name.is_empty());
-        given.map(|(param, name)| (param.to_owned(), name.clone()))
+        let custom_names = names.filter(|(_, name)| self.baseline.is_some() && !name.is_empty());
+        custom_names.map(|(param, name)| (param.to_owned(), name.clone()))
     }
 }

@@ -37,7 +37,7 @@ impl FieldInput {
 /// The changes that the worker has not applied yet.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Edits {
-    /// Queued changes. The first is in flight.
+    /// The queued changes. The worker is processing the change at the front.
     queue: Vec<Shared<PendingChange>>,
     /// Number of changes sent to the worker.
     sent: u32,
@@ -48,7 +48,7 @@ pub(crate) struct Edits {
 pub(super) enum EditsMessage {
     /// Queues a change. Consecutive waiting changes of the same gesture are coalesced.
     Enqueue(PendingChange),
-    /// Puts a change first, while none is in flight. It waits for the next [`Self::Advance`].
+    /// Inserts a change at the front of the queue, where it waits for the next [`Self::Advance`]. No change may be in flight.
     Prepend(PendingChange),
     /// Applies queued changes until one needs the worker.
     Advance,
@@ -68,9 +68,9 @@ impl Edits {
     pub(super) fn update(&mut self, message: EditsMessage, settings: &Settings) -> Effects {
         match message {
             EditsMessage::Enqueue(change) => {
-                if let [_, .., last] = self.queue.as_slice()
+                if let [_, .., last_change] = self.queue.as_slice()
                     && change.gesture().is_some()
-                    && last.gesture() == change.gesture()
+                    && last_change.gesture() == change.gesture()
                 {
                     self.queue.pop();
                 }
@@ -145,7 +145,7 @@ impl Edits {
     ) -> Effects {
         match (change, amended) {
             (PendingChange::Amend(intention, _), Amended::Refused(issues)) => {
-                self.refuse(intention, &issues)
+                self.report_refusal(intention, &issues)
             }
             (PendingChange::Amend(_, mode), Amended::Opened(link)) => {
                 vec![Message::Open(link, *mode)]
@@ -174,11 +174,11 @@ impl Edits {
                     Some(goal.clone())
                 )]
             }
-            (PendingChange::Resume(index), Amended::Changed(described)) => {
-                effects![LessonMessage::Resume(Step::Try(*index), described.into())]
+            (PendingChange::Resume(index), Amended::Changed(step_design)) => {
+                effects![LessonMessage::Resume(Step::Try(*index), step_design.into())]
             }
             (PendingChange::Resume(index), Amended::Refused(issues)) => {
-                self.refuse(&Intention::Try(*index), &issues)
+                self.report_refusal(&Intention::Try(*index), &issues)
             }
             (PendingChange::CompareWith(_), Amended::Changed(design)) => {
                 let reference = Reference {
@@ -188,7 +188,7 @@ impl Edits {
                 };
                 effects![ComparisonMessage::Fetch(reference)]
             }
-            // A setting may need the target's value.
+            // The step's other settings may be invalid without its main change, so apply the whole step.
             (PendingChange::Prepare(step, ..), _) => effects![EditsMessage::Prepend(
                 PendingChange::step(*step, settings.design())
             )],
@@ -211,7 +211,7 @@ impl Edits {
                 effects![ComparisonMessage::Compare(a.into(), b.into())]
             }
             (Amended::Edited { design, new, .. }, Intention::Set(name, _)) => {
-                self.follow_key(name, design.into(), new)
+                self.apply_rename(name, design.into(), new)
             }
             (
                 Amended::Edited {
@@ -238,15 +238,15 @@ impl Edits {
         }
     }
 
-    /// Records the key that a node got from its first name, in the undo step of that name. The selection and the changes that wait
-    /// still have the old key: the click that ended the edit may have made one.
-    fn follow_key(
+    /// Records the key that a node derived from its first label, in the same undo step as the label. Also renames the node in the selection and in
+    /// queued changes, because the click that ended the label edit may have queued a change with the old key.
+    fn apply_rename(
         &mut self,
         setting: &str,
         design: Shared<Design>,
-        new: Option<String>,
+        new_key: Option<String>,
     ) -> Effects {
-        let Some((old, new)) = setting.split('.').nth(1).map(str::to_owned).zip(new) else {
+        let Some((old, new)) = setting.split('.').nth(1).map(str::to_owned).zip(new_key) else {
             return Effects::new();
         };
         let rename = Rename { old, new };
@@ -269,7 +269,7 @@ impl Edits {
     }
 
     /// Reports a rejected change in the view that requested it.
-    fn refuse(&mut self, intention: &Intention, issues: &Issues) -> Effects {
+    fn report_refusal(&mut self, intention: &Intention, issues: &Issues) -> Effects {
         if let Some(PendingChange::SetOwnership(_)) = self.in_flight() {
             self.queue.remove(0);
         }
@@ -367,10 +367,10 @@ impl Edits {
             .iter()
             .filter(|change| !matches!(***change, PendingChange::EndGesture));
         let mut settings = changes.map(|change| change.setting());
-        let last = settings.next_back()??;
+        let last_setting = settings.next_back()??;
         settings
-            .all(|other| other.is_some_and(|(name, _)| name == last.0))
-            .then_some(last)
+            .all(|setting| setting.is_some_and(|(name, _)| name == last_setting.0))
+            .then_some(last_setting)
     }
 
     pub(super) fn in_flight(&self) -> Option<&PendingChange> {

@@ -58,7 +58,9 @@ impl Errors {
             ErrorsMessage::Report(problem) if self.problems.contains(&problem) => {}
             ErrorsMessage::Report(problem) => self.problems.change().push(problem),
             ErrorsMessage::Retract(problem) => {
-                self.problems.change().retain(|other| other != problem);
+                self.problems
+                    .change()
+                    .retain(|existing| existing != problem);
             }
             ErrorsMessage::LoadFailed(error) => {
                 self.missing = Some(error);

@@ -13,7 +13,7 @@ const INITIAL_MESSAGES: u32 = 70;
 
 const MAX_BARS_AND_ROWS: (u32, u32) = (400, 18);
 
-/// Applies separately to messages and to events.
+/// The maximum number of messages in the space-time diagram, and also the maximum number of events.
 const MAX_ARROWS: u32 = 400;
 
 /// Prefix of an SLO's badge key. A verdict's key is its id.
@@ -24,11 +24,11 @@ pub const SLO_KEY_PREFIX: &str = "want ";
 pub struct EvidenceView {
     /// The time range that is shown.
     pub window: Window,
-    /// Index of the store whose calls are shown; the requests of clients if none.
+    /// The index of the store whose calls are shown; `None` shows the clients' requests.
     pub store: Option<u32>,
     /// Only operations on this key are shown.
     pub key: Option<u32>,
-    /// Only operations on the key of this request are shown: evidence is about one key.
+    /// If set, only operations on the same key as this request are shown, because a violation's evidence concerns one key.
     pub key_of: Option<u32>,
     /// The selected request.
     pub request: Option<u32>,
@@ -45,7 +45,7 @@ pub struct EvidenceView {
 /// A verdict or SLO whose details are open.
 #[derive(Clone, PartialEq, Debug)]
 pub struct OpenVerdict {
-    /// The key of its badge.
+    /// The key that identifies the verdict's or SLO's badge.
     pub badge: String,
     /// Evidence of the violation.
     pub evidence: Option<Evidence>,
@@ -75,7 +75,7 @@ pub enum EvidenceAction {
     FullRun,
     /// Restores the automatic range around the cursor.
     AtCursor,
-    /// The calls to a store, or the requests of clients.
+    /// Shows the calls to the store with this index, or the clients' requests for `None`.
     Store(Option<u32>),
     /// Sets or clears the key filter.
     Key(Option<u32>),
@@ -95,24 +95,27 @@ impl OpenVerdict {
             .unwrap_or(&self.badge)
     }
 
-    /// The same verdict of another run. An SLO is identified by its position, so that it stays open when it is edited.
-    pub(crate) fn renewed(&self, before: Option<&Summary>, summary: &Summary) -> Self {
-        let edited = || {
-            let want = self.badge.strip_prefix(SLO_KEY_PREFIX)?;
-            let index = before?.objectives.iter().position(|slo| slo.want == want)?;
+    /// Looks up this verdict in the summary of a new run. An SLO is matched by its index, so that it stays open when its text is edited.
+    pub(crate) fn renewed(&self, previous: Option<&Summary>, summary: &Summary) -> Self {
+        let new_slo_key = || {
+            let slo_text = self.badge.strip_prefix(SLO_KEY_PREFIX)?;
+            let index = previous?
+                .objectives
+                .iter()
+                .position(|slo| slo.want == slo_text)?;
             Some(format!(
                 "{SLO_KEY_PREFIX}{}",
                 summary.objectives.get(index)?.want
             ))
         };
-        let mut proof = Self {
-            badge: edited().unwrap_or_else(|| self.badge.clone()),
+        let mut open_verdict = Self {
+            badge: new_slo_key().unwrap_or_else(|| self.badge.clone()),
             evidence: None,
         };
-        proof.evidence = summary
-            .verdict(proof.id())
+        open_verdict.evidence = summary
+            .verdict(open_verdict.id())
             .and_then(|verdict| verdict.evidence.clone());
-        proof
+        open_verdict
     }
 
     pub(crate) fn requests(&self) -> Option<Vec<u32>> {
@@ -128,9 +131,12 @@ impl Default for Window {
 }
 
 impl Window {
-    fn stretch(&self, about: u32) -> Stretch {
+    fn stretch(&self, approximate_count: u32) -> Stretch {
         match self {
-            Self::Around(at) => Stretch::Around { at: *at, about },
+            Self::Around(at) => Stretch::Around {
+                at: *at,
+                about: approximate_count,
+            },
             Self::Of(requests) => Stretch::Of {
                 requests: requests.clone(),
             },
@@ -148,7 +154,7 @@ impl EvidenceView {
         self.proof.as_ref()?.evidence.as_ref()
     }
 
-    fn marked(&self) -> Vec<u32> {
+    fn evidence_requests(&self) -> Vec<u32> {
         let evidence = self.evidence();
         evidence.map_or_else(Vec::new, |evidence| evidence.requests.clone())
     }
@@ -161,7 +167,7 @@ impl EvidenceView {
             store: self.store,
             key: self.key,
             key_of: self.key_of,
-            marked: self.marked(),
+            marked: self.evidence_requests(),
             bars,
             rows,
         }
@@ -189,15 +195,15 @@ impl EvidenceView {
         summary: &Summary,
         cursor: f64,
     ) -> Self {
-        // A link may set the view before the first run.
-        let stays = previous.is_none_or(|old| old.topology == summary.topology);
+        // Also keep the view if there is no previous run, because a link may have set it.
+        let keeps_view = previous.is_none_or(|old| old.topology == summary.topology);
         let proof = self.proof.map(|proof| proof.renewed(previous, summary));
         let requests = proof.as_ref().and_then(OpenVerdict::requests);
         let key_of = requests
             .as_ref()
             .and_then(|requests| requests.first().copied());
         let window = match (self.window, requests) {
-            (Window::Between(from, to), _) if stays => Window::Between(from, to),
+            (Window::Between(from, to), _) if keeps_view => Window::Between(from, to),
             (Window::Of(_), Some(requests)) => Window::Of(requests),
             _ => Window::Around(cursor),
         };
@@ -205,9 +211,9 @@ impl EvidenceView {
             window,
             key_of: self.key_of.and(key_of),
             proof: proof.map(Shared::new),
-            store: self.store.filter(|_| stays),
-            operations: self.operations.filter(|_| stays),
-            space_time: self.space_time.filter(|_| stays),
+            store: self.store.filter(|_| keeps_view),
+            operations: self.operations.filter(|_| keeps_view),
+            space_time: self.space_time.filter(|_| keeps_view),
             ..Self::default()
         }
     }

@@ -1,13 +1,13 @@
 //! The faults of a design as the page lists them, and the latency and failure sliders of a single node or call.
 //!
-//! Such a slider stands for a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
+//! Each of these sliders edits a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
 use netsplit_base::params::Kind;
 use netsplit_model::scenario::{ControlState, Editor, read_json};
 use netsplit_session::session::{Design, Intention};
 use serde_json::{Value, json};
 
-/// The faults of a design, as written.
+/// The faults of a design, as raw JSON.
 #[derive(Debug, Default)]
 pub struct FaultList(Vec<Value>);
 
@@ -20,7 +20,7 @@ impl FaultList {
         }
     }
 
-    /// The node or process that the first fault strikes.
+    /// The node or process that the first fault targets.
     pub(crate) fn first_target(&self) -> Option<String> {
         Some(self.0.first()?["target"].as_str()?.to_owned())
     }
@@ -38,7 +38,7 @@ impl FaultList {
             .is_some_and(|fault| fault["fault"] == "cut")
     }
 
-    /// The path of a fault: by its name if it has one.
+    /// The scenario path of a fault, which uses the fault's name if it has one and its index otherwise.
     pub fn path(&self, index: usize) -> String {
         match self.0.get(index).and_then(|fault| fault["name"].as_str()) {
             Some(name) => format!("faults.{name}"),
@@ -46,7 +46,7 @@ impl FaultList {
         }
     }
 
-    /// The type of a fault whose targets can include a part: by its name, its node, its role or its location.
+    /// The type of the fault at `index`, if the fault may affect `part`. A target can match by name, node, role or location.
     pub fn kind_if_targeting(&self, index: usize, part: &str) -> Option<&str> {
         let fault = self.0.get(index)?;
         let sides = ["from", "to"]
@@ -56,21 +56,23 @@ impl FaultList {
             .flatten()
             .chain([&fault["target"]])
             .filter_map(Value::as_str);
-        let includes = |target: &str, end: &str| {
-            let node = end.split('/').next();
+        let may_match = |target: &str, endpoint: &str| {
+            let node = endpoint.split('/').next();
             match target.split_once(':') {
                 Some(("leader", store)) => store.split('+').next() == node,
                 Some(_) => true,
                 None => {
-                    target == end || Some(target) == node || target.split('/').next() == Some(end)
+                    target == endpoint
+                        || Some(target) == node
+                        || target.split('/').next() == Some(endpoint)
                 }
             }
         };
-        let is_targeted = targets.any(|target| part.split("->").any(|end| includes(target, end)));
+        let is_targeted = targets.any(|target| part.split("->").any(|end| may_match(target, end)));
         fault["fault"].as_str().filter(|_| is_targeted)
     }
 
-    /// True if the last fault stands for the slider of a node or call.
+    /// True if the last fault was created by the slider of a node or call.
     pub fn ends_with_slider(&self) -> bool {
         let name = self.0.last().and_then(|fault| fault["name"].as_str());
         name.is_some_and(|name| name.starts_with(SLIDER_PREFIX))
@@ -91,7 +93,7 @@ pub struct PartSlider {
     kind: Kind,
 }
 
-/// Latency first, then the failure sliders in order of preference.
+/// The sliders for a single part: latency first, then the failure sliders in order of preference.
 pub static PART_SLIDERS: [PartSlider; 3] = [
     PartSlider {
         fault: "latency",
@@ -113,17 +115,17 @@ pub static PART_SLIDERS: [PartSlider; 3] = [
     },
 ];
 
-/// Start of the name of a slider's fault.
+/// The name prefix of the faults that sliders create.
 const SLIDER_PREFIX: &str = "added-";
 
 /// Maximum length of a name in a scenario.
 const MAX_NAME_LENGTH: usize = 40;
 
-/// End of every slider: 500 ms or 50 %. Typed values may be larger.
-const SLIDER_END: f64 = 0.5;
+/// The maximum of every slider: 500 ms or 50 %. Typed values may be larger.
+const SLIDER_MAX: f64 = 0.5;
 
 impl PartSlider {
-    /// The slider and the part of a control named like `latency@app`.
+    /// Parses a control name such as `latency@app` into its slider and its part.
     pub(crate) fn named(name: &str) -> Option<(&'static Self, &str)> {
         let (fault, part) = name.split_once('@')?;
         let slider = PART_SLIDERS.iter().find(|slider| slider.fault == fault)?;
@@ -136,22 +138,22 @@ impl PartSlider {
         if name.len() <= MAX_NAME_LENGTH {
             return name;
         }
-        // A checksum keeps shortened names apart.
-        let mix = |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(u32::from(byte));
-        let start: String = name.chars().take(MAX_NAME_LENGTH - 9).collect();
-        format!("{start}-{:08x}", name.bytes().fold(0, mix))
+        // Append a checksum, so that truncated names stay distinct.
+        let hash_step = |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(u32::from(byte));
+        let prefix: String = name.chars().take(MAX_NAME_LENGTH - 9).collect();
+        format!("{prefix}-{:08x}", name.bytes().fold(0, hash_step))
     }
 
     /// The slider of a part with its current value.
     pub fn control(&self, part: &str, faults: &FaultList) -> ControlState {
         let index = faults.position(&self.fault_name(part));
-        let enabled = index.filter(|index| faults.is_enabled(*index));
-        let value = enabled.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
+        let enabled_index = index.filter(|index| faults.is_enabled(*index));
+        let value = enabled_index.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
         let value = value.unwrap_or(0.0);
         let editor = Editor::Slider {
             kind: self.kind,
             min: 0.0,
-            max: SLIDER_END,
+            max: SLIDER_MAX,
             magnitude: Some(value),
             logarithmic: false,
             step: None,

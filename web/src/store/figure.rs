@@ -15,12 +15,13 @@ use super::view::View;
 use super::workspace::Workspace;
 use crate::ui::shared::Shared;
 
-/// The figures of a run, and the one on screen.
+/// The figures that a run offers, and the figure on screen.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Figures {
     /// The figure that the user or a link chose instead of the story's.
     chosen: Option<String>,
-    /// True if the link has made that choice. A step may choose a figure that exists only after its move.
+    /// True if `chosen` comes from the link. Only then is an unknown figure an error, because a step may choose a figure that exists only after the
+    /// step's change.
     is_linked: bool,
     /// The figures that the run offers.
     names: Shared<Vec<FigureName>>,
@@ -35,7 +36,7 @@ pub(crate) struct Figures {
 pub(super) struct FigureRules<'a> {
     /// The story's figure, or the architecture diagram in a comparison.
     default: &'a str,
-    /// The workspace always shows the architecture diagram.
+    /// True while the workspace is open, which always shows the architecture diagram.
     is_editing: bool,
 }
 
@@ -64,23 +65,25 @@ impl<'a> FigureRules<'a> {
 }
 
 pub(super) enum FiguresMessage {
-    /// Chooses a figure. Choosing the default by its full id leaves the link as short as it is.
+    /// Chooses a figure. Choosing the default figure clears the choice, so that links need no `figure` parameter.
     Choose(String),
     /// Chooses a figure, unless one is chosen already.
     Suggest(String),
     /// Returns to the default figure.
     Reset,
-    /// Returns to the default figure if one of these was chosen.
+    /// Returns to the default figure if the chosen figure's id is in this list.
     ResetIfAmong(Vec<String>),
-    /// The figures of a run, and the requested one.
+    /// Delivers a worker response: the run number, the run's figure names and the requested figure.
     Received(u32, Vec<FigureName>, Option<Box<Figure>>),
 }
 
 impl Figures {
     pub(super) fn of(link: &Opened) -> Self {
-        let implied = view_param(link, "select").and(Some(DIAGRAM));
+        let implied_figure = view_param(link, "select").and(Some(DIAGRAM));
         Self {
-            chosen: view_param(link, "figure").or(implied).map(str::to_owned),
+            chosen: view_param(link, "figure")
+                .or(implied_figure)
+                .map(str::to_owned),
             is_linked: true,
             ..Self::default()
         }
@@ -117,7 +120,8 @@ impl Figures {
         Effects::new()
     }
 
-    /// During a drag, a figure may arrive after the next run; dropping it would freeze the picture.
+    /// True if a figure response should be shown. During a drag, a figure may arrive after the next run's result. It is still accepted, because
+    /// otherwise the figure would freeze.
     fn accepts(
         &self,
         run: u32,
@@ -125,7 +129,7 @@ impl Figures {
         rules: FigureRules<'_>,
         runs: &Runs,
     ) -> bool {
-        // The worker sends the last requested figure ahead of a run; another may be wanted by now.
+        // The worker sends the last requested figure before a run's result, but the user may have chosen another figure since.
         let is_wanted = |figure: &Figure| self.run > 0 && figure.name.matches(self.wanted(rules));
         run >= runs.first().max(self.run) && (run <= runs.shown() || figure.is_some_and(is_wanted))
     }
@@ -135,10 +139,10 @@ impl Figures {
         let Some(id) = self.chosen.as_ref().filter(|id| !self.offers(id)) else {
             return Effects::new();
         };
-        let mut known = vec![DIAGRAM];
-        known.extend(self.names.iter().map(|name| name.id.as_str()));
-        let (known, found) = (listed(known), shorten(id));
-        let problem = format!("figure: expected one of {known}, found \"{found}\"");
+        let mut known_ids = vec![DIAGRAM];
+        known_ids.extend(self.names.iter().map(|name| name.id.as_str()));
+        let (expected, found) = (listed(known_ids), shorten(id));
+        let problem = format!("figure: expected one of {expected}, found \"{found}\"");
         self.chosen = None;
         effects![ErrorsMessage::Report(problem)]
     }
@@ -182,10 +186,11 @@ impl Figures {
         chosen.unwrap_or_else(|| self.default_id(rules))
     }
 
-    /// If a control has replaced the story's mechanism, such as Raft by quorums, the most specific figure stands in.
+    /// The id of the default figure. If the run lacks the story's figure, as when a control replaces Raft with quorums, this is the run's first (most
+    /// specific) figure.
     pub(super) fn default_id<'a>(&'a self, rules: FigureRules<'a>) -> &'a str {
         match self.names.first() {
-            Some(first) if !self.offers(rules.default) => &first.id,
+            Some(fallback) if !self.offers(rules.default) => &fallback.id,
             _ => rules.default,
         }
     }

@@ -1,4 +1,5 @@
-//! The finding of the run on screen. The worker computes it, and the page takes its numbers, sentence, figure and loop from it.
+//! The finding (the automatic explanation) of the run on screen. The worker computes it, and it determines the page's metrics, sentence, figure and
+//! playback loop.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::Holds;
@@ -12,20 +13,20 @@ use super::settings::Settings;
 use super::{Baseline, State};
 use crate::ui::shared::Shared;
 
-type Answer = Shared<(FindingKey, Finding)>;
+type KeyedFinding = Shared<(FindingKey, Finding)>;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Findings {
-    /// The worker's last answer. During a drag, only its sentence is shown.
-    latest: Option<Answer>,
+    /// The most recent finding from the worker. During a drag, only its sentence is shown.
+    latest: Option<KeyedFinding>,
     /// The finding whose metrics and playback loop are on screen.
-    adopted: Option<Answer>,
+    adopted: Option<KeyedFinding>,
     /// The step's first finding. Its metrics, figure and slider stay after the reader fixes the failure.
-    opening: Option<Answer>,
+    opening: Option<KeyedFinding>,
 }
 
 pub(super) enum FindingsMessage {
-    Received(Answer),
+    Received(KeyedFinding),
     /// Puts the latest finding on screen.
     Adopt {
         moves_cursor: bool,
@@ -55,10 +56,10 @@ impl Findings {
         Effects::new()
     }
 
-    fn opening(&self, settings: &Settings) -> Option<&Answer> {
+    fn opening(&self, settings: &Settings) -> Option<&KeyedFinding> {
         self.opening
             .as_ref()
-            .filter(|answer| is_of_step(answer, settings))
+            .filter(|answer| is_for_current_step(answer, settings))
     }
 
     /// The figure that the finding chose for a custom design.
@@ -93,20 +94,21 @@ impl Findings {
         let (key, finding) = &**self
             .latest
             .as_ref()
-            .filter(|answer| is_of_step(answer, settings))?;
+            .filter(|answer| is_for_current_step(answer, settings))?;
         ((key.before, key.run) == (before, run)).then_some(finding)
     }
 }
 
-fn is_of_step(answer: &Answer, settings: &Settings) -> bool {
+fn is_for_current_step(answer: &KeyedFinding, settings: &Settings) -> bool {
     answer.0.brief.step == settings.position().step.try_index()
 }
 
-/// The notices of the run on screen that need its measured causes, once they have arrived.
+/// Warnings about unset defaults in the run on screen. They come from the run's finding, so the list is empty until that arrives.
 pub(crate) fn caveats(state: &State) -> Vec<Caveat> {
     let latest = state.findings.latest.as_deref();
-    let current = latest.filter(|(key, _)| key.run == state.runs.shown() && key.variant.is_none());
-    let texts = current
+    let current_finding =
+        latest.filter(|(key, _)| key.run == state.runs.shown() && key.variant.is_none());
+    let texts = current_finding
         .into_iter()
         .flat_map(|(_, finding)| &finding.defaults);
     texts
@@ -114,7 +116,7 @@ pub(crate) fn caveats(state: &State) -> Vec<Caveat> {
         .collect()
 }
 
-/// True if a custom design misses an SLO, perhaps because of an unwritten default.
+/// True if a custom design misses an SLO, which a parameter left at its default may explain.
 fn may_have_caveats(state: &State) -> bool {
     let summary = state
         .runs
@@ -123,40 +125,40 @@ fn may_have_caveats(state: &State) -> bool {
     summary.is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == Holds::No))
 }
 
-/// The reference, if it is another run than the one on screen.
+/// The run to compare with, unless it is the run on screen or a race is active.
 pub(crate) fn compared(state: &State) -> Option<&Baseline> {
-    let before = state.comparison.reference()?;
-    (before.run != state.runs.shown() && !state.race.is_active()).then_some(before)
+    let reference = state.comparison.reference()?;
+    (reference.run != state.runs.shown() && !state.race.is_active()).then_some(reference)
 }
 
-/// The sentence for two runs that need no comparison, or allow none.
+/// The sentence that replaces the comparison if either run was truncated, or if only the seed differs.
 pub(crate) fn incomparable(state: &State) -> Option<&'static str> {
-    let before = compared(state)?;
-    if before.summary.truncated.is_some() || state.runs.summary()?.truncated.is_some() {
+    let reference = compared(state)?;
+    if reference.summary.truncated.is_some() || state.runs.summary()?.truncated.is_some() {
         Some("A run was cut short, so the two runs cannot be compared.")
-    } else if before.seed != state.seed() && *before.design == **state.design() {
+    } else if reference.seed != state.seed() && *reference.design == **state.design() {
         Some("Only the random seed has changed, so any difference is chance.")
     } else {
         None
     }
 }
 
-/// The ids of the metrics that the step has opened with.
-fn first_metrics(state: &State) -> Vec<String> {
+/// The ids of the metrics that were shown when the current step began.
+fn initial_metrics(state: &State) -> Vec<String> {
     if let Some(answer) = state.findings.opening(&state.settings) {
         return answer.0.brief.metrics.clone();
     }
-    // A link to a fixed design shows the SLO that failed before the fix.
-    let before = compared(state).map(|before| &before.summary);
+    // Prefer the comparison run, so that a link to a repaired design shows the SLO that failed before the repair.
+    let reference_summary = compared(state).map(|reference| &reference.summary);
     let step = state.settings.position().step.try_index();
-    before
+    reference_summary
         .or(state.runs.summary())
         .map_or_else(Vec::new, |summary| {
             opening_metrics(state.outline(), step, summary)
         })
 }
 
-/// The ids of the default numbers, the headline first.
+/// The ids of the metrics to show by default, starting with the headline metric.
 pub(super) fn metrics(state: &State) -> Vec<String> {
     if state.race.is_active() {
         return [
@@ -167,11 +169,11 @@ pub(super) fn metrics(state: &State) -> Vec<String> {
         .concat();
     }
     let adopted = state.findings.adopted.as_ref();
-    let adopted = adopted.filter(|answer| is_of_step(answer, &state.settings));
-    adopted.map_or_else(|| first_metrics(state), |answer| answer.1.metrics.clone())
+    let adopted = adopted.filter(|answer| is_for_current_step(answer, &state.settings));
+    adopted.map_or_else(|| initial_metrics(state), |answer| answer.1.metrics.clone())
 }
 
-/// The finding that the screen needs, once its runs are complete. In a race, it is that of the design with the worst number.
+/// The key of the finding that the page needs, once its runs are complete. In a race, the finding is for the design with the worst headline metric.
 pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
     let State {
         findings,
@@ -180,15 +182,15 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         settings,
         ..
     } = state;
-    let before = compared(state).filter(|_| incomparable(state).is_none());
+    let reference = compared(state).filter(|_| incomparable(state).is_none());
     let is_final = runs.is_current()
         && !runs.is_preview()
         && !state.edits.is_busy()
         && !race.is_pending(settings);
     let is_in_step = settings.position().step.try_index().is_some() && !state.workspace.is_open();
-    let is_used =
-        before.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
-    if !is_final || !(is_used || may_have_caveats(state)) {
+    let is_needed =
+        reference.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
+    if !is_final || !(is_needed || may_have_caveats(state)) {
         return None;
     }
     let (mut run, mut variant) = (runs.shown(), None);
@@ -197,7 +199,7 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         .options()
         .tiles
         .clone()
-        .unwrap_or_else(|| first_metrics(state));
+        .unwrap_or_else(|| initial_metrics(state));
     if race.is_active() {
         let results: Vec<_> = race
             .variants()
@@ -212,13 +214,13 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
         let index = worst_run(results.iter().map(|run| &*run.summary), metrics.first());
         (run, variant) = (results[index].run, Some(index as u32));
     }
-    let is_later = findings
+    let is_later_run = findings
         .opening(settings)
         .is_some_and(|answer| answer.0.run != run);
     let figure = state
         .figures
         .chosen()
-        .or(findings.figure(settings).filter(|_| is_later));
+        .or(findings.figure(settings).filter(|_| is_later_run));
     let brief = Brief {
         metrics,
         figure: figure.map(str::to_owned),
@@ -226,7 +228,7 @@ pub(crate) fn wanted(state: &State) -> Option<FindingKey> {
     };
     Some(FindingKey {
         run,
-        before: before.map(|before| before.run),
+        before: reference.map(|baseline| baseline.run),
         variant,
         brief,
     })
@@ -239,12 +241,12 @@ pub(crate) fn request(state: &State, key: FindingKey) -> FindingRequest {
         before: key
             .before
             .and(compared(state))
-            .map(|before| (before.design.text().to_owned(), before.seed)),
+            .map(|reference| (reference.design.text().to_owned(), reference.seed)),
         key,
     }
 }
 
-/// The update that the findings need after an action. The layout must not change during a drag.
+/// The message to send to the findings after an action, if any. No finding is adopted during a drag, because that could change the layout.
 pub(super) fn due(state: &State) -> Option<FindingsMessage> {
     let findings = &state.findings;
     if state.workspace.is_open() {
@@ -258,7 +260,7 @@ pub(super) fn due(state: &State) -> Option<FindingsMessage> {
         .latest
         .as_ref()
         .filter(|_| is_new && !state.settings.is_dragging())?;
-    // Explore keeps its cursor, unless the figure would miss an occurrence of a few milliseconds.
+    // In Explore, move the cursor only in a lesson step, or if the figure would otherwise miss an event of a few milliseconds.
     let is_on_screen = key.brief.step.is_some()
         || finding.clip.has_slow_motion() && state.stage().wanted_figure() == finding.figure;
     let moves_cursor = state.view.is_simple() || is_on_screen && !state.needs_panel();

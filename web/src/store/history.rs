@@ -11,7 +11,7 @@ use crate::ui::shared::Shared;
 
 const MAX_UNDO_STEPS: usize = 200;
 
-/// The lab or file that an edit descends from.
+/// The lab or file from which the edited design was opened.
 #[derive(Clone, Debug)]
 pub(crate) struct Origin {
     pub(crate) lab: Option<String>,
@@ -20,7 +20,7 @@ pub(crate) struct Origin {
     pub(crate) is_user_design: Cell<bool>,
     /// The id of the saved version that was opened.
     pub(crate) version: RefCell<Option<String>>,
-    /// Differs for each scenario that this page opens.
+    /// A unique number for each scenario that this page opens.
     pub(crate) number: u32,
 }
 
@@ -31,7 +31,7 @@ pub(crate) struct Snapshot {
     pub(crate) source: Option<Shared<SourceText>>,
     pub(crate) seed: u32,
     pub(crate) position: Position,
-    /// The origin differs between steps only after an undoable opening.
+    /// Snapshots share their origin, unless a scenario was opened as an undo step.
     pub(crate) origin: Shared<Origin>,
 }
 
@@ -48,7 +48,7 @@ pub(crate) struct History {
     now: Snapshot,
     past: Vec<Snapshot>,
     future: Vec<Snapshot>,
-    /// The control that is being dragged: all of a drag is one step.
+    /// The name of the control that is being dragged. A whole drag is one undo step.
     gesture: Option<String>,
 }
 
@@ -72,15 +72,15 @@ impl History {
         &self.now
     }
 
-    /// The current edit, to be changed without an undo step.
+    /// The current snapshot, for changes that add no undo step.
     pub(crate) fn now_mut(&mut self) -> &mut Snapshot {
         &mut self.now
     }
 
     /// The first snapshot since the current step was entered.
     pub(crate) fn step_start(&self) -> &Snapshot {
-        let is_in_step = |past: &&Snapshot| {
-            past.position.step == self.now.position.step && past.origin == self.now.origin
+        let is_in_step = |snapshot: &&Snapshot| {
+            snapshot.position.step == self.now.position.step && snapshot.origin == self.now.origin
         };
         self.past
             .iter()
@@ -104,8 +104,8 @@ impl History {
 
     /// Records a snapshot. Snapshots of the same gesture share one undo step.
     pub(crate) fn edit(&mut self, edit: Snapshot, gesture: Option<&str>) {
-        let continues = gesture.is_some() && self.gesture.as_deref() == gesture;
-        if !continues {
+        let is_same_gesture = gesture.is_some() && self.gesture.as_deref() == gesture;
+        if !is_same_gesture {
             self.past.push(self.now.clone());
             if self.past.len() > MAX_UNDO_STEPS {
                 self.past.remove(0);
@@ -127,15 +127,15 @@ impl History {
 
     pub(crate) fn undo(&mut self) {
         self.end_gesture();
-        if let Some(edit) = self.past.pop() {
-            self.future.push(std::mem::replace(&mut self.now, edit));
+        if let Some(snapshot) = self.past.pop() {
+            self.future.push(std::mem::replace(&mut self.now, snapshot));
         }
     }
 
     pub(crate) fn redo(&mut self) {
         self.end_gesture();
-        if let Some(edit) = self.future.pop() {
-            self.past.push(std::mem::replace(&mut self.now, edit));
+        if let Some(snapshot) = self.future.pop() {
+            self.past.push(std::mem::replace(&mut self.now, snapshot));
         }
     }
 }

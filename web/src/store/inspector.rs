@@ -8,7 +8,7 @@ use super::opening::view_param;
 use super::runs::Runs;
 use crate::ui::shared::Shared;
 
-/// A node, a process or a call, by its name: indices change with the topology.
+/// A selected node, process or call. It is identified by name, because indices change with the topology.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Selection {
     /// A node with all its processes.
@@ -106,8 +106,8 @@ impl Inspector {
         let topology = &runs.summary()?.topology;
         match self.selection.as_ref()? {
             Selection::Node(name) => {
-                let found = topology.nodes.iter().position(|node| node.name == *name);
-                found.map(|index| index as u32)
+                let position = topology.nodes.iter().position(|node| node.name == *name);
+                position.map(|index| index as u32)
             }
             Selection::Process(name) => {
                 let mut processes = topology.processes.iter();

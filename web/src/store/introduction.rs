@@ -33,15 +33,16 @@ fn page_at_cursor(state: &State) -> Option<usize> {
     pages.position(|(_, clip)| (clip.range.0..clip.range.1).contains(&state.playback.cursor()))
 }
 
-/// A link that names only a lab opens its first page. One that was paused in the introduction opens that page.
+/// The message that opens the introduction for a link. A link that names only a lab opens the first page; a link with a playback time opens the page
+/// that covers that time.
 pub(super) fn opening(state: &State, link: &Opened) -> Option<PlaybackMessage> {
-    let is_plain = link.second.is_none()
+    let has_default_view = link.second.is_none()
         && link.window.is_none()
         && link
             .view
             .iter()
             .all(|(name, _)| name == FOLLOW || name == "theme");
-    if !is_plain || state.introduction().is_empty() {
+    if !has_default_view || state.introduction().is_empty() {
         return None;
     }
     Some(match link.at {
@@ -52,6 +53,6 @@ pub(super) fn opening(state: &State, link: &Opened) -> Option<PlaybackMessage> {
 
 /// Turns the page if an action has moved the cursor, and ends the introduction if no page applies.
 pub(super) fn due(state: &State) -> Option<PlaybackMessage> {
-    let (shown, page) = (state.playback.page()?, page_at_cursor(state));
-    (page != Some(shown)).then_some(PlaybackMessage::Page(page))
+    let (shown_page, cursor_page) = (state.playback.page()?, page_at_cursor(state));
+    (cursor_page != Some(shown_page)).then_some(PlaybackMessage::Page(cursor_page))
 }

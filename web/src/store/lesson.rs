@@ -22,7 +22,7 @@ use super::view::View;
 use super::{HistoryMode, Playback, Selection, Step, Tab};
 use crate::ui::shared::Shared;
 
-/// A view that a link or a try opens.
+/// The part of the page to scroll to after a link or a lesson step opens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Reveal {
     /// The step, the tiles and the figure.
@@ -37,22 +37,22 @@ pub enum Reveal {
 /// How the reader opened the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct Entry {
-    /// True at the site's bare address.
+    /// True on the home page, whose URL names no scenario.
     pub is_home: bool,
     /// True in an embed that shows the story's steps.
     pub embeds_steps: bool,
-    /// True if the link's `step` discards its other settings, as in an element with attributes.
+    /// True if the link's `step` discards the link's other settings, as it does in an embed element that is configured by attributes.
     pub step_replaces_settings: bool,
 }
 
 /// The state of the story that undo does not restore.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Lesson {
-    /// The title and the story, with the cues of the run that is shown. Replaced only when it changes, to avoid rendering again.
+    /// The title and the story, with the cues of the displayed run. The value is replaced only when it changes, to avoid needless re-rendering.
     outline: Shared<Outline>,
     /// Ids of the metrics and verdicts that the current step highlights.
     highlighted: Shared<Vec<String>>,
-    /// The view to scroll into view, and a counter that increases with each request to do so.
+    /// A counter of scroll requests, and the part of the page that the latest request scrolls to.
     reveal: (u32, Reveal),
     /// The step that the link names, until it is entered.
     linked: Option<Step>,
@@ -61,20 +61,20 @@ pub(crate) struct Lesson {
 pub(super) enum LessonMessage {
     /// Queues the first step of a scenario that has just opened.
     Begin(Entry),
-    /// Goes to a step and leaves its target to the reader. An embed waits only for a click.
+    /// Goes to a step, but leaves its main change for the user to make. An embed does so only if that change is a click in the figure.
     Approach(Step),
-    /// Enters a step with this design. A step that waits for the reader describes a second design, its goal.
+    /// Enters a step with this design. If the step waits for the user's change, the last field is the design after that change.
     Enter(Step, Shared<Design>, Option<Shared<Design>>),
     /// Enters a step that describes the default settings.
     EnterDefault(Step),
     /// Enters a step that describes this design, and keeps the link's settings.
     Resume(Step, Shared<Design>),
-    /// Opens a view that a step refers to. The figure stays.
+    /// Opens a view that a step refers to, without changing the figure.
     Show(Shown),
     /// Updates the outline after a change of the settings.
     Refresh,
     RunArrived,
-    /// Scrolls a view into sight.
+    /// Scrolls to a part of the page.
     Reveal(Reveal),
 }
 
@@ -83,7 +83,7 @@ impl Lesson {
         Self {
             outline: linked_run(link).0.outline.clone().into(),
             highlighted: Shared::default(),
-            // A chart scrolls itself into view.
+            // The Charts tab needs no scroll request, because a linked chart scrolls itself into view.
             reveal: match Panel::linked_tab(link) {
                 Tab::Charts => (0, Reveal::Results),
                 _ => (1, Reveal::Panel),
@@ -114,13 +114,13 @@ impl Lesson {
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
             LessonMessage::Approach(step) => {
-                let waits = if view.is_embed() {
+                let waits_for_user = if view.is_embed() {
                     view.options().allows_figure() && asks_for_click(settings.design(), step)
                 } else {
                     step.has_settings(settings.design())
                 };
                 effects![EditsMessage::Enqueue(match step {
-                    Step::Try(index) if waits => PendingChange::Approach(index),
+                    Step::Try(index) if waits_for_user => PendingChange::Approach(index),
                     _ => PendingChange::step(step, settings.design()),
                 })]
             }
@@ -128,13 +128,17 @@ impl Lesson {
                 let position = settings.position().entering(step, &design, goal);
                 self.enter(position, design, playback, view)
             }
-            LessonMessage::Resume(step, described) => {
-                let (design, is_moved) = (settings.design(), view.options().shows_change);
-                let mut position = settings.position().entering(step, &described, None);
+            LessonMessage::Resume(step, step_design) => {
+                let (design, has_sender_change) = (settings.design(), view.options().shows_change);
+                let mut position = settings.position().entering(step, &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
-                let start = if is_moved { &position.base } else { design };
+                let start_design = if has_sender_change {
+                    &position.base
+                } else {
+                    design
+                };
                 position.prepared =
-                    (!view.is_embed() && **design != *described).then(|| start.clone());
+                    (!view.is_embed() && **design != *step_design).then(|| start_design.clone());
                 self.enter(position, design.clone(), playback, view)
             }
             LessonMessage::EnterDefault(step) => match (settings.position().step, step) {
@@ -180,9 +184,10 @@ impl Lesson {
             );
         }
         // An empty introduction is skipped, unless the first step would discard a setting.
-        let is_empty = self.outline.claim.is_empty() && question(settings.design()).is_empty();
+        let has_no_introduction =
+            self.outline.claim.is_empty() && question(settings.design()).is_empty();
         if entry.embeds_steps
-            && is_empty
+            && has_no_introduction
             && !self.outline.tries.is_empty()
             && !settings.is_changed()
         {
@@ -196,7 +201,7 @@ impl Lesson {
         )
     }
 
-    /// Enters a step, and moves the cursor and the views to it. The time and the views that a link names stay.
+    /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.
     fn enter(
         &mut self,
         position: Position,
@@ -204,18 +209,19 @@ impl Lesson {
         playback: &Playback,
         view: &View,
     ) -> Effects {
-        let (entered, is_linked) = (position.step, self.linked.take().is_some());
+        let (entered_step, is_linked) = (position.step, self.linked.take().is_some());
         let index = position.step.try_index();
         let step = index
             .and_then(|index| self.outline.tries.get(index as usize))
             .cloned();
         self.highlight(step.as_ref());
-        let is_plain = index.is_some() && !position.step.has_settings(&design);
-        let before = preparation(&design, position.step).filter(|_| *design == *position.described);
+        let has_no_settings = index.is_some() && !position.step.has_settings(&design);
+        let reference_edit =
+            preparation(&design, position.step).filter(|_| *design == *position.described);
         let mut effects = effects![SettingsMessage::EnterStep(position, design)];
-        effects.extend(before.map(|before| ComparisonMessage::StepDone(before).into()));
-        // The return to the defaults is not what a step without settings asks about.
-        if !is_linked && !view.is_embed() && is_plain {
+        effects.extend(reference_edit.map(|edit| ComparisonMessage::StepDone(edit).into()));
+        // A step without settings restores the defaults. That change is not the step's subject, so do not compare with the previous run.
+        if !is_linked && !view.is_embed() && has_no_settings {
             effects.push(ComparisonMessage::ForgetEarlier.into());
         }
         if !is_linked {
@@ -226,17 +232,17 @@ impl Lesson {
         }
         let views = step.map_or_else(Effects::new, |step| open_views(step, view));
         if !(is_linked && playback.is_held()) {
-            effects.push(PlaybackMessage::Present(entered).into());
+            effects.push(PlaybackMessage::Present(entered_step).into());
         }
         effects.extend(views);
         effects
     }
 
-    /// Clears the view, so that a step looks the same from either direction. An embed keeps its author's figure.
+    /// Closes the open views, so that a step looks the same whether it is reached with Next or Back. An embed keeps the figure that its author chose.
     fn close_views(&self, view: &View) -> Effects {
         let figures = if view.is_embed() {
-            let tries = self.outline.tries.iter();
-            FiguresMessage::ResetIfAmong(tries.filter_map(|step| step.figure.clone()).collect())
+            let steps = self.outline.tries.iter();
+            FiguresMessage::ResetIfAmong(steps.filter_map(|step| step.figure.clone()).collect())
         } else {
             FiguresMessage::Reset
         };
@@ -260,7 +266,7 @@ impl Lesson {
         }
     }
 
-    /// Takes the outline from the design. The cues stay, because the previous run is still on screen.
+    /// Copies the outline from the design, but keeps the old cues, because the previous run is still on screen.
     fn refresh(&mut self, settings: &Settings) {
         let mut outline = (*settings.design().outline).clone();
         outline.cues.clone_from(&self.outline.cues);
@@ -269,16 +275,19 @@ impl Lesson {
         self.highlight(settings.current_try());
     }
 
-    /// Replaces the cues by those of a run that has just arrived.
+    /// Updates the cues for a run that has just arrived.
     fn refresh_cues(&mut self, settings: &Settings, runs: &Runs) {
         let mut outline = (*settings.design().outline).clone();
-        let is_narrated = !outline.cues.is_empty() && runs.is_current() && is_story_run(settings);
+        let uses_story_cues =
+            !outline.cues.is_empty() && runs.is_current() && is_story_run(settings);
         if let Some(summary) = runs.summary()
-            && (!is_narrated || summary.truncated.is_some())
+            && (!uses_story_cues || summary.truncated.is_some())
         {
             let cues = narration::cues(summary).iter();
-            let lasting = cues.clone().filter(|cue| cue.to > cue.from);
-            outline.slow_motion = lasting.map(|cue| (cue.from, cue.to - cue.from)).collect();
+            let interval_cues = cues.clone().filter(|cue| cue.to > cue.from);
+            outline.slow_motion = interval_cues
+                .map(|cue| (cue.from, cue.to - cue.from))
+                .collect();
             outline.cues = cues.map(|cue| (cue.from, cue.says.clone())).collect();
         }
         self.set_outline(outline);
@@ -312,22 +321,22 @@ impl Lesson {
 fn is_story_run(settings: &Settings) -> bool {
     let design = settings.design();
     let mut controls = design.controls.iter().chain(&design.standard);
-    let is_rewritten = design.outline.cues != settings.original().outline.cues
+    let has_edited_cues = design.outline.cues != settings.original().outline.cues
         && controls.all(|control| !control.is_changed());
-    settings.seed() == DEFAULT_SEED && (!settings.is_changed() || is_rewritten)
+    settings.seed() == DEFAULT_SEED && (!settings.is_changed() || has_edited_cues)
 }
 
-/// The figure of a step. An embed has no links to the step's other views, so it opens those too.
+/// The effects that show a step's figure. An embed has no links to the step's other views, so there they are opened too.
 fn open_views(step: Offer, view: &View) -> Effects {
-    let (choose, shows): (fn(_) -> _, _) = if view.is_embed() {
+    let (figure_message, other_views): (fn(_) -> _, _) = if view.is_embed() {
         (FiguresMessage::Choose, step.shows)
     } else {
         (FiguresMessage::Suggest, Vec::new())
     };
-    let figure = step.figure.map(|id| choose(id).into());
+    let figure = step.figure.map(|id| figure_message(id).into());
     figure
         .into_iter()
-        .chain(shows.into_iter().flat_map(show))
+        .chain(other_views.into_iter().flat_map(show))
         .collect()
 }
 

@@ -15,7 +15,7 @@ fn param(name: &str, value: &str) -> Param {
     (name.to_owned(), value.to_owned())
 }
 
-/// A read-only view of all that a link records.
+/// A read-only view of the state that builds its links.
 #[derive(Clone, Copy)]
 pub(crate) struct Links<'a> {
     state: &'a State,
@@ -32,7 +32,7 @@ impl<'a> Links<'a> {
         state.address.is_current(&state.runs, &state.comparison) && !state.edits.is_busy()
     }
 
-    /// The relative URL that restores this tab.
+    /// The relative URL for the address bar, which restores the page after a reload.
     pub(crate) fn address_bar(self) -> String {
         let mut params = self.view_params();
         params.extend(self.step_param());
@@ -45,7 +45,8 @@ impl<'a> Links<'a> {
         address::absolute(&self.shared_relative(has_view))
     }
 
-    /// The link opens in the simple view, unless the sender has chosen Explore or shows something that needs it.
+    /// The relative URL for another reader. It opens in the simple view, unless the sender has chosen Explore or is using a feature that needs
+    /// Explore.
     pub(crate) fn shared_relative(self, has_view: bool) -> String {
         let State {
             view,
@@ -54,14 +55,14 @@ impl<'a> Links<'a> {
             workspace,
             ..
         } = self.state;
-        let pins = comparison.is_pinned() && !view.is_simple();
-        let needs_explore = pins || panel.is_in_use();
+        let keeps_pin = comparison.is_pinned() && !view.is_simple();
+        let needs_explore = keeps_pin || panel.is_in_use();
         let mut params = Vec::new();
         if has_view {
             params =
                 self.view_params_with(self.state.inspector.selection().filter(|_| needs_explore));
             if workspace.is_open() {
-                // The workspace shows the diagram without being asked, so only an arranged one is passed on.
+                // The workspace always shows the diagram, so the link selects the diagram only if the user has positioned its nodes.
                 let is_arranged = !self.state.design().positions().is_empty();
                 params.retain(|(name, _)| is_arranged || name != "figure");
             } else if view.is_explore_chosen() && !needs_explore {
@@ -69,11 +70,11 @@ impl<'a> Links<'a> {
             }
         }
         params.extend(self.step_param());
-        params.extend(self.comparison_params(pins));
+        params.extend(self.comparison_params(keeps_pin));
         self.relative(has_view, &params)
     }
 
-    /// The absolute URL of an embed with these options. It compares only with a pinned run, as a block does.
+    /// The absolute URL of an embed with these options. As in an embedded block, a comparison is included only if its run is pinned.
     pub(crate) fn embedded(self, has_view: bool, options: &[(&str, String)]) -> String {
         let mut params = self.embed_params(has_view, options);
         params.extend(self.step_param().filter(|_| options.is_empty()));
@@ -122,7 +123,7 @@ impl<'a> Links<'a> {
             .address(self.state.seed(), at, &params)
     }
 
-    /// The run to compare with. A pinned run stays pinned only if `may_pin` is true.
+    /// The link parameters for the run to compare with. A pinned run stays pinned only if `may_pin` is true.
     fn comparison_params(self, may_pin: bool) -> Vec<Param> {
         let state = self.state;
         let Some((run, encoded)) = state
@@ -140,12 +141,12 @@ impl<'a> Links<'a> {
                 .collect();
         }
         let is_same = *run.design == **state.design() && run.seed == state.seed();
-        // A draft from before the last edit of the diagram would double the length of the link.
+        // Omit an earlier draft of the user's design if it needs a whole encoded scenario, which would double the length of the link.
         let is_draft = state.is_user_design() && encoded.starts_with("s1=");
         Vec::from_iter((!is_same && !is_draft).then(|| param(CHANGED_FROM, encoded)))
     }
 
-    /// True if the reader has paused. In Explore, evidence that has moved the cursor counts too.
+    /// True if links should include the playback time: the user has paused, or evidence has moved the cursor in Explore.
     pub(crate) fn include_time(self) -> bool {
         let State { playback, view, .. } = self.state;
         let shows_evidence = !view.is_simple() && playback.seeks() > 0 && self.state.needs_panel();
@@ -160,7 +161,7 @@ impl<'a> Links<'a> {
         }
     }
 
-    /// The current design and its baseline.
+    /// A link request for the current design and its pinned baseline.
     pub(crate) fn with_baseline(self) -> WantedLink {
         self.compared_with(self.state.comparison.baseline())
     }
@@ -172,7 +173,7 @@ impl<'a> Links<'a> {
         }
     }
 
-    /// The link parameter that reopens the current try. It applies the try's settings only if that changes nothing.
+    /// The link parameter that reopens the current lesson step: `step` if the lab has exactly the step's settings, and otherwise `in-step`.
     fn step_param(self) -> Option<Param> {
         let settings = &self.state.settings;
         let is_applied = settings.lab().is_some() && settings.has_step_settings();
@@ -188,18 +189,20 @@ impl<'a> Links<'a> {
     fn view_params_with(self, selection: Option<&Selection>) -> Vec<Param> {
         let (panel, stage) = (&self.state.panel, self.state.stage());
         // A link may be written with or without its step, so it must override the step's figure as well as the default.
-        let of_step = self
+        let step_figure = self
             .state
             .settings
             .current_try()
             .and_then(|step| step.figure.as_deref());
         let figure = match selection {
             Some(_) => stage.linked_figure(Some(DIAGRAM)),
-            None => stage.linked_figure(None).or(stage.linked_figure(of_step)),
+            None => stage
+                .linked_figure(None)
+                .or(stage.linked_figure(step_figure)),
         };
         let shows_charts = panel.tab() == Tab::Charts;
         let verdict = panel.evidence().proof.as_ref();
-        // Evidence determines its own time range.
+        // Omit the time range if a verdict is open, because its evidence determines the range.
         let range = match panel.evidence().window {
             Window::Between(from, to) if verdict.is_none() => {
                 Some(format!("{}-{}", Span::from_secs(from), Span::from_secs(to)))

@@ -1,4 +1,4 @@
-//! The messages that features send each other.
+//! The messages that the store's features (the parts of the page's state) send each other.
 
 use netsplit_session::session::Opened;
 
@@ -21,7 +21,7 @@ pub(super) use super::study::StudiesMessage;
 pub(super) use super::view::ViewMessage;
 pub(super) use super::workspace::WorkspaceMessage;
 
-/// The messages that an update returns. Each is delivered, with all of its own effects, before the next.
+/// The messages that an update returns. They are delivered depth-first: a message's own effects come before the next message.
 pub(super) type Effects = Vec<Message>;
 
 /// Builds [`Effects`] from messages to any features.

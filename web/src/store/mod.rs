@@ -1,8 +1,8 @@
-//! The state of the page. It holds scenarios as text and parses none.
+//! The state of the page. It stores scenarios as text and leaves parsing to the worker.
 //!
-//! Each feature is a type with private fields. Only its `update` function changes it: that takes a message and the features that it
-//! reads, and returns the messages for the others. `router` turns an [`Action`] into messages and delivers them. `queries`, `stage` and
-//! `link` combine several features for the views, and change nothing.
+//! The state is divided into features, each a type with private fields. A feature changes only in its `update` function, which takes a message and the
+//! other features that it reads, and returns messages for other features. `router` turns an [`Action`] into messages and delivers them. `queries`,
+//! `stage` and `link` are read-only, and combine several features for the views.
 
 pub mod action;
 mod address;
@@ -69,10 +69,10 @@ pub(crate) type Handle = yew::UseReducerHandle<State>;
 /// Milliseconds after the last move at which a slider or the cursor counts as settled.
 pub(crate) const DEBOUNCE_MS: u32 = 250;
 
-/// The features of the page.
+/// The state of the page, with one field for each feature.
 #[derive(Clone, PartialEq, Debug)]
 pub struct State {
-    /// The cursor and its motion.
+    /// The playback cursor, speed and loop.
     pub playback: Playback,
     pub(crate) address: address::Address,
     pub(crate) comparison: comparison::Comparison,

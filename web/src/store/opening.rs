@@ -1,4 +1,4 @@
-//! Starts the features from a link.
+//! Initialises the page's state from a link.
 
 use std::sync::Arc;
 
@@ -37,11 +37,11 @@ pub(crate) struct Environment {
 
 /// The value of a link's view parameter.
 pub(super) fn view_param<'a>(link: &'a Opened, name: &str) -> Option<&'a str> {
-    let found = link.view.iter().find(|(key, _)| key == name);
-    found.map(|(_, value)| value.as_str())
+    let pair = link.view.iter().find(|(key, _)| key == name);
+    pair.map(|(_, value)| value.as_str())
 }
 
-/// The design and the seed that a link shows, as opposed to those that it compares with.
+/// The design and seed of the link's main run, not of its baseline.
 pub(super) fn linked_run(link: &Opened) -> &(Arc<Design>, u32) {
     link.second.as_ref().unwrap_or(&link.first)
 }
@@ -110,7 +110,7 @@ impl State {
         self.begin(link, Entry::default())
     }
 
-    /// Chooses the view, on which the returned effects depend.
+    /// Chooses between the simple view and Explore, and then returns the start-up effects, which depend on that choice.
     fn begin(&mut self, link: &Opened, entry: Entry) -> Effects {
         let needs_panel = self.needs_panel();
         let needs_explore =

@@ -11,7 +11,7 @@ use netsplit_session::session::{Design, Opened};
 use super::opening::{linked_run, view_param};
 use crate::browser::theme::Theme;
 
-/// The most controls of a scenario that an embed shows, unless its link lists them.
+/// The maximum number of scenario controls that an embed shows, unless its link lists the controls.
 const MAX_SCENARIO_CONTROLS: usize = 3;
 
 /// The view options of a link.
@@ -19,11 +19,11 @@ const MAX_SCENARIO_CONTROLS: usize = 3;
 pub(crate) struct Options {
     /// True in an embed, which has no header and no Explore.
     pub is_embed: bool,
-    /// Pictures that are shown.
+    /// Which of the figure, diagram and charts are shown.
     pub pictures: Pictures,
     /// Ids of the metrics to show; `None` for the defaults.
     pub tiles: Option<Vec<String>>,
-    /// Index of the try to apply on load.
+    /// The index of the lesson step to apply on load.
     pub tried: Option<u32>,
     /// Names of the controls to show; `None` for the defaults.
     pub controls: Option<Vec<String>>,
@@ -80,7 +80,7 @@ impl Options {
         }
     }
 
-    /// The embed of a design whose link has no view settings.
+    /// The options for embedding a design whose link has no view settings.
     pub(crate) fn of(design: &Design) -> Self {
         Self {
             is_embed: true,
@@ -99,7 +99,8 @@ impl Options {
         self.pictures != Pictures::Diagram || self.names_figure
     }
 
-    /// The controls of a step, then those that the link lists. Without a list, the link's own settings and the default sliders follow.
+    /// The controls to show: the step's controls in `shown`, followed by the controls that the link lists. If the link has no list, the controls that
+    /// it sets and the default sliders follow instead.
     pub(crate) fn shown_controls<'a>(
         &self,
         design: &'a Design,
@@ -107,55 +108,58 @@ impl Options {
         by_path: &'a [ControlState],
         is_lab: bool,
     ) -> Vec<&'a ControlState> {
-        let extend = |shown: &mut Vec<&'a ControlState>, others: Vec<&'a ControlState>, limit| {
-            for control in others {
-                if shown.len() < limit && shown.iter().all(|listed| listed.name != control.name) {
+        let add_unique = |shown: &mut Vec<&'a ControlState>,
+                          candidates: Vec<&'a ControlState>,
+                          limit| {
+            for control in candidates {
+                if shown.len() < limit && shown.iter().all(|existing| existing.name != control.name)
+                {
                     shown.push(control);
                 }
             }
         };
         if let Some(names) = &self.controls {
             for name in names.chunks(1) {
-                let mut listed = named_controls(design, name);
-                listed.extend(by_path.iter().find(|control| control.name == name[0]));
-                extend(&mut shown, listed, usize::MAX);
+                let mut matching_controls = named_controls(design, name);
+                matching_controls.extend(by_path.iter().find(|control| control.name == name[0]));
+                add_unique(&mut shown, matching_controls, usize::MAX);
             }
             return shown;
         }
-        extend(&mut shown, by_path.iter().collect(), MAX_SCENARIO_CONTROLS);
-        // The author of an embedded design has written its controls for the reader.
-        let is_authored = self.is_embed && !is_lab;
-        if shown.is_empty() || is_authored {
-            let changed = named_controls(design, &self.changed);
-            let mut opening = opening_controls(
+        add_unique(&mut shown, by_path.iter().collect(), MAX_SCENARIO_CONTROLS);
+        // An embedded custom design shows more of its own controls, because its author chose them for the reader.
+        let is_custom_embed = self.is_embed && !is_lab;
+        if shown.is_empty() || is_custom_embed {
+            let link_controls = named_controls(design, &self.changed);
+            let mut initial_controls = opening_controls(
                 design,
-                if is_authored {
+                if is_custom_embed {
                     MAX_SCENARIO_CONTROLS
                 } else {
                     1
                 },
             );
-            opening.retain(|control| !changed.contains(control));
-            opening.truncate(MAX_SCENARIO_CONTROLS.saturating_sub(changed.len()));
-            // The default sliders keep their places.
+            initial_controls.retain(|control| !link_controls.contains(control));
+            initial_controls.truncate(MAX_SCENARIO_CONTROLS.saturating_sub(link_controls.len()));
+            // Skip changed default sliders here, so that they are appended in their usual order below.
             let defaults = default_controls(design, Vec::new());
-            opening.extend(changed.into_iter().filter(|control| {
-                is_authored || !defaults[..defaults.len().min(2)].contains(control)
+            initial_controls.extend(link_controls.into_iter().filter(|control| {
+                is_custom_embed || !defaults[..defaults.len().min(2)].contains(control)
             }));
-            extend(&mut shown, opening, MAX_SCENARIO_CONTROLS);
+            add_unique(&mut shown, initial_controls, MAX_SCENARIO_CONTROLS);
         }
-        // There is always a slider to drag.
+        // Leave room for at least one slider.
         if !shown.iter().any(|control| is_slider(control)) {
             shown.truncate(MAX_SCENARIO_CONTROLS - 1);
         }
         let mut shown = default_controls(design, shown);
-        if is_authored {
+        if is_custom_embed {
             shown.truncate(MAX_SCENARIO_CONTROLS);
         }
         shown
     }
 
-    /// The metrics that the link lists, or else two, beginning with `preferred`.
+    /// The metrics that the link lists, or else two default metrics, chosen first from `preferred`.
     pub(crate) fn shown_metrics<'a>(
         &self,
         summary: &'a Summary,
@@ -184,17 +188,20 @@ mod tests {
 
     fn shown_controls(query: &str) -> Vec<String> {
         let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
-        let shown = Options::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
-        shown.iter().map(|control| control.name.clone()).collect()
+        let controls = Options::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
+        controls
+            .iter()
+            .map(|control| control.name.clone())
+            .collect()
     }
 
     #[test]
     fn a_control_that_the_link_sets_is_among_at_most_four() {
         for (name, value) in [("attempts", "2"), ("global.errors", "5%25")] {
-            let shown = shown_controls(&format!("{name}={value}"));
+            let names = shown_controls(&format!("{name}={value}"));
             assert!(
-                shown.len() <= 4 && shown.contains(&name.to_owned()),
-                "{shown:?}"
+                names.len() <= 4 && names.contains(&name.to_owned()),
+                "{names:?}"
             );
         }
     }

@@ -28,7 +28,7 @@ pub(crate) struct Panel {
     tab: Tab,
     /// Id of the chart that the link points to.
     chart: Option<String>,
-    /// Log around the cursor.
+    /// The event log lines around the playback cursor.
     log: Shared<Vec<LogLine>>,
     log_filter: Sought,
     evidence: EvidenceView,
@@ -62,7 +62,7 @@ pub(super) enum PanelMessage {
     Deselect,
     /// Pans the time range to keep the cursor visible.
     FollowCursor,
-    /// Opens a verdict as soon as the run of the current settings is shown. `None` cancels that.
+    /// Opens a verdict as soon as the run of the current settings is shown. `None` cancels the pending request.
     AwaitVerdict(Option<String>),
     /// Looks up the awaited verdict and the linked chart in the results.
     OpenPending,
@@ -106,7 +106,7 @@ impl Panel {
                 self.tab = tab;
                 match &mut self.evidence.window {
                     Window::Around(at) => *at = cursor,
-                    Window::Of(_) | Window::Between(..) => self.follow(context),
+                    Window::Of(_) | Window::Between(..) => self.follow_cursor(context),
                 }
             }
             PanelMessage::Close => {
@@ -118,7 +118,9 @@ impl Panel {
             PanelMessage::TraceRequests(requests) => {
                 (self.requests, self.tab) = (requests, Tab::Latencies);
             }
-            PanelMessage::Evidence(action) => return self.act(action, cursor, context.duration),
+            PanelMessage::Evidence(action) => {
+                return self.apply_evidence_action(action, cursor, context.duration);
+            }
             PanelMessage::ShowEvidence => return self.show_evidence(context.runs),
             PanelMessage::Deselect if self.evidence.is_chosen() => {
                 (self.evidence.request, self.evidence.event) = (None, None);
@@ -127,7 +129,7 @@ impl Panel {
                 return self.open_verdict(None);
             }
             PanelMessage::Deselect => return effects![InspectorMessage::Select(None)],
-            PanelMessage::FollowCursor => self.follow(context),
+            PanelMessage::FollowCursor => self.follow_cursor(context),
             PanelMessage::AwaitVerdict(id) => {
                 self.pending_verdict = id;
                 return self.open_pending_verdict(context);
@@ -154,7 +156,12 @@ impl Panel {
         Effects::new()
     }
 
-    fn act(&mut self, action: EvidenceAction, cursor: f64, duration: f64) -> Effects {
+    fn apply_evidence_action(
+        &mut self,
+        action: EvidenceAction,
+        cursor: f64,
+        duration: f64,
+    ) -> Effects {
         match action {
             EvidenceAction::Between(from, to) => self.set_time_range(from, to, duration),
             EvidenceAction::Zoom(factor, at) => {
@@ -192,7 +199,7 @@ impl Panel {
         self.evidence.window = Window::Between(from, from + length);
     }
 
-    fn follow(&mut self, context: &PanelContext<'_>) {
+    fn follow_cursor(&mut self, context: &PanelContext<'_>) {
         let Some((from, to)) = self.time_range() else {
             return;
         };
@@ -211,7 +218,7 @@ impl Panel {
         (view.key, view.key_of, view.request, view.event) = (None, None, None, None);
         view.proof = verdict.map(Shared::new);
         match view.evidence() {
-            // The seek pans the time range, so the evidence sets its range afterwards.
+            // Seek first, because a seek pans the time range and would override the range that the evidence sets.
             Some(evidence) => effects![
                 PlaybackMessage::Seek(evidence.at),
                 PanelMessage::ShowEvidence
@@ -262,7 +269,9 @@ impl Panel {
         };
         let evidence = verdict.and_then(|verdict| verdict.evidence.clone());
         let target = match &evidence {
-            Some(found) if !found.requests.is_empty() || !found.processes.is_empty() => {
+            Some(violation)
+                if !violation.requests.is_empty() || !violation.processes.is_empty() =>
+            {
                 Reveal::Panel
             }
             _ => Reveal::Verdict,
@@ -310,8 +319,8 @@ impl Panel {
 
     /// The latency breakdown of a run, once it has arrived.
     pub(crate) fn breakdown(&self, run: u32) -> Option<&Shared<Explanation>> {
-        let (explained, breakdown) = self.breakdown.as_ref()?;
-        (*explained == run).then_some(breakdown)
+        let (breakdown_run, breakdown) = self.breakdown.as_ref()?;
+        (*breakdown_run == run).then_some(breakdown)
     }
 
     /// True if a tab, a chart or a verdict was chosen.
@@ -330,20 +339,22 @@ impl Panel {
             (_, Tab::Operations) => evidence_view
                 .operations
                 .as_ref()
-                .map(|seen| (seen.from, seen.to)),
+                .map(|operations| (operations.from, operations.to)),
             (_, Tab::SpaceTime) => evidence_view
                 .space_time
                 .as_ref()
-                .map(|seen| (seen.from, seen.to)),
+                .map(|diagram| (diagram.from, diagram.to)),
             (_, Tab::Charts | Tab::Latencies | Tab::Log) => None,
         }
     }
 
-    /// An SLO or a verdict that the run violates: the one that is open, or the first.
+    /// The id of an SLO or verdict that the run violates. The open verdict is preferred; otherwise this is the first violation.
     pub(crate) fn violated(&self, runs: &Runs) -> Option<String> {
-        let violated: Vec<_> = runs.summary()?.violated().collect();
-        let open = self.evidence.proof.as_ref().map(|proof| proof.id());
-        let open = open.filter(|open| violated.contains(open));
-        open.or(violated.first().copied()).map(str::to_owned)
+        let violated_ids: Vec<_> = runs.summary()?.violated().collect();
+        let open_id = self.evidence.proof.as_ref().map(|proof| proof.id());
+        let violated_open_id = open_id.filter(|id| violated_ids.contains(id));
+        violated_open_id
+            .or(violated_ids.first().copied())
+            .map(str::to_owned)
     }
 }

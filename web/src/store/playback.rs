@@ -1,4 +1,4 @@
-//! The cursor and its motion.
+//! The playback state: the cursor, the speed and the simple view's loop.
 
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_follow};
@@ -12,7 +12,7 @@ use super::view::View;
 use super::{MAX_SPEED, MIN_SPEED, Step};
 use crate::ui::shared::Shared;
 
-/// The time of the reader's last fault, and the request that was drawn then.
+/// The time of the last fault that the reader injected, and the request that the figure showed at that time.
 type ReaderFault = Option<(f64, Option<Focus>)>;
 
 /// The state of playback. Times are simulated seconds.
@@ -29,9 +29,9 @@ pub struct Playback {
     is_playing: bool,
     /// The user's playback speed, in simulated seconds per second.
     chosen_speed: Option<f64>,
-    /// The loop of the simple view.
+    /// The time range that the simple view plays in a loop.
     clip: Shared<Clip>,
-    /// The step that the loop was begun for.
+    /// The lesson step that the loop belongs to.
     step: Step,
     progress: LoopState,
     /// The page of the lab's introduction that `clip` belongs to.
@@ -45,23 +45,23 @@ pub struct Playback {
     seeks_at_rest: u32,
     /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
     is_held: bool,
-    /// True if playback goes on from the picture of the next result, because a control has changed.
+    /// True if playback should continue from the frame of the next result, because a control has changed.
     follows_result: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum LoopState {
-    /// The loop surrounds the story's time until the finding arrives.
+    /// A temporary loop around the time that the story specifies, used until the finding arrives.
     Provisional,
     Found,
 }
 
 pub(super) enum PlaybackMessage {
-    /// Starts the motion of a scenario that has just opened.
+    /// Starts playback of a scenario that has just opened, if the view autoplays.
     Begin {
         needs_panel: bool,
     },
-    /// Shows a step: as a loop, or else as a still.
+    /// Shows a step: in a loop if the view autoplays, and otherwise as a still frame.
     Present(Step),
     /// Shows a page of the introduction from its start, or the question after the last page.
     Introduce(usize),
@@ -72,7 +72,7 @@ pub(super) enum PlaybackMessage {
         clip: Clip,
         moves_cursor: bool,
     },
-    /// The reader starts or ends a fault at this time, while this request is drawn.
+    /// The reader has started or ended a fault. The fields are the time and the request that the figure shows.
     Fault(f64, Option<Focus>),
     ForgetFault,
     /// Undo or redo has restored a design.
@@ -92,11 +92,11 @@ pub(super) enum PlaybackMessage {
     Frames(Vec<Frame>),
     /// The frame and the description of the event that the reader has stepped to.
     Stepped(Shared<Frame>, Option<String>),
-    /// Explore opens paused, and the simple view resumes its loop.
+    /// The view has switched. Explore opens paused, and the simple view resumes its loop.
     ViewChanged,
-    /// Whether the loop continues at the picture that comes with the next result.
+    /// Sets whether the loop continues from the frame that comes with the next result.
     FollowResult(bool),
-    /// A run has arrived, with a picture of the time `at`.
+    /// A run's result has arrived, with a frame for the time `at`.
     RunArrived {
         at: f64,
         duration: f64,
@@ -107,14 +107,14 @@ pub(super) enum PlaybackMessage {
 impl Playback {
     pub(super) fn of(link: &Opened) -> Self {
         let fault = view_param(link, ACTED).and_then(read_acted);
-        let (acted, drawn) = fault.filter(|_| link.at.is_none()).unzip();
+        let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
         let brief = Brief {
             window: link.window,
             fault,
             ..Brief::default()
         };
         Self {
-            cursor: link.at.or(acted).unwrap_or(link.first_moment),
+            cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
             event: None,
             seeks: u32::from(link.at.is_some()),
             window: link.window,
@@ -128,7 +128,7 @@ impl Playback {
             earlier_faults: Shared::default(),
             followed: view_param(link, FOLLOW)
                 .and_then(read_follow)
-                .or(drawn.flatten()),
+                .or(drawn_request.flatten()),
             seeks_at_rest: 0,
             is_held: link.at.is_some(),
             follows_result: false,
@@ -151,18 +151,18 @@ impl Playback {
     ) -> Effects {
         match message {
             PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
-            // A link's fault outlasts the opening of its step.
+            // Keep the fault from a link when the link's step opens, because `present` would clear it.
             PlaybackMessage::Present(step) if self.fault.is_some() && runs.summary().is_none() => {
                 self.step = step;
             }
             PlaybackMessage::Present(step) => return self.present(step, design, view),
             PlaybackMessage::Introduce(page) => return self.introduce(page, design, view),
-            PlaybackMessage::Page(page) => self.turn_to(page, design),
+            PlaybackMessage::Page(page) => self.set_page(page, design),
             PlaybackMessage::Loop { .. } if self.page.is_some() => self.progress = LoopState::Found,
             PlaybackMessage::Loop { clip, moves_cursor } => {
-                return self.take_loop(clip, moves_cursor, design, view);
+                return self.adopt_loop(clip, moves_cursor, design, view);
             }
-            PlaybackMessage::Fault(at, drawn) => return self.start_fault(at, drawn, design),
+            PlaybackMessage::Fault(at, request) => return self.start_fault(at, request, design),
             PlaybackMessage::RecallFault => self.recall_fault(design),
             PlaybackMessage::Follow(request) => self.followed = request,
             PlaybackMessage::ForgetFault => self.fault = None,
@@ -171,7 +171,7 @@ impl Playback {
                 self.is_held = !self.is_playing;
                 return self.seek(at, design);
             }
-            PlaybackMessage::Play(plays) => return self.play(plays, design, runs),
+            PlaybackMessage::Play(should_play) => return self.play(should_play, design, runs),
             PlaybackMessage::Stop => self.is_playing = false,
             PlaybackMessage::Speed(speed) => {
                 self.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
@@ -183,9 +183,9 @@ impl Playback {
                     return effects![RunsMessage::ShowFrame(Shared::new(frame))];
                 }
             }
-            PlaybackMessage::Stepped(frame, says) => {
+            PlaybackMessage::Stepped(frame, description) => {
                 self.followed = None;
-                self.event = says.map(|says| (frame.at, says));
+                self.event = description.map(|text| (frame.at, text));
                 (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
                 return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
             }
@@ -230,19 +230,22 @@ impl Playback {
         self.seek(start, design)
     }
 
-    fn start_fault(&mut self, at: f64, drawn: Option<Focus>, design: &Design) -> Effects {
+    fn start_fault(&mut self, at: f64, drawn_request: Option<Focus>, design: &Design) -> Effects {
         let effects = self.seek(at, design);
-        (self.fault, self.followed, self.progress) =
-            (Some((at, drawn)), drawn, LoopState::Provisional);
+        (self.fault, self.followed, self.progress) = (
+            Some((at, drawn_request)),
+            drawn_request,
+            LoopState::Provisional,
+        );
         self.is_held = !self.is_playing;
-        if drawn.is_none() || drawn != self.clip.focus {
+        if drawn_request.is_none() || drawn_request != self.clip.focus {
             self.clip = Shared::new(Clip::provisional(design, &self.brief(self.step)));
         }
         effects
     }
 
-    fn play(&mut self, plays: bool, design: &Design, runs: &Runs) -> Effects {
-        self.is_playing = plays && runs.summary().is_some();
+    fn play(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
+        self.is_playing = should_play && runs.summary().is_some();
         self.is_held = !self.is_playing;
         self.release_request();
         if self.is_playing && self.cursor >= self.end(design) {
@@ -252,20 +255,20 @@ impl Playback {
     }
 
     fn recall_fault(&mut self, design: &Design) {
-        let earlier = self
+        let entry = self
             .earlier_faults
             .iter()
             .find(|(list, _)| *list == design.fault_list);
-        self.fault = earlier.and_then(|(_, fault)| *fault);
+        self.fault = entry.and_then(|(_, fault)| *fault);
     }
 
     fn remember_fault(&mut self, design: &Design) {
-        let earlier = self.earlier_faults.change();
-        earlier.retain(|(list, _)| *list != design.fault_list);
-        earlier.extend(self.fault.map(|_| (design.fault_list.clone(), self.fault)));
+        let history = self.earlier_faults.change();
+        history.retain(|(list, _)| *list != design.fault_list);
+        history.extend(self.fault.map(|_| (design.fault_list.clone(), self.fault)));
     }
 
-    /// Leaves the choice of the request to the loop, once that plays.
+    /// Stops following a fixed request once the loop plays, so that the loop chooses the request to show.
     fn release_request(&mut self) {
         if self.is_playing && !self.awaits_consequence() {
             self.followed = None;
@@ -275,7 +278,7 @@ impl Playback {
     fn introduce(&mut self, page: usize, design: &Design, view: &View) -> Effects {
         let effects = self.present(Step::Introduction(0), design, view);
         if page < introduction(design).len() {
-            self.turn_to(Some(page), design);
+            self.set_page(Some(page), design);
             self.cursor = if self.is_playing {
                 self.clip.range.0
             } else {
@@ -285,35 +288,35 @@ impl Playback {
         effects
     }
 
-    /// After the introduction, its last loop stays until the finding replaces it.
-    fn turn_to(&mut self, page: Option<usize>, design: &Design) {
+    /// Switches to an introduction page and its loop. `None` ends the introduction, whose last loop continues until the finding replaces it.
+    fn set_page(&mut self, page: Option<usize>, design: &Design) {
         (self.page, self.progress) = (page, LoopState::Provisional);
         if let Some((_, clip)) = page.and_then(|page| introduction(design).get(page)) {
             self.clip = Shared::new(clip.clone());
         }
     }
 
-    /// A running loop goes on if it shows the same occurrence, or the consequences of the reader's fault.
-    fn take_loop(
+    /// Adopts a finding's loop. Playback continues without a seek if it is already showing the same event, or the effects of the reader's fault.
+    fn adopt_loop(
         &mut self,
         clip: Clip,
         moves_cursor: bool,
         design: &Design,
         view: &View,
     ) -> Effects {
-        let ((from, to), still) = (clip.range, clip.still);
-        let goes_on = !clip.has_slow_motion() || clip.focus == self.clip.focus;
+        let ((from, to), still_time) = (clip.range, clip.still);
+        let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
         (self.clip, self.progress) = (Shared::new(clip), LoopState::Found);
         self.release_request();
-        let is_resting =
+        let is_untouched_pause =
             !self.is_playing && self.seeks_at_rest == self.seeks && self.followed.is_none();
         if self.is_held || self.fault.is_some() || !moves_cursor {
             Effects::new()
-        } else if self.is_looping(view) && !(goes_on && (from..to).contains(&self.cursor)) {
+        } else if self.is_looping(view) && !(can_continue && (from..to).contains(&self.cursor)) {
             self.seek(from, design)
-        } else if is_resting && (self.cursor - still).abs() > 1e-9 {
+        } else if is_untouched_pause && (self.cursor - still_time).abs() > 1e-9 {
             self.seeks_at_rest += 1;
-            self.seek(still, design)
+            self.seek(still_time, design)
         } else {
             Effects::new()
         }
@@ -330,7 +333,7 @@ impl Playback {
         if !self.is_playing {
             return Effects::new();
         }
-        let before = std::mem::replace(&mut self.cursor, frame.at);
+        let previous_cursor = std::mem::replace(&mut self.cursor, frame.at);
         let has_ended = self.cursor >= self.end(design);
         let mut effects = effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
         if !view.is_simple() {
@@ -339,19 +342,20 @@ impl Playback {
         }
         // After a seek beyond the loop, the run plays to its end.
         let (from, to) = (self.clip.range.0, self.loop_end(runs));
-        if before < to && self.cursor >= to || has_ended {
+        if previous_cursor < to && self.cursor >= to || has_ended {
             self.is_playing = from < to.min(self.end(design));
             effects.push(PlaybackMessage::Seek(from).into());
         }
         effects
     }
 
-    /// After the reader's fault, the run plays through the recovery to its end, unless the followed operation outlasts the fault.
+    /// The time at which the loop restarts. After the reader injects a fault, the run plays to its end to show the recovery, unless the traced
+    /// operation outlasts the fault.
     fn loop_end(&self, runs: &Runs) -> f64 {
-        let newest = runs
+        let newest_fault = runs
             .summary()
             .and_then(|summary| summary.faults.iter().max_by_key(|span| span.origin));
-        match self.fault.zip(newest) {
+        match self.fault.zip(newest_fault) {
             Some(((at, _), span)) if !self.clip.follows_until(span.to.max(at)) => f64::INFINITY,
             _ => self.clip.range.1,
         }
@@ -365,7 +369,7 @@ impl Playback {
         self.followed
     }
 
-    /// True from the reader's fault until the loop that shows its consequence is known.
+    /// True if the reader has injected a fault, and the loop that shows its effect is not known yet.
     pub(crate) fn awaits_consequence(&self) -> bool {
         self.fault.is_some() && self.is_provisional()
     }
@@ -403,7 +407,8 @@ impl Playback {
         self.progress == LoopState::Provisional
     }
 
-    /// The request for a figure at the cursor. Explore follows a witness only in slow motion, which keeps its cached pictures valid.
+    /// The query for a figure at the cursor. Explore traces the finding's example request only if the loop has slow motion, so that its cached figures
+    /// otherwise stay valid.
     pub(crate) fn query(&self, figure: &str, view: &View) -> String {
         if self.followed.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
             return Query {
@@ -416,7 +421,7 @@ impl Playback {
         self.clip.query(figure, self.cursor, self.is_playing)
     }
 
-    /// The times that the finding of a step must respect.
+    /// The constraints on a step's finding: the playback range and the reader's fault.
     pub(super) fn brief(&self, step: Step) -> Brief {
         Brief {
             step: step.try_index(),
@@ -445,12 +450,12 @@ impl Playback {
         view.is_simple() && self.is_playing
     }
 
-    /// False while Explore plays, because its cursor has moved on before an early frame arrives.
+    /// True if an early frame is useful. It is not while Explore plays, because the cursor moves on before the frame arrives.
     pub(crate) fn takes_early_frame(&self, view: &View) -> bool {
         view.is_simple() || !self.is_playing
     }
 
-    /// The time of the picture that a change of a control shows first.
+    /// The time of the first frame to show after a control changes.
     pub(crate) fn result_time(&self, view: &View) -> f64 {
         if self.is_looping(view) {
             self.clip.still
@@ -469,7 +474,7 @@ impl Playback {
         }
     }
 
-    /// The loop that a step begins with. It stays when the reader makes the step's move.
+    /// The initial loop of a step. The current loop is kept when the reader makes the change that the step asks for.
     fn clip_of(&self, step: Step, design: &Design) -> Shared<Clip> {
         if step == self.step && step.try_index().is_some() && self.fault.is_none() {
             return self.clip.clone();
@@ -502,17 +507,17 @@ impl Playback {
                 .filter_map(|verdict| verdict.evidence.as_ref());
             marks.extend(evidence.map(|evidence| evidence.at));
         }
-        let found = if forward {
-            let later = marks
+        let nearest_mark = if forward {
+            let later_marks = marks
                 .into_iter()
                 .filter(|at| *at > self.cursor + TOLERANCE_SECONDS);
-            later.min_by(f64::total_cmp)
+            later_marks.min_by(f64::total_cmp)
         } else {
-            let earlier = marks
+            let earlier_marks = marks
                 .into_iter()
                 .filter(|at| *at < self.cursor - TOLERANCE_SECONDS);
-            earlier.max_by(f64::total_cmp)
+            earlier_marks.max_by(f64::total_cmp)
         };
-        found.unwrap_or(if forward { outline.duration } else { 0.0 })
+        nearest_mark.unwrap_or(if forward { outline.duration } else { 0.0 })
     }
 }

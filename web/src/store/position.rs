@@ -9,12 +9,12 @@ use crate::ui::shared::Shared;
 pub enum Step {
     /// The page of the introduction with this index.
     Introduction(u32),
-    /// The try with this index.
+    /// The suggested experiment with this index in `story.tries`.
     Try(u32),
 }
 
 impl Step {
-    /// Index of the try; `None` for the introduction.
+    /// The step's index in `story.tries`; `None` for the introduction.
     pub(crate) fn try_index(self) -> Option<u32> {
         match self {
             Self::Introduction(_) => None,
@@ -22,7 +22,7 @@ impl Step {
         }
     }
 
-    /// The try that a link or an attribute names, counting from 1.
+    /// Parses a step number from a link or an attribute. Steps count from 1.
     pub(crate) fn numbered(number: &str) -> Option<Self> {
         Some(Self::Try(number.parse::<u32>().ok()?.checked_sub(1)?))
     }
@@ -40,7 +40,7 @@ pub(crate) struct Position {
     pub described: Shared<Design>,
     /// The design that every step starts from: the original, or the last one edited in the workspace.
     pub base: Shared<Design>,
-    /// The design that the step began with, if it left its target to the reader.
+    /// The design at the start of the step, if the step leaves its main change for the reader to make.
     pub prepared: Option<Shared<Design>>,
 }
 
@@ -54,14 +54,14 @@ impl Position {
         }
     }
 
-    /// The position in a step that begins with `design`. It has a `goal` if it waits for the reader.
+    /// The position on entering `step` with `design`. If the step waits for the reader's change, `goal` is the design after that change.
     pub(super) fn entering(
         &self,
         step: Step,
         design: &Shared<Design>,
         goal: Option<Shared<Design>>,
     ) -> Self {
-        let applied = if step.has_settings(design) {
+        let step_design = if step.has_settings(design) {
             design
         } else {
             &self.base
@@ -69,7 +69,7 @@ impl Position {
         Self {
             step,
             prepared: goal.is_some().then(|| design.clone()),
-            described: goal.unwrap_or_else(|| applied.clone()),
+            described: goal.unwrap_or_else(|| step_design.clone()),
             base: self.base.clone(),
         }
     }

@@ -1,4 +1,4 @@
-//! Read-only questions that span several features, and shortcuts to the values that most views need.
+//! Read-only queries that span several features, and shortcuts to the values that most views need.
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Metric, Summary};
@@ -52,7 +52,7 @@ impl State {
         is_behind && runs.summary().is_some() && runs.issues().0.is_empty() && !runs.is_broken()
     }
 
-    /// The request for the first queued change together with its run, if it may need one.
+    /// The combined edit-and-run request for the first queued change; `None` if the change should not start a run itself.
     pub(crate) fn pending_move(&self) -> Option<Move> {
         let (change, playback) = (self.edits.in_flight()?, &self.playback);
         let start_of = |step| playback.first_time(step, self.design(), &self.view);
@@ -99,15 +99,15 @@ impl State {
 
     /// The parameters that the simple view shows although the design has no control for them.
     pub(crate) fn wanted_paths(&self) -> Vec<String> {
-        let listed = self.view.options().controls.as_ref();
-        let suggested = self
+        let listed_names = self.view.options().controls.as_ref();
+        let suggested_path = self
             .findings
             .setting(&self.settings)
-            .filter(|_| listed.is_none() && !self.race.is_active());
-        listed
+            .filter(|_| listed_names.is_none() && !self.race.is_active());
+        listed_names
             .into_iter()
             .flatten()
-            .chain(suggested)
+            .chain(suggested_path)
             .filter(|name| self.design().control(name).is_none())
             .cloned()
             .collect()
@@ -115,29 +115,32 @@ impl State {
 
     /// The controls of the simple view, with their current values.
     pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
-        let in_step = self.settings.step_controls(2, &self.view);
+        let step_controls = self.settings.step_controls(2, &self.view);
         let (options, is_lab) = (self.view.options(), self.settings.lab().is_some());
-        let shown = options.shown_controls(
+        let controls = options.shown_controls(
             self.design(),
-            in_step.iter().collect(),
+            step_controls.iter().collect(),
             self.sliders.by_path(),
             is_lab,
         );
-        shown
+        controls
             .into_iter()
             .filter(|control| !self.race.fixes(control))
             .cloned()
             .collect()
     }
 
-    /// The results of the designs of a race, or else that of the run.
+    /// The summaries on display: one for each design in a race, or else the summary of the current run.
     pub(crate) fn shown_summaries(&self) -> Vec<&Shared<Summary>> {
-        let race = self.race.variants().iter().filter_map(Variant::run);
-        let single = self.runs.summary().filter(|_| !self.race.is_active());
-        race.map(|run| &run.summary).chain(single).collect()
+        let race_runs = self.race.variants().iter().filter_map(Variant::run);
+        let main_summary = self.runs.summary().filter(|_| !self.race.is_active());
+        race_runs
+            .map(|run| &run.summary)
+            .chain(main_summary)
+            .collect()
     }
 
-    /// The numbers of the simple view. The first is the headline metric.
+    /// The metrics of the simple view, starting with the headline metric.
     pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
         let summaries = self.shown_summaries();
         summaries
@@ -174,7 +177,7 @@ impl State {
         self.settings.origin().is_user_design.get() || self.source().is_some()
     }
 
-    /// The errors of the draft, or else those of the settings.
+    /// The errors in the text editor's draft if it is invalid, or else the errors in the settings.
     pub(crate) fn issues(&self) -> &Issues {
         self.settings
             .invalid_draft()

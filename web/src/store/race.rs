@@ -1,4 +1,5 @@
-//! A race: the designs of a block's `compare`. Each is pinned, and runs again whenever the shared settings change.
+//! A race: a side-by-side comparison of the designs in an embedded block's `compare`. Each design has fixed overrides, and runs again whenever the
+//! shared settings change.
 
 use netsplit_model::scenario::ControlState;
 use netsplit_session::internal::differing_metric;
@@ -13,7 +14,7 @@ use crate::ui::shared::Shared;
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Variant {
     pub name: String,
-    /// Applied on top of the shared settings.
+    /// The overrides that this design applies on top of the shared settings.
     pub settings: Vec<(String, String)>,
     /// The controls that these settings override.
     pub fixed: Vec<String>,
@@ -23,9 +24,9 @@ pub(crate) struct Variant {
 /// The run of one design of a race.
 #[derive(Clone, PartialEq, Debug)]
 pub struct VariantResult {
-    /// The shared settings and the seed that it started from.
+    /// The shared design and seed that this run is based on.
     pub shared: (Shared<Design>, u32),
-    /// The run, or the reason why there is none.
+    /// The finished run, or an error message.
     pub run: Result<Shared<Baseline>, String>,
 }
 
@@ -35,7 +36,7 @@ impl Variant {
     }
 }
 
-/// The designs of a race; none outside a race.
+/// The designs of a race. The list is empty if the page shows no race.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Race {
     variants: Shared<Vec<Variant>>,
@@ -72,9 +73,9 @@ impl Race {
             let runs = self.variants.iter().filter_map(Variant::run);
             let summaries: Vec<_> = runs.map(|run| &*run.summary).collect();
             let preferred = [self.metric(), &lesson.outline().tiles].concat();
-            let differing =
+            let differing_id =
                 differing_metric(&summaries, &preferred).map(|metric| metric.id.clone());
-            self.metric = differing.or(self.metric.take());
+            self.metric = differing_id.or(self.metric.take());
         }
     }
 

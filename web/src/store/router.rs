@@ -1,4 +1,4 @@
-//! Turns actions and worker responses into messages, and delivers those to the features.
+//! Turns actions and worker responses into messages, and delivers the messages to the features.
 
 use std::rc::Rc;
 
@@ -52,7 +52,7 @@ impl State {
         }
     }
 
-    /// Updates the recipient. Its arguments are all that it can read of the other features.
+    /// Passes a message to its feature's `update`. A feature can read only the other features that are passed to it here.
     fn deliver(&mut self, message: Message) -> Effects {
         let Self {
             address,
@@ -139,7 +139,7 @@ impl State {
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
             Action::Introduce(page) => effects![PlaybackMessage::Introduce(page)],
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
-            Action::Explore(opens) => effects![ViewMessage::Explore(opens)],
+            Action::Explore(is_open) => effects![ViewMessage::Explore(is_open)],
             Action::InjectFault(fault) => self.intervene(Intervention::fault(fault, cursor)),
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(Intention::Remove(index)),
@@ -159,7 +159,7 @@ impl State {
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame) => effects![PlaybackMessage::Tick(frame)],
             Action::StepMessage(forward) => self.step_message(forward),
-            Action::Play(plays) => self.play(plays),
+            Action::Play(should_play) => self.play(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => effects![InspectorMessage::Select(selection)],
             Action::Figure(id) => effects![FiguresMessage::Choose(id)],
@@ -182,21 +182,21 @@ impl State {
         }
     }
 
-    /// An embed returns to its author's settings, which need not be the lab's.
+    /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
     fn reset_step(&self) -> Effects {
         if !self.view.is_embed() {
             return effects![LessonMessage::Approach(self.settings.position().step)];
         }
-        let start = Intention::Write(self.settings.step_start().text().to_owned());
-        revert(PendingChange::Amend(start, HistoryMode::Push))
+        let restore_edit = Intention::Write(self.settings.step_start().text().to_owned());
+        revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
     }
 
-    /// A pause in the simple view keeps the request that is drawn.
-    fn play(&self, plays: bool) -> Effects {
-        let mut effects = effects![PlaybackMessage::Play(plays)];
-        if !plays && self.view.is_simple() {
-            let drawn = self.drawing().and_then(|drawing| drawing.focus);
-            effects.push(PlaybackMessage::Follow(drawn).into());
+    /// Starts or pauses playback. Pausing in the simple view keeps the figure on its current request.
+    fn play(&self, should_play: bool) -> Effects {
+        let mut effects = effects![PlaybackMessage::Play(should_play)];
+        if !should_play && self.view.is_simple() {
+            let drawn_request = self.drawing().and_then(|drawing| drawing.focus);
+            effects.push(PlaybackMessage::Follow(drawn_request).into());
         }
         effects
     }
@@ -205,7 +205,7 @@ impl State {
         self.figures.current().map(|figure| drawing::of(figure))
     }
 
-    /// The figure stays with the request that it shows, unless that request is over before the fault.
+    /// Starts or ends a fault. The figure keeps its current request, unless that request finishes before the fault.
     fn intervene(&self, intervention: Intervention) -> Effects {
         let Intervention {
             edit,
@@ -213,9 +213,9 @@ impl State {
             request,
         } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
-        let drawn = request.or_else(|| self.drawing().filter(is_affected)?.focus);
+        let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
         effects![
-            PlaybackMessage::Fault(cursor, drawn),
+            PlaybackMessage::Fault(cursor, drawn_request),
             EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
         ]
     }
@@ -235,7 +235,7 @@ impl State {
         step.unwrap_or_default()
     }
 
-    /// The run of a pending reference goes to the comparison, and is never drawn.
+    /// Converts a worker response to messages. The result of a pending comparison run is stored for the comparison, and is never drawn.
     fn messages_for_response(&self, response: Response) -> Effects {
         let is_reference = |run| self.comparison.pending().is_some() && run == self.runs.newest();
         match response {
@@ -256,12 +256,12 @@ impl State {
         }
     }
 
-    /// Drops the frames and details of any run but the one that is shown.
+    /// Converts all other responses to messages, dropping frames and details that do not belong to the displayed run.
     fn messages_for_shown_run(&self, response: Response) -> Effects {
-        let shown = self.runs.shown();
-        let details = |run, message: Message| {
+        let shown_run = self.runs.shown();
+        let detail_effects = |run, message: Message| {
             let mut effects = effects![RunsMessage::DetailsArrived(run)];
-            effects.extend((run == shown).then_some(message));
+            effects.extend((run == shown_run).then_some(message));
             effects
         };
         match response {
@@ -276,25 +276,25 @@ impl State {
                 Shared::new(frame)
             )],
             Response::Refused { issues, .. } => effects![RunsMessage::Refused(issues)],
-            Response::Frames { run, frames } if run == shown => {
+            Response::Frames { run, frames } if run == shown_run => {
                 effects![PlaybackMessage::Frames(frames)]
             }
-            Response::Stepped { run, frame, says } if run == shown => {
+            Response::Stepped { run, frame, says } if run == shown_run => {
                 effects![PlaybackMessage::Stepped(Shared::new(frame), says)]
             }
-            Response::Log { run, lines } => details(run, PanelMessage::Log(lines).into()),
+            Response::Log { run, lines } => detail_effects(run, PanelMessage::Log(lines).into()),
             Response::Inspected {
                 run,
                 node,
                 state_tables,
                 ..
-            } => details(run, InspectorMessage::Tables(node, state_tables).into()),
-            Response::Operations { run, operations } => details(
+            } => detail_effects(run, InspectorMessage::Tables(node, state_tables).into()),
+            Response::Operations { run, operations } => detail_effects(
                 run,
                 PanelMessage::Operations(Shared::new(operations)).into(),
             ),
             Response::SpaceTime { run, diagram } => {
-                details(run, PanelMessage::SpaceTime(Shared::new(diagram)).into())
+                detail_effects(run, PanelMessage::SpaceTime(Shared::new(diagram)).into())
             }
             Response::Explained { run, explanation } => {
                 effects![PanelMessage::Breakdown(run, Shared::new(*explanation))]
@@ -333,7 +333,7 @@ impl From<Update> for Message {
                 let points = vec![(text, point)];
                 SlidersMessage::Points(run, Curve { control, points }).into()
             }
-            Update::Found(found) => FindingsMessage::Received(Shared::new(*found)).into(),
+            Update::Found(finding) => FindingsMessage::Received(Shared::new(*finding)).into(),
         }
     }
 }

@@ -13,13 +13,13 @@ use super::message::{
 use super::settings::Settings;
 use crate::ui::shared::Shared;
 
-/// A scenario with this many events runs shortened during a drag.
+/// A scenario with more events than this runs as a shortened preview during a drag.
 const HEAVY_RUN_EVENTS: u64 = 500_000;
 
-/// Events that a preview aims for.
+/// The target number of events in a preview run.
 const PREVIEW_EVENTS: f64 = 100_000.0;
 
-/// The progress of runs. They are numbered from 1, so 0 stands for none.
+/// The requested and displayed runs. Runs are numbered from 1, and 0 means no run.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Runs {
     /// The run of the current settings.
@@ -32,7 +32,7 @@ pub(crate) struct Runs {
     details: u32,
     /// The last shortened run.
     preview: u32,
-    /// Events of the last full run.
+    /// The number of events in the last full-length run.
     full_events: u64,
     /// The picture of a run that is still in progress.
     early: Option<Shared<EarlyPicture>>,
@@ -68,7 +68,8 @@ pub(super) enum RunsMessage {
     Refused(Issues),
     WorkerFailed(String),
     ShowFrame(Shared<Frame>),
-    /// Details follow a cached result only after its recording has been simulated again.
+    /// A log, state table or other detail of this run has arrived. After a cached result, details are delayed until the worker has rebuilt the
+    /// recording.
     DetailsArrived(u32),
 }
 
@@ -190,8 +191,8 @@ impl Runs {
             .filter(|early| early.run > self.shown && early.run >= self.first)
     }
 
-    /// The ratio of its measurement window that a heavy scenario runs during a drag. Labs always run in full, because their stories
-    /// refer to times.
+    /// The fraction of the measurement window to simulate during a drag, if the scenario is heavy. Labs always run in full, because their stories
+    /// refer to specific times.
     pub(crate) fn preview_ratio(&self, settings: &Settings) -> Option<f64> {
         (settings.lab().is_none() && self.is_heavy())
             .then(|| PREVIEW_EVENTS / self.full_events as f64)

@@ -26,7 +26,7 @@ pub(crate) struct Settings {
 /// The user input behind an edit.
 #[derive(Default)]
 pub(super) struct Input {
-    /// The control, if the edit sets just one.
+    /// The name of the control, if the edit sets exactly one control.
     pub control: Option<String>,
     /// Edits of the same gesture share one undo step.
     pub gesture: Option<String>,
@@ -53,7 +53,7 @@ pub(super) enum SettingsMessage {
 }
 
 impl Settings {
-    /// `number` identifies this opening of the scenario.
+    /// The initial settings for a link. `number` distinguishes this scenario from the other scenarios that the page has opened.
     pub(super) fn of(link: &Opened, number: u32) -> Self {
         let origin = Origin {
             lab: link.lab.clone(),
@@ -69,12 +69,12 @@ impl Settings {
     }
 
     pub(super) fn reopened(&self, link: &Opened, number: u32, mode: HistoryMode) -> Self {
-        let opened = Self::of(link, number);
+        let new_settings = Self::of(link, number);
         if mode != HistoryMode::Undoable {
-            return opened;
+            return new_settings;
         }
         let mut history = self.history.clone();
-        history.edit(opened.history.now().clone(), None);
+        history.edit(new_settings.history.now().clone(), None);
         Self { history }
     }
 
@@ -87,10 +87,10 @@ impl Settings {
             SettingsMessage::EnterStep(position, design) => {
                 (next.position, next.design) = (position, design);
             }
-            SettingsMessage::Write(text, checked) => {
-                let is_valid = checked.is_ok();
+            SettingsMessage::Write(text, validation) => {
+                let is_valid = validation.is_ok();
                 effects.push(WorkspaceMessage::Typed { is_valid }.into());
-                next = self.typed(text, checked);
+                next = self.snapshot_for_text(text, validation);
                 input.gesture = Some(TYPING_GESTURE.to_owned());
             }
             SettingsMessage::Reset => {
@@ -163,11 +163,11 @@ impl Settings {
     fn effects_since(
         &self,
         before: &Snapshot,
-        moved: Option<String>,
+        moved_control: Option<String>,
         is_new_gesture: bool,
     ) -> Effects {
-        let now = self.history.now();
-        let is_changed = !now.runs_as(before);
+        let current = self.history.now();
+        let is_changed = !current.runs_as(before);
         let mut effects = Effects::new();
         if is_changed {
             let gesture_start = is_new_gesture.then(|| (before.design.clone(), before.seed));
@@ -176,17 +176,17 @@ impl Settings {
                 EditsMessage::ClearInputs,
                 LessonMessage::Refresh,
                 RunsMessage::Start,
-                PlaybackMessage::FollowResult(moved.is_some()),
+                PlaybackMessage::FollowResult(moved_control.is_some()),
                 SlidersMessage::Outdate {
-                    moved,
+                    moved: moved_control,
                     is_new_gesture
                 },
             ];
         }
-        let is_new_step = now.position.step != before.position.step
-            || now.position.prepared != before.position.prepared;
+        let is_new_step = current.position.step != before.position.step
+            || current.position.prepared != before.position.prepared;
         // Settings that a step prepares are not the reader's change, so they start no comparison.
-        if now.origin != before.origin || is_new_step && (!is_changed || self.is_waiting()) {
+        if current.origin != before.origin || is_new_step && (!is_changed || self.is_waiting()) {
             effects.extend(effects![
                 ComparisonMessage::ForgetEarlier,
                 SlidersMessage::ClearGhosts
@@ -195,14 +195,18 @@ impl Settings {
         effects
     }
 
-    /// The snapshot for typed text.
-    fn typed(&mut self, text: String, checked: Result<Shared<Design>, Issues>) -> Snapshot {
-        // Undo returns from an error to the last valid text.
-        if checked.is_err() && self.invalid_draft().is_none() {
+    /// Builds the undo snapshot for text from the editor, given the result of its validation.
+    fn snapshot_for_text(
+        &mut self,
+        text: String,
+        validation: Result<Shared<Design>, Issues>,
+    ) -> Snapshot {
+        // Start a new undo step at the first error, so that undo returns to the last valid text.
+        if validation.is_err() && self.invalid_draft().is_none() {
             self.history.end_gesture();
         }
         self.origin().is_user_design.set(true);
-        let (design, issues, last_valid) = match checked {
+        let (design, issues, last_valid) = match validation {
             Ok(design) => (design, Issues::default(), Some(text.clone())),
             Err(issues) => (
                 self.design().clone(),
@@ -222,15 +226,15 @@ impl Settings {
     }
 
     fn set_ownership(&mut self, ownership: Ownership) -> Effects {
-        let now = self.history.now_mut();
+        let current = self.history.now_mut();
         let source = |text: String| SourceText {
             last_valid: Some(text.clone()),
             text,
             issues: Issues::default(),
         };
-        now.source = ownership.text.map(source).map(Shared::new);
-        now.origin.is_user_design.set(true);
-        now.origin.version.replace(ownership.version);
+        current.source = ownership.text.map(source).map(Shared::new);
+        current.origin.is_user_design.set(true);
+        current.origin.version.replace(ownership.version);
         Effects::from_iter(
             ownership
                 .opens_workspace
@@ -306,7 +310,7 @@ impl Settings {
         &self.history.now().position
     }
 
-    /// Index of the current try; `None` during the introduction.
+    /// The index of the current lesson step; `None` during the introduction.
     pub(crate) fn try_index(&self) -> Option<u32> {
         self.position().step.try_index()
     }
@@ -322,9 +326,9 @@ impl Settings {
 
     /// True once the reader has done the last step.
     pub(crate) fn is_finished(&self) -> bool {
-        let tries = self.design().outline.tries.len();
+        let step_count = self.design().outline.tries.len();
         self.try_index()
-            .is_some_and(|index| index as usize + 1 == tries)
+            .is_some_and(|index| index as usize + 1 == step_count)
             && !self.is_waiting()
     }
 
@@ -341,7 +345,7 @@ impl Settings {
         self.source().filter(|source| !source.issues.0.is_empty())
     }
 
-    /// The intention that the worker gets for the slider of a node or call.
+    /// Translates a value for the slider of a node or call into an edit of that slider's fault; `None` for any other command.
     pub(crate) fn resolve(&self, intention: &Intention) -> Option<Intention> {
         let Intention::Set(name, text) = intention else {
             return None;

@@ -22,14 +22,14 @@ pub(crate) struct Sliders {
     by_path: Shared<Vec<ControlState>>,
     /// The first run with the current settings.
     since: u32,
-    /// The control that changed last, and the first run whose other settings are the current ones.
+    /// The control that changed last, and the number of the first run since which no other setting has changed.
     moved: Option<(String, u32)>,
 }
 
 pub(super) enum SlidersMessage {
     Enter(ActiveSlider),
     Leave(String),
-    /// The settings have changed, by a move of one control or in some other way.
+    /// The settings have changed. `moved` names the control, if only one control changed.
     Outdate {
         moved: Option<String>,
         is_new_gesture: bool,
@@ -46,10 +46,10 @@ pub(super) enum SlidersMessage {
 }
 
 impl Sliders {
-    /// Sliders without curves. They ignore the points of runs before `first`.
-    pub(super) fn starting_at(first: u32) -> Self {
+    /// Creates the state with no curves. Points from runs before `first_run` will be ignored.
+    pub(super) fn starting_at(first_run: u32) -> Self {
         Self {
-            since: first,
+            since: first_run,
             ..Self::default()
         }
     }
@@ -61,7 +61,7 @@ impl Sliders {
             SlidersMessage::Outdate {
                 moved,
                 is_new_gesture,
-            } => self.outdate(runs.newest(), moved.as_deref(), is_new_gesture),
+            } => self.invalidate_curves(runs.newest(), moved.as_deref(), is_new_gesture),
             SlidersMessage::Paths(design, controls) => {
                 if design == *settings.design() {
                     self.by_path = Shared::new(controls);
@@ -86,7 +86,7 @@ impl Sliders {
         }
     }
 
-    /// The name of the site's file of curves for the shown run, if it has one.
+    /// The name of the precomputed curves file for the displayed run, if the site has such a file.
     pub(crate) fn precomputed<'a>(settings: &'a Settings, runs: &Runs) -> Option<&'a str> {
         let is_home = settings.lab() == Some(DEFAULT_LAB)
             && settings.try_index().is_none()
@@ -114,14 +114,15 @@ impl Sliders {
     }
 
     /// Drops the curves that a change has invalidated. Only the curve of the `moved` control stays valid.
-    fn outdate(&mut self, run: u32, moved: Option<&str>, is_new_gesture: bool) {
+    fn invalidate_curves(&mut self, run: u32, moved: Option<&str>, is_new_gesture: bool) {
         let is_moved = |curve: &Curve| Some(curve.control.as_str()) == moved;
-        let (kept, others): (Vec<_>, Vec<_>) = self.curves.iter().cloned().partition(is_moved);
+        let (valid_curves, stale_curves): (Vec<_>, Vec<_>) =
+            self.curves.iter().cloned().partition(is_moved);
         if is_new_gesture {
-            self.ghosts = Shared::new(others);
+            self.ghosts = Shared::new(stale_curves);
         }
-        if kept.len() != self.curves.len() {
-            self.curves = Shared::new(kept);
+        if valid_curves.len() != self.curves.len() {
+            self.curves = Shared::new(valid_curves);
         }
         self.moved = moved.map(|name| (name.to_owned(), self.valid_since(name)));
         self.since = run;
@@ -144,24 +145,29 @@ impl Sliders {
             .at(text)
     }
 
-    /// Adds the points that were computed from the settings of `run`, unless those are outdated.
-    fn add(&mut self, run: u32, mut new: Curve) {
-        let control = new.control.clone();
+    /// Adds points that were computed from the settings of `run`, unless those settings are outdated.
+    fn add(&mut self, run: u32, mut new_curve: Curve) {
+        let control = new_curve.control.clone();
         let is_known = |(text, point): &(String, Point)| {
             self.point(&control, text)
-                .is_some_and(|known| known.metrics.len() >= point.metrics.len())
+                .is_some_and(|existing| existing.metrics.len() >= point.metrics.len())
         };
-        new.points.retain(|point| !is_known(point));
-        if new.points.is_empty() || run < self.valid_since(&new.control) {
+        new_curve.points.retain(|point| !is_known(point));
+        if new_curve.points.is_empty() || run < self.valid_since(&new_curve.control) {
             return;
         }
         let curves = self.curves.change();
-        match curves.iter_mut().find(|curve| curve.control == new.control) {
+        match curves
+            .iter_mut()
+            .find(|curve| curve.control == new_curve.control)
+        {
             Some(curve) => {
-                curve.points.retain(|(text, _)| new.at(text).is_none());
-                curve.points.extend(new.points);
+                curve
+                    .points
+                    .retain(|(text, _)| new_curve.at(text).is_none());
+                curve.points.extend(new_curve.points);
             }
-            None => curves.push(new),
+            None => curves.push(new_curve),
         }
     }
 }
@@ -192,6 +198,6 @@ pub struct ActiveSlider {
     pub scale: Scale,
     /// The current position.
     pub position: u32,
-    /// Its last move, in positions; 0 if it has not moved.
+    /// The signed distance of the slider's last move, in positions; 0 if it has not moved.
     pub last_move: i64,
 }

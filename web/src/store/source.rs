@@ -10,9 +10,9 @@ use netsplit_base::params::Issues;
 pub struct SourceText {
     /// YAML or JSON, with its comments.
     pub text: String,
-    /// The errors of a draft; the design is then the last valid one.
+    /// The errors in `text`. If there are any, the page keeps the last valid design.
     pub issues: Issues,
-    /// The text before the draft; `text` itself if that is valid.
+    /// The most recent valid text, which is `text` itself if it has no errors.
     pub last_valid: Option<String>,
 }
 
@@ -21,9 +21,9 @@ pub struct SourceText {
 pub struct Ownership {
     /// The design's source text, if any.
     pub text: Option<String>,
-    /// The id of the saved version that it came from.
+    /// The id of the saved version from which the design was opened.
     pub version: Option<String>,
-    /// True to show it in the workspace.
+    /// True to open the design in the workspace.
     pub opens_workspace: bool,
 }
 

@@ -1,4 +1,4 @@
-//! The picture on screen. While a run is in progress, its early frame replaces that of the results.
+//! Chooses the figure or diagram frame to draw. While a run is in progress, its early frame replaces the previous run's frame.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
@@ -42,21 +42,23 @@ impl<'a> Stage<'a> {
         self.figures.wanted(self.rules)
     }
 
-    /// True if a figure takes the place of the architecture diagram, even while the figure is still in flight.
+    /// True if a figure takes the place of the architecture diagram, even if the figure is still loading.
     pub(crate) fn shows_figure(self) -> bool {
-        let wanted = self.wanted_figure();
-        wanted != DIAGRAM && self.figures.offers(wanted)
+        let figure_id = self.wanted_figure();
+        figure_id != DIAGRAM && self.figures.offers(figure_id)
     }
 
     /// True if the wanted figure at this time has arrived with its run.
     pub(crate) fn has_figure_at(self, at: f64) -> bool {
-        let wanted = self.figures.find(self.wanted_figure());
-        let is_current =
-            |figure: &Shared<Figure>| wanted == Some(&figure.name) && (figure.at - at).abs() < 1e-9;
+        let wanted_name = self.figures.find(self.wanted_figure());
+        let is_current = |figure: &Shared<Figure>| {
+            wanted_name == Some(&figure.name) && (figure.at - at).abs() < 1e-9
+        };
         self.figures.run() == self.runs.shown() && self.figures.current().is_some_and(is_current)
     }
 
-    /// The value of `figure=` in a link. It is omitted if it is the one that the rest of the link implies, or else the default.
+    /// The value of a link's `figure` parameter; `None` if the link opens this figure anyway. `implied` is the figure that the rest of the link
+    /// selects, if it is not the default.
     pub(super) fn linked_figure(self, implied: Option<&str>) -> Option<&'a str> {
         let implied = implied.unwrap_or_else(|| self.figures.default_id(self.rules));
         Some(self.wanted_figure())
@@ -64,7 +66,7 @@ impl<'a> Stage<'a> {
     }
 
     /// The early picture, if it shows the wanted figure at the wanted time.
-    fn early(self) -> Option<&'a EarlyPicture> {
+    fn early_picture(self) -> Option<&'a EarlyPicture> {
         let early = self.runs.early()?;
         let is_wanted = |figure: &Shared<Figure>| figure.name.matches(self.wanted_figure());
         let is_usable = (early.frame.at - self.early_time?).abs() < 1e-9
@@ -72,7 +74,7 @@ impl<'a> Stage<'a> {
         is_usable.then_some(early)
     }
 
-    /// Number of the complete run that the figure or diagram belongs to; 0 before the first.
+    /// The number of the finished run that the figure or diagram shows; 0 until a run has finished.
     pub(crate) fn drawn_run(self) -> u32 {
         if self.shows_figure() {
             self.figures.run().min(self.runs.shown())
@@ -83,12 +85,12 @@ impl<'a> Stage<'a> {
 
     /// True if the picture is newer than the other results.
     pub(crate) fn has_early_frame(self) -> bool {
-        self.early().is_some()
+        self.early_picture().is_some()
     }
 
     /// The topology and frame that the architecture diagram draws.
     pub(crate) fn drawn_frame(self) -> Option<(Topology, Shared<Frame>)> {
-        Some(match self.early() {
+        Some(match self.early_picture() {
             Some(early) => (early.topology.clone(), early.frame.clone()),
             None => (
                 self.runs.summary()?.topology.clone(),
@@ -99,7 +101,7 @@ impl<'a> Stage<'a> {
 
     /// The figure to draw.
     pub(crate) fn drawn_figure(self) -> Option<Shared<Figure>> {
-        match self.early().filter(|_| self.shows_figure()) {
+        match self.early_picture().filter(|_| self.shows_figure()) {
             Some(early) => early.figure.clone(),
             None => self.figures.current().cloned(),
         }
@@ -107,6 +109,7 @@ impl<'a> Stage<'a> {
 
     /// Number of the run that the picture belongs to. It exceeds `shown` while an early frame is drawn.
     pub(crate) fn pictured_run(self) -> u32 {
-        self.early().map_or(self.drawn_run(), |early| early.run)
+        self.early_picture()
+            .map_or(self.drawn_run(), |early| early.run)
     }
 }

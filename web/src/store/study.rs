@@ -15,9 +15,9 @@ use crate::workers::optimization::Request;
 pub enum Topic {
     /// Runs the design, and the baseline if any, on many seeds.
     Check,
-    /// Effect of a control over a range.
+    /// Measures the effect of one control over a range of values.
     Sweep(Range),
-    /// Effect of two controls over their ranges, by their names.
+    /// Measures the combined effect of two named controls over their ranges.
     Map([String; 2]),
     /// Searches seeds and faults for a violation of this check; `None` for any passing check.
     Search(Option<String>),
@@ -30,11 +30,11 @@ pub enum Topic {
 /// The parameters of a sweep.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Range {
-    /// The control; the first slider if none is named.
+    /// The name of the control to sweep; `None` for the first slider.
     pub control: Option<String>,
     /// The bounds as typed. They default to the slider's bounds.
     pub ends: [Option<String>; 2],
-    /// Seeds for each value; [`SEEDS`] if that is left out.
+    /// The number of seeds for each value; `None` for [`SEEDS`].
     pub seeds: Option<u32>,
 }
 
@@ -42,7 +42,7 @@ pub struct Range {
 pub const SEEDS: u32 = 6;
 
 impl Range {
-    /// Seeds for each value.
+    /// The number of seeds to run for each value.
     pub fn seeds(&self) -> u32 {
         self.seeds.unwrap_or(SEEDS)
     }
@@ -57,7 +57,7 @@ pub struct Study {
     pub number: u32,
     /// The scenario.
     pub design: Shared<Design>,
-    /// The scenario of A, if a run was pinned.
+    /// The scenario of the baseline (A), if a run was pinned.
     pub baseline: Option<Shared<Design>>,
     /// The link to the scenario.
     pub(crate) link: WantedLink,
@@ -114,7 +114,7 @@ impl Studies {
 }
 
 impl Topic {
-    /// The time range of the failure in question: that of a request, or from the start of the run to a verdict's evidence.
+    /// The time range of the failure under study: a request's lifetime, or the time from the start of the run to a verdict's evidence.
     fn time_range(&self, runs: &Runs, panel: &Panel) -> Option<[f64; 2]> {
         let Self::Inevitable(check) = self else {
             return None;

@@ -1,4 +1,4 @@
-//! The controls of a step, and the one setting that it leaves to the reader.
+//! The controls of a lesson step, and its target: the one change that the step asks the reader to make.
 
 use netsplit_model::scenario::{ControlState, Editor, read_json};
 use netsplit_session::session::{Design, Intention, TrySetting};
@@ -10,7 +10,7 @@ use super::{FaultList, Step};
 /// The action that a step asks for.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Target {
-    /// Set a control to the value in this state.
+    /// Set a control to the value that this `ControlState` holds.
     Control(Box<ControlState>),
     /// Click this process or node, to start a fault there.
     Part(String),
@@ -26,7 +26,7 @@ impl Target {
     }
 }
 
-/// A control by its name, or a parameter that a try has changed by its path.
+/// Finds a control by its name, or by the path of a parameter that a lesson step has changed.
 pub(crate) fn find<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
     let setting = || {
         design
@@ -47,7 +47,7 @@ pub(crate) fn settings(design: &Design, step: Step) -> impl Iterator<Item = &Try
         .filter(move |setting| Step::Try(setting.index) == step)
 }
 
-/// The process or node that a setting strikes, if it adds a fault or changes the target of one.
+/// The process or node to click for a setting that adds a fault or changes a fault's target.
 pub(crate) fn clicked_part(setting: &TrySetting) -> Option<String> {
     if setting.name.strip_prefix("faults.")?.ends_with(".target") {
         return Some(setting.value.clone());
@@ -67,22 +67,22 @@ pub(super) fn asks_for_click(design: &Design, step: Step) -> bool {
 }
 
 /// The setting that a step leaves to the reader.
-fn target_setting(described: &Design, step: Step) -> Option<(&TrySetting, Target)> {
-    let setting = settings(described, step).find(|setting| setting.is_control)?;
+fn target_setting(step_design: &Design, step: Step) -> Option<(&TrySetting, Target)> {
+    let setting = settings(step_design, step).find(|setting| setting.is_control)?;
     if let Some(part) = clicked_part(setting) {
         return Some((setting, Target::Part(part)));
     }
-    let control = find(described, &setting.name)
+    let control = find(step_design, &setting.name)
         .filter(|control| control.is_changed() || setting.from.is_some())?;
     Some((setting, Target::Control(Box::new(control.clone()))))
 }
 
-/// The edit of the base design that gives the run that a step is compared with. `None` if the step leaves nothing to do.
-pub(crate) fn preparation(described: &Design, step: Step) -> Option<Intention> {
-    let (target, _) = target_setting(described, step)?;
-    let others = settings(described, step).filter(|setting| setting.name != target.name);
+/// The edit that applies all of a step's settings except its target, which gives the run to compare the step with. `None` if the step has no target.
+pub(crate) fn preparation(step_design: &Design, step: Step) -> Option<Intention> {
+    let (target, _) = target_setting(step_design, step)?;
+    let other_settings = settings(step_design, step).filter(|setting| setting.name != target.name);
     Some(Intention::Change(
-        others
+        other_settings
             .map(|setting| (setting.name.clone(), setting.value.clone()))
             .chain(
                 target
@@ -94,7 +94,7 @@ pub(crate) fn preparation(described: &Design, step: Step) -> Option<Intention> {
     ))
 }
 
-/// A control with the value that it has in `design`, which omits the parameters that have their original value.
+/// Returns `control` with its value in `design`. A design lists only changed parameters, so an unlisted control gets its original value.
 fn with_current_value(design: &Design, control: &ControlState) -> ControlState {
     find(design, &control.name)
         .cloned()
@@ -126,11 +126,11 @@ impl Settings {
         }
     }
 
-    /// The target to mark, until the reader has reached it.
+    /// The target to highlight; `None` once the reader has made that change.
     pub(super) fn target(&self) -> Option<Target> {
-        let is_open =
+        let is_pending =
             |target: &Target| !self.has_same_target_value(target, &self.position().described);
-        self.step_target().filter(is_open)
+        self.step_target().filter(is_pending)
     }
 
     /// True until the reader has changed the target of a prepared step.
@@ -142,18 +142,18 @@ impl Settings {
         })
     }
 
-    /// Up to `count` controls that the step changes, with their current values. Its target comes first.
+    /// Up to `count` controls that the step changes, with their current values, starting with the step's target.
     pub(crate) fn step_controls(&self, count: usize, view: &View) -> Vec<ControlState> {
         let (design, step) = (&self.position().described, self.position().step);
         let target = target_setting(design, step).map(|(setting, _)| setting);
         let keeps_all = settings(design, step).all(|setting| setting.is_kept);
-        let others = settings(design, step)
+        let other_settings = settings(design, step)
             .filter(|setting| Some(*setting) != target && (keeps_all || !setting.is_kept));
         let controls = target
             .into_iter()
-            .chain(others)
+            .chain(other_settings)
             .filter_map(|setting| find(design, &setting.name));
-        // A process is chosen in the figure.
+        // The page's simple view hides the control for a fault's target, because the reader clicks the process in the figure instead.
         let controls = controls.filter(|control| {
             !control.name.ends_with(".target") || view.is_embed() || !view.is_simple()
         });

@@ -45,7 +45,7 @@ pub(crate) struct Preferences {
 pub(crate) struct View {
     /// True for the simple view, false for Explore.
     is_simple: bool,
-    /// True once the reader has used a control or a step, or has opened a link that does. Until then, the simple view runs nothing in advance.
+    /// True once the reader has used a control or a step, or has opened a link that sets one. Until then, the simple view prefetches no runs.
     has_acted: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,
@@ -95,8 +95,8 @@ impl View {
             ViewMessage::Begin { needs_explore } => {
                 self.is_simple = self.is_embed() || self.preferences.simple && !needs_explore;
             }
-            ViewMessage::Explore(opens) => {
-                (self.is_simple, self.preferences.simple) = (!opens, !opens);
+            ViewMessage::Explore(is_explore) => {
+                (self.is_simple, self.preferences.simple) = (!is_explore, !is_explore);
                 let mut effects = effects![PlaybackMessage::ViewChanged];
                 if self.is_simple {
                     effects.extend(effects![
@@ -146,12 +146,12 @@ impl View {
         self.options.is_embed
     }
 
-    /// True if the reader has chosen Explore, and was not just led there.
+    /// True if the reader chose Explore explicitly, and false if a feature opened it automatically.
     pub(super) fn is_explore_chosen(&self) -> bool {
         !self.is_simple && !self.preferences.simple
     }
 
-    /// True if the view plays without being asked.
+    /// True if playback starts automatically.
     pub(super) fn autoplays(&self) -> bool {
         self.is_simple
             && !self.preferences.prefers_reduced_motion

@@ -6,14 +6,14 @@ use netsplit_session::session::Opened;
 use super::message::{Effects, ErrorsMessage, FiguresMessage, ViewMessage, effects};
 use crate::ui::shared::Shared;
 
-const DRAFT_FIRST: &str =
+const INVALID_DRAFT_MESSAGE: &str =
     "The change was not applied, because the text has an error. Fix the text, or undo it.";
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Workspace {
     /// Notes about the last diagram edit; `None` while the workspace is closed.
     notes: Option<Shared<Vec<String>>>,
-    /// Counts the actions that discard edits. Autosave keeps the version before each.
+    /// The number of actions so far that discarded edits. Autosave keeps the version from before each such action.
     checkpoints: u32,
     /// True if the text is shown beside the canvas.
     shows_text: bool,
@@ -37,7 +37,7 @@ pub(super) enum WorkspaceMessage {
 }
 
 impl Workspace {
-    /// A lab closes the workspace.
+    /// The state after another scenario opens. Opening a lab closes the workspace.
     pub(super) fn reopened(&self, link: &Opened) -> Self {
         Self {
             notes: (self.is_open() && link.lab.is_none()).then(Shared::default),
@@ -66,7 +66,7 @@ impl Workspace {
             WorkspaceMessage::Typed { is_valid } => {
                 self.shows_text = true;
                 if is_valid {
-                    return effects![ErrorsMessage::Retract(DRAFT_FIRST)];
+                    return effects![ErrorsMessage::Retract(INVALID_DRAFT_MESSAGE)];
                 }
             }
             WorkspaceMessage::DraftBlocksChange => {
@@ -74,7 +74,7 @@ impl Workspace {
                 return effects![
                     WorkspaceMessage::Toggle(true),
                     ViewMessage::ShowDialog(None),
-                    ErrorsMessage::Report(DRAFT_FIRST.to_owned())
+                    ErrorsMessage::Report(INVALID_DRAFT_MESSAGE.to_owned())
                 ];
             }
         }

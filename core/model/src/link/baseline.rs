@@ -7,10 +7,11 @@ use serde_json::Value;
 use super::{DEFAULT_SEED, Link, pack, parameter};
 use crate::scenario::Document;
 
-/// The link parameter for the run before the last change. It is encoded like `baseline`, but pins nothing.
+/// The link parameter for the run before the last change. It is encoded like `baseline`, but does not pin that run as the baseline.
 pub const CHANGED_FROM: &str = "changed-from";
 
-/// Begins a nested link that keeps only this number of faults. Without it, the run before an injected fault would need a whole scenario.
+/// The leading parameter of a nested link that keeps only the scenario's first N faults. Without this parameter, the run before an injected fault
+/// would have to be encoded as a whole scenario.
 const FIRST_FAULTS: &str = "first.faults";
 
 /// The scenario and seed of the run that a link compares with, pinned or not.
@@ -26,23 +27,25 @@ fn faults(document: &Document) -> &[Value] {
         .map_or(&[], Vec::as_slice)
 }
 
-/// The document with only its first faults; `None` unless it has more.
+/// A copy of the document with only its first `count` faults; `None` if that would remove no fault.
 fn with_first_faults(document: &Document, count: usize) -> Option<Document> {
-    let kept = faults(document).split_last()?.1.get(..count)?;
-    let mut shorter = document.clone();
-    shorter.set("faults", kept.into()).ok()?;
-    Some(shorter)
+    let kept_faults = faults(document).split_last()?.1.get(..count)?;
+    let mut truncated = document.clone();
+    truncated.set("faults", kept_faults.into()).ok()?;
+    Some(truncated)
 }
 
 impl Link {
     /// Adds a baseline run, given by its scenario and seed, for the playground to compare this link's run with.
     #[must_use]
     pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
-        let count = faults(document).len();
-        let shorter = with_first_faults(self.start(), count);
-        let prefix = shorter.is_some().then(|| (FIRST_FAULTS, count.to_string()));
+        let fault_count = faults(document).len();
+        let truncated_base = with_first_faults(self.base_document(), fault_count);
+        let prefix = truncated_base
+            .is_some()
+            .then(|| (FIRST_FAULTS, fault_count.to_string()));
         let baseline = Self {
-            original: shorter.unwrap_or_else(|| self.start().clone()),
+            original: truncated_base.unwrap_or_else(|| self.base_document().clone()),
             seed,
             ..Self::to(document.clone())
         };
@@ -65,18 +68,20 @@ impl Link {
 
     /// Decodes the scenario and seed of a baseline run.
     pub(super) fn decode_baseline(&self, settings: &str) -> Result<(Document, u32), Issues> {
-        let baseline = if let Some(whole) = settings.strip_prefix("s1=") {
-            let (whole, seed) = whole.split_once('&').unwrap_or((whole, ""));
-            Self::open(seed, &format!("s1={whole}"))
+        let baseline = if let Some(packed_and_seed) = settings.strip_prefix("s1=") {
+            let (packed, seed_query) = packed_and_seed
+                .split_once('&')
+                .unwrap_or((packed_and_seed, ""));
+            Self::open(seed_query, &format!("s1={packed}"))
         } else {
-            let (first, rest) = settings.split_once('&').unwrap_or((settings, ""));
-            let count = parameter(first, FIRST_FAULTS).and_then(|count| count.parse().ok());
-            let (start, settings) =
-                match count.and_then(|count| with_first_faults(self.start(), count)) {
-                    Some(shorter) => (shorter, rest),
-                    None => (self.start().clone(), settings),
+            let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
+            let count = parameter(first_pair, FIRST_FAULTS).and_then(|count| count.parse().ok());
+            let (base, settings) =
+                match count.and_then(|count| with_first_faults(self.base_document(), count)) {
+                    Some(truncated_base) => (truncated_base, rest),
+                    None => (self.base_document().clone(), settings),
                 };
-            Self::open_with(&format!("lab=&{settings}"), "", |_| Ok(start))
+            Self::open_with(&format!("lab=&{settings}"), "", |_| Ok(base))
         };
         if baseline.problems.is_empty() {
             Ok((baseline.document, baseline.seed))
@@ -86,16 +91,16 @@ impl Link {
     }
 
     /// The base scenario that opening this link loads.
-    fn start(&self) -> &Document {
-        let names_lab = self.lab.is_some() && self.settings().is_some();
-        if names_lab || Origin::of(&self.original).applies_step {
+    fn base_document(&self) -> &Document {
+        let uses_lab_id = self.lab.is_some() && self.settings().is_some();
+        if uses_lab_id || Origin::of(&self.original).applies_step {
             &self.original
         } else {
             &self.document
         }
     }
 
-    /// Differences from the original as pairs of a query, if only controls, parameters and interventions differ.
+    /// The differences from the original scenario as query pairs; `None` if anything but controls, parameters and injected faults differs.
     pub(super) fn settings(&self) -> Option<Vec<(String, String)>> {
         let (mut settings, interventions) = self.changes()?;
         if !interventions.is_empty() {
@@ -110,7 +115,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn reopened(link: &Link) -> Link {
+    fn round_trip(link: &Link) -> Link {
         Link::follow(&link.address()).expect("it opens")
     }
 
@@ -120,7 +125,7 @@ mod tests {
         let mut baseline = link.original.clone();
         baseline.set("workload.users.rate", json!("50/s")).unwrap();
         baseline.intervene(json!({ "at": "5s", "fault": "crash", "target": "db" }));
-        let opened = reopened(&link.clone().compared_with(&baseline, 9));
+        let opened = round_trip(&link.clone().compared_with(&baseline, 9));
         assert_eq!(opened.document, link.document);
         assert_eq!(opened.baseline(), Some((baseline, 9)));
     }
@@ -132,7 +137,7 @@ mod tests {
         document
             .set("nodes.extra", json!({ "kind": "store" }))
             .unwrap();
-        let opened = reopened(&Link::to(document).compared_with(&before, 1));
+        let opened = round_trip(&Link::to(document).compared_with(&before, 1));
         assert_eq!(opened.baseline(), Some((before, 1)));
     }
 
@@ -146,7 +151,7 @@ mod tests {
             before.set("faults", faults).unwrap();
             let mut after = before.clone();
             after.intervene(json!({ "at": "5s", "fault": "crash", "target": "db" }));
-            let opened = reopened(&Link::to(after).compared_with(&before, 1));
+            let opened = round_trip(&Link::to(after).compared_with(&before, 1));
             assert!(opened.shown("baseline").unwrap().len() < 20);
             assert_eq!(opened.baseline().unwrap().0.scenario(), before.scenario());
         }

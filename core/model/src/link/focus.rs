@@ -1,12 +1,12 @@
-//! The link parameters for the request that a figure follows, and for the reader's last fault.
+//! The link parameters for the request that a figure traces, and for the last fault that the user injected.
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_replay::internal::Focus;
 
-/// The request of a paused figure: its arrival time and its number, as in `5.82s,37`.
+/// The link parameter for the request that a paused figure shows: its arrival time and number, as in `5.82s,37`.
 pub const FOLLOW: &str = "follow";
 
-/// The time of the reader's last fault, then the request that was drawn, if any: `5.85s,5.82s,37`.
+/// The link parameter for the time of the user's last injected fault, followed by the request on display, if any: `5.85s,5.82s,37`.
 pub const ACTED: &str = "acted";
 
 /// Splits off a leading time.
@@ -24,7 +24,7 @@ pub fn read_follow(text: &str) -> Option<Focus> {
     })
 }
 
-/// The value of [`FOLLOW`].
+/// Formats the value of [`FOLLOW`].
 pub fn write_follow(focus: Focus) -> String {
     let time = Span(focus.at.0);
     focus
@@ -34,15 +34,15 @@ pub fn write_follow(focus: Focus) -> String {
 
 /// Parses the value of [`ACTED`] into seconds and the request.
 pub fn read_acted(text: &str) -> Option<(f64, Option<Focus>)> {
-    let (time, drawn) = split_time(text)?;
-    let focus = drawn.and_then(read_follow);
-    (focus.is_some() == drawn.is_some()).then_some((time.as_secs(), focus))
+    let (time, focus_text) = split_time(text)?;
+    let focus = focus_text.and_then(read_follow);
+    (focus.is_some() == focus_text.is_some()).then_some((time.as_secs(), focus))
 }
 
-/// The value of [`ACTED`].
-pub fn write_acted((seconds, drawn): (f64, Option<Focus>)) -> String {
+/// Formats the value of [`ACTED`].
+pub fn write_acted((seconds, drawn_request): (f64, Option<Focus>)) -> String {
     let time = Span::from_secs(seconds);
-    drawn.map_or_else(
+    drawn_request.map_or_else(
         || time.to_string(),
         |focus| format!("{time},{}", write_follow(focus)),
     )
@@ -55,7 +55,7 @@ mod tests {
     #[test]
     fn values_round_trip_and_malformed_ones_are_rejected() {
         let at = Instant(3_400_000_001);
-        for drawn in [
+        for focus in [
             None,
             Some(Focus::instant(at)),
             Some(Focus {
@@ -63,7 +63,7 @@ mod tests {
                 request: Some(7),
             }),
         ] {
-            assert_eq!(read_acted(&write_acted((3.5, drawn))), Some((3.5, drawn)));
+            assert_eq!(read_acted(&write_acted((3.5, focus))), Some((3.5, focus)));
         }
         for text in ["", "soon", "1s,", "1s,2s,-1", "1s,2s,3,4"] {
             assert_eq!(read_acted(text), None, "{text}");

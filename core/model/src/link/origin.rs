@@ -1,4 +1,4 @@
-//! Links from other engines, and the lab revision that a link opens.
+//! Chooses the lab revision to open for a link that another engine version created.
 //!
 //! | `e` in the link | opens | reports |
 //! |---|---|---|
@@ -36,17 +36,17 @@ impl Link {
 
     /// Warnings to display for a link created by an older engine version. Unlike `problems`, they do not prevent a run.
     pub fn notices(&self) -> Vec<String> {
-        let engine = self.older_engine().map(|engine| {
+        let engine_notice = self.older_engine().map(|engine| {
             format!(
                 "This link was made with simulation engine version {engine} but now runs on version {ENGINE}, so its results may have changed."
             )
         });
-        let revision = self.revision().map(|engine| {
+        let revision_notice = self.revision().map(|engine| {
             format!(
                 "The lab has changed since this link was made. This link opens the lab as it was in engine version {engine}."
             )
         });
-        engine.into_iter().chain(revision).collect()
+        engine_notice.into_iter().chain(revision_notice).collect()
     }
 
     /// The archived lab revisions that may be needed to open a link. A caller that loads labs itself should also load these,
@@ -72,17 +72,17 @@ impl Link {
             return current;
         }
         let candidates = candidates(query, revisions.iter(), |(engine, _)| *engine);
-        let mut earlier = candidates.into_iter().map(|(engine, document)| {
+        let mut revision_links = candidates.into_iter().map(|(engine, document)| {
             let mut link = Self::open_with(query, fragment, |_| Ok(document.clone()));
             Origin::of_mut(&mut link.original).revision = Some(*engine);
             link
         });
         let chosen = if current.older_engine().is_some() {
-            earlier.next()
+            revision_links.next()
         } else if current.problems.is_empty() {
             None
         } else {
-            earlier.find(|link| link.problems.is_empty())
+            revision_links.find(|link| link.problems.is_empty())
         };
         chosen.unwrap_or(current)
     }
@@ -101,17 +101,17 @@ impl Link {
         })
     }
 
-    /// The revisions that a link may need, from those that are compiled in.
+    /// The compiled-in lab revisions that may be needed to open a link.
     pub(super) fn built_in_revisions(query: &str, fragment: &str) -> Vec<(u32, Document)> {
-        let parsed = |revision: Revision| {
+        let parse_revision = |revision: Revision| {
             let document = Document::parse(revision.text?).expect("a test reads every revision");
             Some((revision.engine, document))
         };
         let needed = Self::revisions_of(query, fragment);
-        needed.into_iter().filter_map(parsed).collect()
+        needed.into_iter().filter_map(parse_revision).collect()
     }
 
-    /// Reads the parameter `e`.
+    /// Reads the parameter `e`, the engine version that created the link.
     pub(super) fn read_engine(&mut self, value: &str) {
         let problem = match value.parse::<u32>() {
             Ok(engine) if engine <= CURRENT_ENGINE => {
@@ -154,7 +154,8 @@ fn candidates<T>(
 
 /// True if a query has a parameter that may apply to one revision of a lab and not to another.
 fn has_settings(query: &str) -> bool {
-    const FOR_ANY_LAB: [&str; 7] = ["lab", "seed", "t", "embed", "view", "theme", "autoplay"];
+    const LAB_INDEPENDENT_NAMES: [&str; 7] =
+        ["lab", "seed", "t", "embed", "view", "theme", "autoplay"];
     let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
-    pairs.any(|(name, _)| !FOR_ANY_LAB.contains(&&*name))
+    pairs.any(|(name, _)| !LAB_INDEPENDENT_NAMES.contains(&&*name))
 }

@@ -1,4 +1,4 @@
-//! JSON in a link: deflated, in base64url.
+//! Encodes JSON for links with DEFLATE and base64url.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -39,20 +39,21 @@ fn inflate_bounded(bytes: &[u8]) -> Result<Vec<u8>, String> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut inflater = Box::<DecompressorOxide>::default();
     let mut text = vec![0; bytes.len().saturating_mul(4).clamp(64, MAX_UNPACKED_BYTES)];
-    let (mut read, mut written) = (0, 0);
+    let (mut bytes_read, mut bytes_written) = (0, 0);
     loop {
-        let rest = bytes.get(read..).unwrap_or_default();
-        let (status, taken, given) = decompress(&mut inflater, rest, &mut text, written, flags);
-        (read, written) = (read + taken, written + given);
+        let rest = bytes.get(bytes_read..).unwrap_or_default();
+        let (status, consumed, produced) =
+            decompress(&mut inflater, rest, &mut text, bytes_written, flags);
+        (bytes_read, bytes_written) = (bytes_read + consumed, bytes_written + produced);
         match status {
-            TINFLStatus::Done if read < bytes.len() => {
-                let more = bytes.len() - read;
+            TINFLStatus::Done if bytes_read < bytes.len() => {
+                let extra_bytes = bytes.len() - bytes_read;
                 return Err(format!(
-                    "expected the link to end after its data, found extra bytes ({more}); copy the link again"
+                    "expected the link to end after its data, found extra bytes ({extra_bytes}); copy the link again"
                 ));
             }
             TINFLStatus::Done => {
-                text.truncate(written);
+                text.truncate(bytes_written);
                 return Ok(text);
             }
             TINFLStatus::HasMoreOutput if text.len() < MAX_UNPACKED_BYTES => {

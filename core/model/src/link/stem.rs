@@ -10,12 +10,12 @@ use super::{DEFAULT_SEED, Link, pack};
 #[doc(alias = "LinkPrefix")]
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Stem {
-    /// The lab and the differences from it.
+    /// The lab id and the overrides, as query pairs.
     settings: Vec<(String, String)>,
     view: Vec<(String, String)>,
     /// The `#` fragment with the whole scenario, if overrides cannot express it.
     fragment: String,
-    /// Engine of the lab revision that the differences refer to; `None` for the current lab.
+    /// The engine version of the lab revision that the overrides apply to; `None` for the current lab.
     revision: Option<u32>,
 }
 
@@ -25,12 +25,12 @@ impl Link {
         if let Some(link) = self.unresolved() {
             return link.stem();
         }
-        let named = self
+        let lab_and_settings = self
             .lab
             .clone()
             .and_then(|lab| Some((lab, self.settings()?)));
-        let revision = self.revision().filter(|_| named.is_some());
-        let (settings, fragment) = match named {
+        let revision = self.revision().filter(|_| lab_and_settings.is_some());
+        let (settings, fragment) = match lab_and_settings {
             Some((lab, mut settings)) => {
                 settings.insert(0, ("lab".to_owned(), lab));
                 (settings, String::new())
@@ -69,9 +69,9 @@ impl Stem {
         };
         query.extend_pairs(view.iter().chain(&self.view));
         // These characters need no escape in a query, and links should be readable.
-        let plain = [("%2F", "/"), ("%3A", ":"), ("%2C", ",")].iter();
-        let query = plain.fold(query.finish(), |query, (escaped, sign)| {
-            query.replace(escaped, sign)
+        let needless_escapes = [("%2F", "/"), ("%3A", ":"), ("%2C", ",")].iter();
+        let query = needless_escapes.fold(query.finish(), |query, (escaped, character)| {
+            query.replace(escaped, character)
         });
         format!("?{query}{}", self.fragment)
     }

@@ -1,4 +1,5 @@
-//! The step of a link. `step` supplies settings, which the link's other settings override; `in-step` supplies only the text.
+//! The lesson step that a link opens. `step` applies the step's settings, which the link's other settings override; `in-step` shows only the step's
+//! text.
 
 use netsplit_scenario::internal::Origin;
 
@@ -29,10 +30,11 @@ impl Link {
         };
         match changed(&self.original, &step.set) {
             Ok(_) if step.set.is_empty() => return link,
-            // The page's links spell out the step's settings. Applied twice, they would add or remove a fault twice.
-            Ok(stepped) if link.problems.is_empty() && link.runs(&stepped) => {}
-            Ok(stepped) => {
-                self.document = stepped;
+            // Links that the playground creates already list the step's settings. Applying them again would add or remove a fault twice.
+            Ok(step_document)
+                if link.problems.is_empty() && link.has_same_scenario(&step_document) => {}
+            Ok(step_document) => {
+                self.document = step_document;
                 link = self.read_all(pairs);
             }
             Err(issues) => link.problems.extend(issues.0),
@@ -41,19 +43,20 @@ impl Link {
         link
     }
 
-    fn runs(&self, document: &Document) -> bool {
+    fn has_same_scenario(&self, document: &Document) -> bool {
         self.document.scenario() == document.scenario()
             && self.document.positions() == document.positions()
     }
 
-    /// The form in which a link with an applied `step` is written: only `step`, or else every setting plus `in-step`.
+    /// Prepares a link whose `step` was applied for encoding. The result has only `step` if the scenario still matches the step, and otherwise every
+    /// setting plus `in-step`.
     pub(super) fn unresolved(&self) -> Option<Self> {
         self.shown("step")
             .filter(|_| Origin::of(&self.original).applies_step)?;
-        let stepped = changed(&self.original, &linked_step(self)?.1.set).ok()?;
+        let step_document = changed(&self.original, &linked_step(self)?.1.set).ok()?;
         let mut link = self.clone();
         Origin::of_mut(&mut link.original).applies_step = false;
-        if self.runs(&stepped) {
+        if self.has_same_scenario(&step_document) {
             link.document = self.original.clone();
         } else {
             link.view.retain(|(name, _)| name != IN_STEP);
@@ -69,26 +72,29 @@ mod tests {
     use super::*;
     use crate::presets;
 
-    fn follow(text: &str) -> Link {
+    fn open_link(text: &str) -> Link {
         Link::follow(text).unwrap_or_else(|issues| panic!("{text}: {issues}"))
     }
 
     #[test]
     fn explicit_settings_override_the_step_and_survive_the_address() {
-        let whole = Link::to(presets::first().document()).address();
-        for (query, meaning) in [
+        let packed_address = Link::to(presets::first().document()).address();
+        for (query, equivalent_query) in [
             ("step=1", "attempts=2"),
             ("step=1&rate=600/s", "attempts=2&rate=600/s"),
             ("attempts=3&step=1", "attempts=3"),
             ("step=1&attempts=1", "attempts=1"),
             ("in-step=1&rate=600/s", "rate=600/s"),
         ] {
-            let expected = follow(&format!("?lab=start&{meaning}")).document;
-            for base in ["?lab=start", &whole] {
-                let link = follow(&base.replacen('?', &format!("?{query}&"), 1));
-                let again = follow(&link.address());
-                assert!(link.runs(&expected) && again.runs(&expected), "{query}");
-                assert_eq!(linked_step(&again).unwrap().0, 0, "{query}");
+            let expected = open_link(&format!("?lab=start&{equivalent_query}")).document;
+            for base in ["?lab=start", &packed_address] {
+                let link = open_link(&base.replacen('?', &format!("?{query}&"), 1));
+                let reopened_link = open_link(&link.address());
+                assert!(
+                    link.has_same_scenario(&expected) && reopened_link.has_same_scenario(&expected),
+                    "{query}"
+                );
+                assert_eq!(linked_step(&reopened_link).unwrap().0, 0, "{query}");
             }
         }
     }
@@ -97,16 +103,20 @@ mod tests {
     #[ignore = "slow: cargo xtask test"]
     fn every_step_is_applied_once_whether_or_not_the_link_spells_it_out() {
         for preset in presets::all() {
-            let lab = follow(&format!("?lab={}", preset.id));
+            let lab = open_link(&format!("?lab={}", preset.id));
             for (number, step) in (1..).zip(&lab.document.scenario().unwrap().story.tries.0) {
                 let document = changed(&lab.original, &step.set).unwrap();
-                let spelled = Link {
+                let explicit_link = Link {
                     document,
                     ..lab.clone()
                 };
-                for address in [lab.address(), spelled.address()] {
-                    let link = follow(&address.replacen('?', &format!("?step={number}&"), 1));
-                    assert!(link.runs(&spelled.document), "{} {number}", preset.id);
+                for address in [lab.address(), explicit_link.address()] {
+                    let link = open_link(&address.replacen('?', &format!("?step={number}&"), 1));
+                    assert!(
+                        link.has_same_scenario(&explicit_link.document),
+                        "{} {number}",
+                        preset.id
+                    );
                 }
             }
         }

@@ -23,7 +23,7 @@ pub const VIEW_NAMES: [&str; 17] = [
     "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
 ];
 
-/// True for the name of a view setting. [`VIEW_NAMES`] keeps its released length, so it lacks the later ones.
+/// True if `name` is a view setting. The length of [`VIEW_NAMES`] is part of the released API, so newer names are listed here.
 pub fn is_view_name(name: &str) -> bool {
     ["figure", IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name) || VIEW_NAMES.contains(&name)
 }
@@ -43,7 +43,7 @@ impl Link {
     pub(super) fn check_view(&mut self) {
         let mut view = std::mem::take(&mut self.view);
         view.retain(|(name, value)| {
-            let allowed = self.allowed(name, value);
+            let allowed = self.expected_if_invalid(name, value);
             let is_valid = allowed.is_none();
             self.problems.extend(allowed.map(|allowed| Issue {
                 path: name.clone(),
@@ -69,17 +69,17 @@ impl Link {
 
     /// The playback range in seconds, if the link sets `from` or `to`.
     pub fn window(&self) -> Option<(f64, f64)> {
-        let [from, to] = ["from", "to"].map(|end| self.moment(end).map(Span::as_secs));
+        let [from, to] = ["from", "to"].map(|end| self.time_setting(end).map(Span::as_secs));
         from.or(to)?;
         Some((from.unwrap_or(0.0), to.unwrap_or(f64::INFINITY))).filter(|(from, to)| from < to)
     }
 
-    fn moment(&self, name: &str) -> Option<Span> {
+    fn time_setting(&self, name: &str) -> Option<Span> {
         self.shown(name)?.parse().ok()
     }
 
     /// Describes the allowed values if `value` is invalid for the view setting `name`.
-    fn allowed(&self, name: &str, value: &str) -> Option<String> {
+    fn expected_if_invalid(&self, name: &str, value: &str) -> Option<String> {
         let one_of = |words: &[&str]| {
             let is_listed = words.contains(&value);
             (!is_listed).then(|| format!("one of {}", words.join(", ")))
@@ -102,45 +102,45 @@ impl Link {
             }
             "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
                 .then(|| format!("a name of at most {LONGEST_NAME} characters")),
-            "step" | IN_STEP => self.unknown_step(value),
+            "step" | IN_STEP => self.validate_step(value),
             FOLLOW => read_follow(value)
                 .is_none()
                 .then(|| "a request's arrival time and number, such as 5.82s,37".to_owned()),
             ACTED => read_acted(value).is_none().then(|| {
                 "a time and an optional request, such as 5.85s or 5.85s,5.82s,37".to_owned()
             }),
-            "controls" => self.unknown_control(value),
-            "select" => self.unknown_part(value),
+            "controls" => self.validate_controls(value),
+            "select" => self.validate_selection(value),
             "figure" => unknown_figure(value, &crate::runner::plan(&self.document).ok()?),
             _ => None,
         }
     }
 
-    fn unknown_control(&self, names: &str) -> Option<String> {
+    fn validate_controls(&self, names: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
-        let known = control_names(&scenario.controls);
-        let mut wanted = names.split(',').filter(|name| !name.is_empty());
+        let known_names = control_names(&scenario.controls);
+        let mut requested_names = names.split(',').filter(|name| !name.is_empty());
         let is_path = |name| path_control(&self.document, &self.document, name).is_some();
-        let are_known =
-            wanted.all(|name| known.iter().any(|control| control == name) || is_path(name));
+        let are_known = requested_names
+            .all(|name| known_names.iter().any(|control| control == name) || is_path(name));
         (!are_known).then(|| {
             format!(
                 "a list of {} or parameter paths, or an empty value",
-                known.join(", ")
+                known_names.join(", ")
             )
         })
     }
 
     /// Validates a story step number. Steps count from 1, as on the page.
-    fn unknown_step(&self, number: &str) -> Option<String> {
-        let tries = self.document.scenario().ok()?.story.tries.0.len();
+    fn validate_step(&self, number: &str) -> Option<String> {
+        let step_count = self.document.scenario().ok()?.story.tries.0.len();
         let is_known = number
             .parse()
-            .is_ok_and(|number| (1..=tries).contains(&number));
-        (!is_known).then(|| format!("the number of a suggested experiment, from 1 to {tries}"))
+            .is_ok_and(|number| (1..=step_count).contains(&number));
+        (!is_known).then(|| format!("the number of a suggested experiment, from 1 to {step_count}"))
     }
 
-    fn unknown_part(&self, name: &str) -> Option<String> {
+    fn validate_selection(&self, name: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
         let is_known = match (name.split_once("->"), name.split_once('/')) {
             (Some((caller, callee)), _) => [caller, callee]
@@ -161,9 +161,9 @@ impl Link {
         })
     }
 
-    /// Checks that the part of the run that is played ends after it begins.
+    /// Checks that the playback range ends after it begins.
     fn check_window(&mut self) {
-        if let (Some(from), Some(to)) = (self.moment("from"), self.moment("to"))
+        if let (Some(from), Some(to)) = (self.time_setting("from"), self.time_setting("to"))
             && from >= to
         {
             let problem = format!("expected a time after `from` ({from}), found {to}");
@@ -188,7 +188,7 @@ mod tests {
 
     #[test]
     fn invalid_view_settings_are_reported_and_dropped() {
-        for (part, words) in [
+        for (query, expected_text) in [
             ("view=map", "one of both, diagram, charts"),
             ("embed=yes", "one of 0, 1"),
             ("autoplay=2", "one of 0, 1"),
@@ -211,14 +211,17 @@ mod tests {
                 "at most 40 characters",
             ),
         ] {
-            let link = Link::open(&format!("lab=start&{part}"), "");
+            let link = Link::open(&format!("lab=start&{query}"), "");
             let [problem] = link.problems.as_slice() else {
-                panic!("{part}: {:?}", link.problems);
+                panic!("{query}: {:?}", link.problems);
             };
-            assert!(problem.problem.contains(words), "{part}: {problem}");
-            let (name, value) = part
+            assert!(
+                problem.problem.contains(expected_text),
+                "{query}: {problem}"
+            );
+            let (name, value) = query
                 .rsplit_once('&')
-                .unwrap_or(("", part))
+                .unwrap_or(("", query))
                 .1
                 .split_once('=')
                 .unwrap();
@@ -228,7 +231,7 @@ mod tests {
 
     #[test]
     fn valid_view_settings_are_kept() {
-        for part in [
+        for query in [
             "embed=1&view=diagram&theme=dark&autoplay=1&controls=rate,latency",
             "from=1s&to=2.5s&tab=space-time&select=app/2",
             "select=lb->app&controls=",
@@ -238,8 +241,8 @@ mod tests {
             "name-a=No+retries&name-b=A+budget",
             "embed=1&tiles=p99,availability&step=1",
         ] {
-            let link = Link::open(&format!("lab=start&{part}"), "");
-            assert_eq!(link.problems, [], "{part}");
+            let link = Link::open(&format!("lab=start&{query}"), "");
+            assert_eq!(link.problems, [], "{query}");
         }
     }
 }

@@ -28,7 +28,7 @@ macro_rules! revisions {
     };
 }
 
-/// One line for each file, such as `"start" @ 1,` for `start.e1.json`.
+/// The archived revisions, one line for each file: `"start" @ 1,` stands for `start.e1.json`.
 const REVISIONS: &[Revision] = revisions![
     "consistency-spectrum" @ 4,
     "double-spend" @ 4,

@@ -28,7 +28,7 @@ pub const QUESTIONS: [(&str, &str); 12] = [
     ("Do I need more than one machine yet?", "start-simple"),
 ];
 
-/// Stop words.
+/// Common words that the search ignores. Each word has a space on both sides.
 const STOP_WORDS: &str = " a an and are at by can do does for from get has have how i if in is it me my not of on one or the three to two \
                        vs was what when where which who why with ";
 
@@ -58,8 +58,8 @@ const PREFIX_SCORE: u32 = 7;
 const SYNONYM_SCORE: u32 = 4;
 const TYPO_SCORE: u32 = 3;
 
-/// Searches `all` for the labs that match the most words of the query `query`, best first. The flag is true if the matches
-/// are only approximate, as after a typo.
+/// Searches `all` for the labs that match the most words of `query`, best first. The returned flag is true if the matches are only approximate, as
+/// after a typo.
 pub fn search<'a>(all: &'a [Listed], query: &str) -> (Vec<&'a Listed>, bool) {
     search_with_keywords(all, &[], query)
 }
@@ -77,11 +77,11 @@ pub fn search_with_keywords<'a>(
         return (exact, false);
     }
     let approximate = best_matches(all, keywords, &query, &phrase, typo_score);
-    let is_near = !approximate.is_empty();
-    (approximate, is_near)
+    let is_approximate = !approximate.is_empty();
+    (approximate, is_approximate)
 }
 
-/// The words of a text without stop words, unless it has only stop words.
+/// Splits a text into words and removes the stop words, unless that would leave no word.
 fn words(text: &str) -> Vec<&str> {
     let tokens: Vec<&str> = tokenize(text).filter(|word| !word.is_empty()).collect();
     let mut significant = tokens.clone();
@@ -120,10 +120,10 @@ fn best_matches<'a>(
     let mut scored: Vec<_> = scored.collect();
     let max_matched = scored
         .iter()
-        .map(|&(matched, _, _)| matched)
+        .map(|&(match_count, _, _)| match_count)
         .max()
         .unwrap_or(0);
-    scored.retain(|&(matched, _, _)| max_matched > 0 && matched == max_matched);
+    scored.retain(|&(match_count, _, _)| max_matched > 0 && match_count == max_matched);
     sort::by_key(&mut scored, |&(_, score, _)| Reverse(score));
     scored.into_iter().map(|(_, _, lab)| lab).collect()
 }
@@ -153,7 +153,7 @@ fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
         .sum()
 }
 
-/// The score of a word in a lab. A match in the title counts more than one in a metric name.
+/// Scores one query word against a lab. A match in the title counts more than a match in a metric name.
 fn lab_score(lab: &Listed, keywords: &[String], query: &str, score: fn(&str, &str) -> u32) -> u32 {
     let [keywords, controls, metrics] =
         [keywords, &lab.controls[..], &lab.metrics[..]].map(|words| words.join(" "));
@@ -183,7 +183,7 @@ fn match_score(query: &str, word: &str) -> u32 {
         PREFIX_SCORE
     } else if SYNONYMS
         .iter()
-        .any(|group| has_prefix(group, stem) && has_whole(group, word))
+        .any(|group| has_prefix(group, stem) && has_whole_word(group, word))
     {
         SYNONYM_SCORE
     } else {
@@ -196,28 +196,28 @@ fn has_prefix(group: &str, stem: &str) -> bool {
     stem.len() > 2 && group.split(' ').any(|word| word.starts_with(stem))
 }
 
-/// True if a group has the word itself, with any ending: "SLO" is no synonym of "slow".
-fn has_whole(group: &str, word: &str) -> bool {
+/// True if the synonym group contains `word`, ignoring suffixes. A prefix is not enough: "SLO" is not a synonym of "slow".
+fn has_whole_word(group: &str, word: &str) -> bool {
     group.split(' ').any(|synonym| stem(synonym) == stem(word))
 }
 
 /// Strips a word's suffix, so that "hedging", "hedged" and "hedges" match.
 fn stem(word: &str) -> &str {
     let endings = ["ing", "ies", "ed", "es", "s", "y", "e"];
-    let cut = endings.iter().find_map(|ending| word.strip_suffix(ending));
-    cut.filter(|stem| stem.len() > 2).unwrap_or(word)
+    let without_suffix = endings.iter().find_map(|ending| word.strip_suffix(ending));
+    without_suffix.filter(|stem| stem.len() > 2).unwrap_or(word)
 }
 
 /// Scores a word that differs from the query word by a typo.
 fn typo_score(query: &str, word: &str) -> u32 {
-    let typos = if query.len() < 4 {
+    let max_typos = if query.len() < 4 {
         0
     } else {
         1 + query.len() / 9
     };
-    let is_near =
-        word.len().abs_diff(query.len()) <= typos && strsim::osa_distance(word, query) <= typos;
-    if is_near { TYPO_SCORE } else { 0 }
+    let is_similar = word.len().abs_diff(query.len()) <= max_typos
+        && strsim::osa_distance(word, query) <= max_typos;
+    if is_similar { TYPO_SCORE } else { 0 }
 }
 
 #[cfg(test)]
@@ -225,8 +225,8 @@ mod tests {
     use super::*;
     use crate::presets;
 
-    fn listed() -> Vec<Listed> {
-        let listed = |preset: &presets::Preset| {
+    fn gallery_entries() -> Vec<Listed> {
+        let to_entry = |preset: &presets::Preset| {
             let scenario = preset.document().scenario().expect("a preset");
             let controls = scenario.controls.iter();
             Listed {
@@ -238,19 +238,19 @@ mod tests {
                 metrics: vec!["Latency p99".to_owned()],
             }
         };
-        presets::all().iter().map(listed).collect()
+        presets::all().iter().map(to_entry).collect()
     }
 
     #[test]
     #[ignore = "slow: cargo xtask test"]
     fn search_finds_labs_by_everyday_terms() {
-        let labs = listed();
-        let keywords = |preset: &presets::Preset| {
+        let labs = gallery_entries();
+        let keywords_of = |preset: &presets::Preset| {
             let scenario = preset.document().scenario().expect("a preset");
             scenario.story.keywords.clone()
         };
-        let keywords: Vec<_> = presets::all().iter().map(keywords).collect();
-        for (words, lab) in [
+        let keywords: Vec<_> = presets::all().iter().map(keywords_of).collect();
+        for (query, lab) in [
             ("hedging", "hedged-requests"),
             ("cap theorem", "cap"),
             ("split brain", "raft-partition"),
@@ -260,9 +260,9 @@ mod tests {
             ("circuit braeker", "circuit-breaker"),
             ("cache expires", "cache-stampede"),
         ] {
-            let (results, _) = search_with_keywords(&labs, &keywords, words);
-            let first: Vec<_> = results.iter().take(5).map(|lab| lab.id.as_str()).collect();
-            assert!(first.contains(&lab), "{words}: {first:?}");
+            let (results, _) = search_with_keywords(&labs, &keywords, query);
+            let top_ids: Vec<_> = results.iter().take(5).map(|lab| lab.id.as_str()).collect();
+            assert!(top_ids.contains(&lab), "{query}: {top_ids:?}");
         }
         assert!(search(&labs, "nonsense").0.is_empty());
     }

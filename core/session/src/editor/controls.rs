@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Design, edit_error};
 
-/// A new slider spans this factor around the current value, within the parameter's range.
+/// A new slider runs from the current value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
 impl Design {
@@ -16,25 +16,25 @@ impl Design {
         let mut design = self.clone();
         let controls = design.value["controls"].take();
         let mut controls = controls.as_array().cloned().unwrap_or_default();
-        let before = controls.len();
+        let old_count = controls.len();
         controls.retain(|control| control["path"] != path);
-        if controls.len() == before {
+        if controls.len() == old_count {
             let names: Vec<_> = controls
                 .iter()
                 .filter_map(|control| control["name"].as_str())
                 .collect();
-            let new = self.new_control(path, &names)?;
-            controls.push(new);
+            let added_control = self.new_control(path, &names)?;
+            controls.push(added_control);
         }
         design.value["controls"] = controls.into();
         design.validate_and_prune()
     }
 
-    fn new_control(&self, path: &str, taken: &[&str]) -> Result<Value, Issues> {
+    fn new_control(&self, path: &str, used_names: &[&str]) -> Result<Value, Issues> {
         let document = self.document()?;
-        let (owner, _) = path.rsplit_once('.').unwrap_or_default();
-        let listed = parameters(&document, &document, owner);
-        let state = listed.into_iter().find(|state| state.name == path);
+        let (parent_path, _) = path.rsplit_once('.').unwrap_or_default();
+        let siblings = parameters(&document, &document, parent_path);
+        let state = siblings.into_iter().find(|state| state.name == path);
         let state = state.ok_or_else(|| {
             edit_error(format!(
                 "this scenario has no parameter at {}; expected a path such as nodes.app.replicas",
@@ -42,30 +42,33 @@ impl Design {
             ))
         })?;
         let mut parts = path.split('.');
-        let part = parts.nth(1).unwrap_or_default();
+        let owner_name = parts.nth(1).unwrap_or_default();
         let mut control = Map::new();
-        control.insert("name".to_owned(), unused_control_name(path, taken).into());
+        control.insert(
+            "name".to_owned(),
+            unused_control_name(path, used_names).into(),
+        );
         control.insert(
             "label".to_owned(),
-            format!("{}: {}", self.label(part), state.label.to_lowercase()).into(),
+            format!("{}: {}", self.label(owner_name), state.label.to_lowercase()).into(),
         );
         control.insert("path".to_owned(), path.into());
         if let Editor::Slider {
             kind,
             min,
             max,
-            magnitude: Some(now),
+            magnitude: Some(current_value),
             ..
         } = state.editor
-            && now > 0.0
+            && current_value > 0.0
         {
             control.insert(
                 "from".to_owned(),
-                kind.value((now / SLIDER_RANGE_FACTOR).max(min)),
+                kind.value((current_value / SLIDER_RANGE_FACTOR).max(min)),
             );
             control.insert(
                 "to".to_owned(),
-                kind.value((now * SLIDER_RANGE_FACTOR).min(max)),
+                kind.value((current_value * SLIDER_RANGE_FACTOR).min(max)),
             );
         }
         Ok(json!(control))
@@ -73,8 +76,8 @@ impl Design {
 }
 
 /// A control name for links: the shortest suffix of the path that is not taken.
-fn unused_control_name(path: &str, taken: &[&str]) -> String {
-    let plain = |c: char| {
+fn unused_control_name(path: &str, used_names: &[&str]) -> String {
+    let to_slug_char = |c: char| {
         if c.is_ascii_alphanumeric() {
             c.to_ascii_lowercase()
         } else {
@@ -83,12 +86,12 @@ fn unused_control_name(path: &str, taken: &[&str]) -> String {
     };
     let parts: Vec<String> = path
         .split('.')
-        .map(|part| part.chars().map(plain).collect())
+        .map(|part| part.chars().map(to_slug_char).collect())
         .collect();
     let names = (1..=parts.len()).map(|count| parts[parts.len() - count..].join("-"));
-    let mut unused_control_name =
-        names.filter(|name| is_name(name) && !taken.contains(&name.as_str()) && !is_reserved(name));
-    unused_control_name
+    let mut free_names = names
+        .filter(|name| is_name(name) && !used_names.contains(&name.as_str()) && !is_reserved(name));
+    free_names
         .next()
-        .unwrap_or_else(|| format!("control-{}", taken.len() + 1))
+        .unwrap_or_else(|| format!("control-{}", used_names.len() + 1))
 }

@@ -1,4 +1,4 @@
-//! Writes the values that a new node implies, where the default would mislead.
+//! Adjusts the settings whose defaults would give misleading results after a node is added.
 
 use netsplit_base::params::Issues;
 use netsplit_model::node_kinds;
@@ -7,17 +7,17 @@ use serde_json::Value;
 use super::Design;
 
 impl Design {
-    /// Puts the nodes that an edit has added beside the selected node, if no other node is in the default region.
+    /// Moves newly added nodes to the selected node's zone, if no existing node is in their default region.
     pub(super) fn place_new_nodes(mut self, selected: Option<&str>) -> Result<Self, Issues> {
         let (before, after) = (self.original.scenario()?, self.document()?.scenario()?);
         let zone = |node| node_kinds::of(node).hosting().zones.first();
         let region = |node| zone(node).and_then(|zone| zone.split('/').next());
         let neighbour = selected.and_then(|part| before.nodes.get(part.rsplit("->").next()?));
-        let target = neighbour.or(before.nodes.values().next()).and_then(zone);
+        let target_zone = neighbour.or(before.nodes.values().next()).and_then(zone);
         let mut document = (*self.document()?).clone();
         for (name, node) in &after.nodes {
             if before.nodes.values().all(|old| region(old) != region(node)) {
-                document.set(&format!("nodes.{name}.zone"), target.cloned().into())?;
+                document.set(&format!("nodes.{name}.zone"), target_zone.cloned().into())?;
             }
         }
         if *document.value() == self.value {
@@ -27,24 +27,27 @@ impl Design {
         self.validate_and_prune()
     }
 
-    /// Only writes start a transaction, so a client without a mix sends writes once it reaches an orchestrator.
+    /// Switches a client that has no request mix to writes when it first reaches an orchestrator, because only writes start a transaction.
     pub(super) fn send_writes(mut self) -> Result<Self, Issues> {
         let mut callers = self.transaction_callers()?;
-        let is_open = |workload: &Value| {
+        let has_default_mix = |workload: &Value| {
             workload.is_object() && workload["mix"].is_null() && workload["journey"].is_null()
         };
-        callers.retain(|name| is_open(&self.value["workload"][name]));
+        callers.retain(|name| has_default_mix(&self.value["workload"][name]));
         if callers.is_empty() {
             return Ok(self);
         }
-        let earlier = Self::of(&self.original)?.transaction_callers()?;
-        for client in callers.iter().filter(|name| !earlier.contains(name)) {
+        let original_callers = Self::of(&self.original)?.transaction_callers()?;
+        for client in callers
+            .iter()
+            .filter(|name| !original_callers.contains(name))
+        {
             self.value["workload"][client]["mix"]["reads"] = "0%".into();
         }
         self.validate_and_prune()
     }
 
-    /// The orchestrators, and the nodes that call them directly or through others.
+    /// The names of the orchestrators and of the nodes that call them, directly or indirectly.
     fn transaction_callers(&self) -> Result<Vec<String>, Issues> {
         let nodes = self.value["nodes"].as_object().into_iter().flatten();
         let mut names: Vec<_> = nodes

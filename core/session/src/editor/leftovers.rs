@@ -22,7 +22,7 @@ const DROPPABLE_SECTIONS: &[(&str, usize, &str)] = &[
 impl Design {
     /// Validates the design, dropping the items that the edit has invalidated. An item that was invalid before is never dropped.
     pub(super) fn validate_and_prune(mut self) -> Result<Self, Issues> {
-        let earlier = OnceCell::new();
+        let original_issues = OnceCell::new();
         loop {
             let document = self.document()?;
             let issues = match experiment::plan(&document) {
@@ -32,10 +32,10 @@ impl Design {
                 }
                 Err(issues) => issues,
             };
-            let earlier =
-                earlier.get_or_init(|| experiment::plan(&self.original).err().unwrap_or_default());
+            let existing_issues = original_issues
+                .get_or_init(|| experiment::plan(&self.original).err().unwrap_or_default());
             let is_new = |path: &&str| {
-                earlier
+                existing_issues
                     .0
                     .iter()
                     .all(|old| section(&old.path) != section(path))
@@ -67,12 +67,12 @@ impl Design {
 
     /// Drops the item that contains `path` if its section is in [`DROPPABLE_SECTIONS`], and returns its description.
     fn drop_at(&mut self, path: &str) -> Option<String> {
-        let (_, length, word) = DROPPABLE_SECTIONS
+        let (_, segment_count, noun) = DROPPABLE_SECTIONS
             .iter()
-            .find(|(list, ..)| section(path) == *list)?;
-        let item = path.split('.').nth(length - 1)?;
+            .find(|(key, ..)| section(path) == *key)?;
+        let item = path.split('.').nth(segment_count - 1)?;
         let mut parent = &mut self.value;
-        for part in path.split('.').take(length - 1) {
+        for part in path.split('.').take(segment_count - 1) {
             parent = parent.get_mut(part)?;
         }
         let (name, item) = match parent {
@@ -86,7 +86,7 @@ impl Design {
         let name_keys = ["label", "name", "says", "want", "fault"].iter();
         let mut descriptions = name_keys.filter_map(|key| item.get(key)?.as_str());
         Some(format!(
-            "{word} {}",
+            "{noun} {}",
             name.or_else(|| descriptions.next()).unwrap_or_default()
         ))
     }
@@ -94,5 +94,5 @@ impl Design {
 
 /// The first key of a path.
 fn section(path: &str) -> &str {
-    path.split_once('.').map_or(path, |(first, _)| first)
+    path.split_once('.').map_or(path, |(key, _)| key)
 }

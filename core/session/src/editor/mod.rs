@@ -130,7 +130,7 @@ struct Design {
     original: Rc<Document>,
     /// The document most recently built from `value`, which caches its parsed scenario.
     parsed: RefCell<Rc<Document>>,
-    /// The plan from the last validation, with which every edit of the system ends.
+    /// The plan from the most recent validation. Every edit of the system ends with a validation.
     plan: Option<Arc<Plan>>,
     palette: Rc<Palette>,
     /// Descriptions of the items that the edit invalidated and removed.
@@ -169,7 +169,7 @@ impl Design {
         self
     }
 
-    /// Kind of a node.
+    /// The kind of the node `name`, or an error if there is no such node.
     fn kind(&self, name: &str) -> Result<&str, Issues> {
         let kind = self.value["nodes"].get(name).map(|node| &node["kind"]);
         kind.and_then(Value::as_str).ok_or_else(|| {
@@ -212,34 +212,34 @@ impl Design {
     }
 
     fn add(&self, kind: &str, at: Option<&str>) -> Result<(Self, Option<String>), Issues> {
-        let part = self.palette.part(kind)?.clone();
+        let template = self.palette.part(kind)?.clone();
         let name = self.unused_name(kind);
-        let with = |alone: bool| {
+        let with_node = |with_dependencies: bool| {
             let mut design = self.clone();
-            design.add_template(&part, &name, alone);
+            design.add_template(&template, &name, with_dependencies);
             design
         };
-        let entry = part.entry.replace("$new", &name);
+        let entry = template.entry.replace("$new", &name);
         let design = match (at, self.call_at(at)?) {
-            (_, Some((from, to))) => first(&[
-                &|| with(false).insert_between(&from, &name, &to),
-                &|| with(false).connect(&to, &name),
-                &|| with(false).insert_before(&name, &to),
-                &|| with(true).connect(&to, &entry),
+            (_, Some((from, to))) => first_valid(&[
+                &|| with_node(false).insert_between(&from, &name, &to),
+                &|| with_node(false).connect(&to, &name),
+                &|| with_node(false).insert_before(&name, &to),
+                &|| with_node(true).connect(&to, &entry),
             ]),
-            // A saga or a broker could call the selected service, but would get no requests there.
-            (Some(at), None) if matches!(kind, "orchestrator" | "broker") => first(&[
-                &|| with(true).connect(at, &entry),
-                &|| with(false).insert_before(&name, at),
+            // A saga or a broker is preferably added downstream of the selected service, because it would get no requests upstream.
+            (Some(at), None) if matches!(kind, "orchestrator" | "broker") => first_valid(&[
+                &|| with_node(true).connect(at, &entry),
+                &|| with_node(false).insert_before(&name, at),
             ]),
-            (Some(at), None) => first(&[
-                &|| with(false).connect(at, &name),
-                &|| with(false).insert_before(&name, at),
-                &|| with(true).connect(at, &entry),
+            (Some(at), None) => first_valid(&[
+                &|| with_node(false).connect(at, &name),
+                &|| with_node(false).insert_before(&name, at),
+                &|| with_node(true).connect(at, &entry),
             ]),
             (None, None) => {
-                first(&[&|| with(false).validate_and_prune(), &|| with(true).validate_and_prune()]).map_err(|_| {
-                    let title = &part.title;
+                first_valid(&[&|| with_node(false).validate_and_prune(), &|| with_node(true).validate_and_prune()]).map_err(|_| {
+                    let title = &template.title;
                     edit_error(format!(
                         "{title} needs another node to call; first select that node, or a call to insert it into"
                     ))
@@ -257,23 +257,23 @@ impl Design {
         if let Some((from, to)) = at.split_once("->") {
             return Ok(Some((from.to_owned(), to.to_owned())));
         }
-        let only = self
+        let single_callee = self
             .has_single_callee(at)?
             .then(|| self.callees(at))
             .transpose()?;
-        let callee = only.and_then(|callees| callees.into_iter().next());
+        let callee = single_callee.and_then(|callees| callees.into_iter().next());
         Ok(callee.map(|callee| (at.to_owned(), callee)))
     }
 
-    /// Adds a palette entry to the design. With `alone`, also adds the nodes that it depends on.
-    fn add_template(&mut self, part: &Part, name: &str, alone: bool) {
+    /// Adds a palette entry to the design. If `with_dependencies` is true, also adds the nodes that the entry depends on.
+    fn add_template(&mut self, part: &Part, name: &str, with_dependencies: bool) {
         let names = [("$new", name)];
         let existing_workload = self.value["workload"]
             .as_object()
             .and_then(|workloads| workloads.values().next().cloned());
         wiring::merge(&mut self.value, &part.adds, &names);
-        if let Some(with) = part.alone.as_ref().filter(|_| alone) {
-            wiring::merge(&mut self.value, with, &names);
+        if let Some(dependencies) = part.alone.as_ref().filter(|_| with_dependencies) {
+            wiring::merge(&mut self.value, dependencies, &names);
         }
         // A new client copies the workload of an existing client.
         if let (Some(existing_workload), Some(workload)) =
@@ -288,22 +288,26 @@ impl Design {
 
     /// Inserts the node `new` into the call from `from` to `to`.
     fn insert_between(&self, from: &str, new: &str, to: &str) -> Result<Self, Issues> {
-        let mut behind = self.clone();
-        behind.wire(new, to)?;
-        behind.redirect(from, to, new);
-        behind.validate_and_prune().or_else(|edit_error| {
-            let mut anew = self.clone();
-            anew.wire(new, to)?;
-            anew.cut(from, to);
-            let call = format!("{from}->{to}");
-            if self.value["calls"]
-                .get(&call)
-                .is_some_and(|policies| *policies != json!({}))
-            {
-                anew.dropped.push(format!("call policies of {call}"));
-            }
-            anew.connect(from, new).map_err(|_| edit_error)
-        })
+        let mut redirected_design = self.clone();
+        redirected_design.wire(new, to)?;
+        redirected_design.redirect(from, to, new);
+        redirected_design
+            .validate_and_prune()
+            .or_else(|edit_error| {
+                let mut rewired_design = self.clone();
+                rewired_design.wire(new, to)?;
+                rewired_design.cut(from, to);
+                let call = format!("{from}->{to}");
+                if self.value["calls"]
+                    .get(&call)
+                    .is_some_and(|policies| *policies != json!({}))
+                {
+                    rewired_design
+                        .dropped
+                        .push(format!("call policies of {call}"));
+                }
+                rewired_design.connect(from, new).map_err(|_| edit_error)
+            })
     }
 
     /// Makes `new` call `to`. A pass-through node, such as a load balancer, also takes over the callers of `to`.
@@ -322,56 +326,56 @@ impl Design {
 
     fn duplicate(&self, name: &str) -> Result<(Self, Option<String>), Issues> {
         self.kind(name)?;
-        let new = self.unused_name(name.trim_end_matches(|c: char| c.is_ascii_digit()));
+        let copy_name = self.unused_name(name.trim_end_matches(|c: char| c.is_ascii_digit()));
         let mut design = self.clone();
-        let copy = |section: &mut Value| {
+        let copy_entry = |section: &mut Value| {
             if let Some(entry) = section.get(name).cloned() {
-                section[&new] = entry;
+                section[&copy_name] = entry;
             }
         };
-        copy(&mut design.value["nodes"]);
-        copy(&mut design.value["workload"]);
-        let number = new.trim_start_matches(|c: char| !c.is_ascii_digit());
-        let node = &mut design.value["nodes"][&new];
+        copy_entry(&mut design.value["nodes"]);
+        copy_entry(&mut design.value["workload"]);
+        let number = copy_name.trim_start_matches(|c: char| !c.is_ascii_digit());
+        let node = &mut design.value["nodes"][&copy_name];
         node["label"] = format!("{} {number}", self.label(name)).into();
         node.as_object_mut().map(|node| node.remove("place"));
-        design.copy_policies(name, &new);
+        design.copy_policies(name, &copy_name);
         for caller in self.callers(name)? {
             // A caller that supports only one callee keeps calling the original.
             if !self.has_single_callee(&caller)? {
-                design = design.connect(&caller, &new)?;
+                design = design.connect(&caller, &copy_name)?;
             }
         }
-        Ok((design.validate_and_prune()?, Some(new)))
+        Ok((design.validate_and_prune()?, Some(copy_name)))
     }
 
     fn remove(&self, part: &str) -> Result<Self, Issues> {
         if let Some((from, to)) = part.split_once("->") {
             if self.has_single_callee(from)? {
-                let says = format!(
+                let message = format!(
                     "{} must call exactly one node, so its call cannot be removed; connect it to another node instead",
                     self.label(from)
                 );
-                return Err(edit_error(says));
+                return Err(edit_error(message));
             }
             let mut design = self.clone();
             design.cut(from, to);
             return design.validate_and_prune();
         }
-        let passes = self.palette.part(self.kind(part)?)?.passes;
-        let behind = self.callees(part)?.into_iter().next();
+        let is_pass_through = self.palette.part(self.kind(part)?)?.passes;
+        let first_callee = self.callees(part)?.into_iter().next();
         let mut design = self.clone();
         for caller in self.callers(part)? {
-            match &behind {
-                Some(behind) if passes || self.has_single_callee(&caller)? => {
-                    design.redirect(&caller, part, behind);
+            match &first_callee {
+                Some(callee) if is_pass_through || self.has_single_callee(&caller)? => {
+                    design.redirect(&caller, part, callee);
                 }
                 _ if self.has_single_callee(&caller)? => {
                     let (caller, part) = (self.label(&caller), self.label(part));
-                    let says = format!(
+                    let message = format!(
                         "{part} is the only node that {caller} calls, so it cannot be removed; first connect the caller to another node, or remove {caller}"
                     );
-                    return Err(edit_error(says));
+                    return Err(edit_error(message));
                 }
                 _ => design.cut(&caller, part),
             }
@@ -387,19 +391,19 @@ impl Design {
 
     /// An unused node name that is also not the prefix of another name.
     fn unused_name(&self, base: &str) -> String {
-        let taken = |name: &str| {
+        let is_taken = |name: &str| {
             let nodes = self.value["nodes"]
                 .as_object()
                 .into_iter()
                 .flat_map(Map::keys);
-            let within = format!("{name}-");
+            let prefix = format!("{name}-");
             nodes
                 .into_iter()
-                .any(|taken| taken == name || taken.starts_with(&within))
+                .any(|existing_name| existing_name == name || existing_name.starts_with(&prefix))
         };
-        let mut numbered = (2..).map(|number| format!("{base}{number}"));
-        if taken(base) {
-            numbered.find(|name| !taken(name)).unwrap_or_default()
+        let mut candidates = (2..).map(|number| format!("{base}{number}"));
+        if is_taken(base) {
+            candidates.find(|name| !is_taken(name)).unwrap_or_default()
         } else {
             base.to_owned()
         }
@@ -407,27 +411,27 @@ impl Design {
 }
 
 /// Returns the first alternative that gives a valid design, or else the errors of the first alternative.
-fn first(alternatives: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues> {
-    let mut why = None;
-    for way in alternatives {
-        match way() {
+fn first_valid(alternatives: &[&dyn Fn() -> Result<Design, Issues>]) -> Result<Design, Issues> {
+    let mut first_error = None;
+    for alternative in alternatives {
+        match alternative() {
             Ok(design) => return Ok(design),
-            Err(issues) => why = why.or(Some(issues)),
+            Err(issues) => first_error = first_error.or(Some(issues)),
         }
     }
-    Err(why.unwrap_or_default())
+    Err(first_error.unwrap_or_default())
 }
 
-fn edit_error(says: impl Into<String>) -> Issues {
-    Issue::whole(says).into()
+fn edit_error(message: impl Into<String>) -> Issues {
+    Issue::whole(message).into()
 }
 
 fn distinct(names: impl Iterator<Item = String>) -> Vec<String> {
-    let mut found = Vec::new();
+    let mut unique_names = Vec::new();
     for name in names {
-        if !found.contains(&name) {
-            found.push(name);
+        if !unique_names.contains(&name) {
+            unique_names.push(name);
         }
     }
-    found
+    unique_names
 }

@@ -1,4 +1,4 @@
-//! Gives a new node the key that its first name suggests, so that the text says `orders` instead of `service2`.
+//! Derives a new node's key from the first label that the user gives it, so that the scenario says `orders` instead of `service2`.
 
 use netsplit_base::params::{Issues, is_item_name};
 use netsplit_model::scenario::{Document, POSITIONS};
@@ -6,28 +6,29 @@ use serde_json::Value;
 
 use super::{Design, references};
 
-/// The suffix of a label's path that marks the end of an edit of that label. The setting's value is the previous label.
+/// A setting whose path is a label's path plus this suffix signals that the user has finished editing the label. The setting's value is the previous
+/// label.
 pub const NAMED: &str = ".done";
 
-/// The document with the node's new key, and that key; `None` if the node keeps its key.
+/// Renames a node after its label, and returns the new document and key; `None` if the node keeps its key.
 pub(crate) fn follow_label(
     document: &Document,
     node: &str,
-    earlier: &str,
+    previous_label: &str,
 ) -> Option<(Document, String)> {
     let mut design = Design::of(document).ok()?;
     let kind = design.kind(node).ok()?;
     let number = node.strip_prefix(kind)?;
-    let is_first =
-        format!("{} {number}", design.palette.part(kind).ok()?.title).trim_end() == earlier;
+    let had_default_label =
+        format!("{} {number}", design.palette.part(kind).ok()?.title).trim_end() == previous_label;
     let label = design.label(node).to_ascii_lowercase();
     let words: Vec<_> = label
         .split(|c: char| !c.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty())
         .collect();
     let key = words.join("-");
-    if !is_first
-        || design.label(node) == earlier
+    if !had_default_label
+        || design.label(node) == previous_label
         || !is_item_name(&key)
         || design.value["nodes"].get(&key).is_some()
     {
@@ -39,12 +40,15 @@ pub(crate) fn follow_label(
         .validate_and_prune()
         .ok()
         .filter(|renamed| renamed.dropped.is_empty())?;
-    let mentions = |section| {
+    let mentions_node = |section| {
         design.value[section]
             .to_string()
             .contains(&format!(".{node}."))
     };
-    if ["story", "claims", "provenance"].into_iter().any(mentions) {
+    if ["story", "claims", "provenance"]
+        .into_iter()
+        .any(mentions_node)
+    {
         return None;
     }
     Some((Document::clone(&*design.document().ok()?), key))

@@ -18,7 +18,7 @@ pub struct OperationChoice {
     pub setting: (String, String),
 }
 
-/// The choices for a call `caller->callee`. There are none unless the caller's handler for reads or writes makes the call.
+/// The read/write choices for a call `caller->callee`. The list is empty unless the caller's read or write handler makes the call.
 pub fn operation_choices(document: &Document, call: &str) -> Vec<OperationChoice> {
     let choices = |(from, to)| {
         Design::of(document)
@@ -45,32 +45,32 @@ impl Design {
                 .cloned()
                 .unwrap_or_else(|| json!([]))
         };
-        let now = ["read", "write"].map(steps_for);
-        let without = now.clone().map(|mut steps| {
+        let current_steps = ["read", "write"].map(steps_for);
+        let without_call = current_steps.clone().map(|mut steps| {
             references::cut(&mut steps, to);
             steps
         });
-        let calls = [0, 1].map(|index| now[index] != without[index]);
-        if calls == [false; 2] {
+        let makes_call = [0, 1].map(|index| current_steps[index] != without_call[index]);
+        if makes_call == [false; 2] {
             return Ok(Vec::new());
         }
-        let mut with = now.clone();
-        for index in (0..2).filter(|index| !calls[*index]) {
-            with[index] = if without[1 - index] == now[index] {
-                now[1 - index].clone()
+        let mut with_call = current_steps.clone();
+        for index in (0..2).filter(|index| !makes_call[*index]) {
+            with_call[index] = if without_call[1 - index] == current_steps[index] {
+                current_steps[1 - index].clone()
             } else {
                 let mut design = self.clone();
-                design.value["nodes"][from]["handlers"] = json!({ "any": now[index] });
+                design.value["nodes"][from]["handlers"] = json!({ "any": current_steps[index] });
                 design.wire(from, to)?;
                 design.value["nodes"][from]["handlers"]["any"].take()
             };
         }
-        let choice = |(label, wanted): (&str, [bool; 2])| {
+        let choice = |(label, should_call): (&str, [bool; 2])| {
             let [read, write] = [0, 1].map(|index| {
-                if wanted[index] {
-                    &with[index]
+                if should_call[index] {
+                    &with_call[index]
                 } else {
-                    &without[index]
+                    &without_call[index]
                 }
             });
             let mut handlers = handlers.as_object().cloned().unwrap_or_default();
@@ -85,7 +85,7 @@ impl Design {
             }
             OperationChoice {
                 label: label.to_owned(),
-                is_current: wanted == calls,
+                is_current: should_call == makes_call,
                 setting: (
                     format!("nodes.{from}.handlers"),
                     Value::from(handlers).to_string(),

@@ -60,21 +60,21 @@ declare! {
 /// # Panics
 /// If the built-in JSON is invalid, which a test rules out.
 pub fn palette() -> Palette {
-    read().expect("a test reads the palette")
+    parse_palette().expect("a test reads the palette")
 }
 
-fn read() -> Result<Palette, Issues> {
+fn parse_palette() -> Result<Palette, Issues> {
     read_json(include_bytes!("../../palette.json")).and_then(|value| params::read(&value))
 }
 
 impl Palette {
     /// The template for a node kind.
     pub(super) fn part(&self, kind: &str) -> Result<&Part, Issues> {
-        let found = self.parts.iter().find(|part| part.kind == kind);
-        found.ok_or_else(|| {
-            let known = listed(self.parts.iter().map(|part| part.kind.as_str()));
+        let template = self.parts.iter().find(|part| part.kind == kind);
+        template.ok_or_else(|| {
+            let known_kinds = listed(self.parts.iter().map(|part| part.kind.as_str()));
             edit_error(format!(
-                "expected a node kind ({known}), found \"{}\"",
+                "expected a node kind ({known_kinds}), found \"{}\"",
                 shorten(kind)
             ))
         })
@@ -82,8 +82,8 @@ impl Palette {
 
     /// The connection rules from one node kind to another, in order of preference.
     pub(super) fn wires(&self, from: &str, to: &str) -> impl Iterator<Item = &Wire> {
-        let fits =
+        let matches_kinds =
             move |wire: &&Wire| wire.from == from && wire.to.as_ref().is_none_or(|kind| kind == to);
-        self.wires.iter().filter(fits)
+        self.wires.iter().filter(matches_kinds)
     }
 }

@@ -4,10 +4,17 @@ use netsplit_base::params::Field;
 use netsplit_model::scenario::{Document, POSITIONS, Provenance};
 use serde_json::{Map, Value};
 
-const KEY: &str = "provenance";
+const PROVENANCE_KEY: &str = "provenance";
 
-/// Top-level keys that do not describe the system, and so get no marks.
-const UNMARKED: [&str; 6] = [KEY, POSITIONS, "controls", "recorded", "story", "title"];
+/// Top-level keys that do not describe the system, and so have no provenance.
+const UNTRACKED_KEYS: [&str; 6] = [
+    PROVENANCE_KEY,
+    POSITIONS,
+    "controls",
+    "recorded",
+    "story",
+    "title",
+];
 
 /// The provenance (origin) of the scenario value at `path`; `None` if the scenario records no provenance.
 ///
@@ -17,31 +24,34 @@ pub fn provenance(document: &Document, path: &str) -> Option<Provenance> {
     document.provenance(path)
 }
 
-/// Marks the values that differ from `before` as declared, and drops the marks of removed values.
+/// Sets the provenance of each value that differs from `before` to declared, and drops the provenance of removed values.
 pub(crate) fn track_changes(before: &Value, after: &mut Document) {
-    let Some(Value::Object(marks)) = after.get(KEY).filter(|_| before.get(KEY).is_some()) else {
+    let Some(Value::Object(marks)) = after
+        .get(PROVENANCE_KEY)
+        .filter(|_| before.get(PROVENANCE_KEY).is_some())
+    else {
         return;
     };
-    let mut changed = Marks(marks.clone());
-    changed.compare("", Some(before), Some(after.value()));
-    if changed.0 != *marks {
+    let mut updated_marks = ProvenanceMarks(marks.clone());
+    updated_marks.compare("", Some(before), Some(after.value()));
+    if updated_marks.0 != *marks {
         // A top-level key can always be set.
-        let _ = after.set(KEY, changed.0.into());
+        let _ = after.set(PROVENANCE_KEY, updated_marks.0.into());
     }
 }
 
-struct Marks(Map<String, Value>);
+struct ProvenanceMarks(Map<String, Value>);
 
-impl Marks {
+impl ProvenanceMarks {
     fn compare(&mut self, path: &str, before: Option<&Value>, after: Option<&Value>) {
         match (before, after) {
-            _ if before == after || UNMARKED.contains(&path) => {}
+            _ if before == after || UNTRACKED_KEYS.contains(&path) => {}
             (Some(Value::Object(before)), Some(Value::Object(after))) => {
-                let added = after.keys().filter(|key| !before.contains_key(*key));
-                for key in before.keys().chain(added) {
-                    let below = format!("{path}.{key}");
+                let added_keys = after.keys().filter(|key| !before.contains_key(*key));
+                for key in before.keys().chain(added_keys) {
+                    let child_path = format!("{path}.{key}");
                     self.compare(
-                        below.trim_start_matches('.'),
+                        child_path.trim_start_matches('.'),
                         before.get(key),
                         after.get(key),
                     );
@@ -59,25 +69,25 @@ impl Marks {
         }
     }
 
-    /// If items were added or removed, the marks of the others move with them.
+    /// Updates the provenance of a list's items. If items were added or removed, each remaining item keeps its provenance at its new index.
     fn compare_lists(&mut self, path: &str, before: &[Value], after: &[Value]) {
-        let item = |index: usize| format!("{path}.{index}");
+        let item_path = |index: usize| format!("{path}.{index}");
         if before.len() == after.len() {
             for (index, (before, after)) in before.iter().zip(after).enumerate() {
-                self.compare(&item(index), Some(before), Some(after));
+                self.compare(&item_path(index), Some(before), Some(after));
             }
             return;
         }
-        let old: Vec<_> = (0..before.len())
-            .map(|index| self.take(&item(index)))
+        let old_marks: Vec<_> = (0..before.len())
+            .map(|index| self.take(&item_path(index)))
             .collect();
         for (index, value) in after.iter().enumerate() {
-            let Some(from) = before.iter().position(|old_value| old_value == value) else {
-                self.declare(item(index));
+            let Some(old_index) = before.iter().position(|old_value| old_value == value) else {
+                self.declare(item_path(index));
                 continue;
             };
-            for (suffix, mark) in &old[from] {
-                self.0.insert(item(index) + suffix, mark.clone());
+            for (suffix, mark) in &old_marks[old_index] {
+                self.0.insert(item_path(index) + suffix, mark.clone());
             }
         }
     }
@@ -86,16 +96,16 @@ impl Marks {
         self.0.insert(path, Provenance::Declared.write());
     }
 
-    /// Removes the marks at and below a path, and returns them by the rest of their paths.
+    /// Removes the provenance entries at and below `path`, and returns them with paths relative to `path`.
     fn take(&mut self, path: &str) -> Vec<(String, Value)> {
-        let mut taken = Vec::new();
+        let mut removed_marks = Vec::new();
         self.0.retain(|key, mark| {
             let suffix = key.strip_prefix(path);
             let suffix = suffix.filter(|rest| rest.is_empty() || rest.starts_with('.'));
-            taken.extend(suffix.map(|suffix| (suffix.to_owned(), mark.clone())));
+            removed_marks.extend(suffix.map(|suffix| (suffix.to_owned(), mark.clone())));
             suffix.is_none()
         });
-        taken
+        removed_marks
     }
 }
 
@@ -106,7 +116,7 @@ mod tests {
     use super::*;
     use crate::editor::{Edit, edit};
 
-    fn imported() -> Document {
+    fn imported_document() -> Document {
         let steps = json!([{ "call": "db" }, { "work": "1ms" }]);
         let scenario = json!({
             "v": 1,
@@ -128,7 +138,7 @@ mod tests {
 
     #[test]
     fn the_longest_prefix_applies_to_stated_values_only() {
-        let mut document = imported();
+        let mut document = imported_document();
         for (path, expected) in [
             ("nodes.app.replicas", Provenance::Measured),
             ("nodes.app.concurrency", Provenance::Assumed),
@@ -137,28 +147,34 @@ mod tests {
         ] {
             assert_eq!(provenance(&document, path), Some(expected), "{path}");
         }
-        document.set(KEY, Value::Null).unwrap();
+        document.set(PROVENANCE_KEY, Value::Null).unwrap();
         assert_eq!(provenance(&document, "nodes.app.replicas"), None);
     }
 
     #[test]
     fn only_the_changed_value_becomes_declared() {
-        let mut document = imported();
+        let mut document = imported_document();
         document.set("nodes.app.concurrency", json!(4)).unwrap();
-        track_changes(imported().value(), &mut document);
-        let of = |path| provenance(&document, path);
-        assert_eq!(of("nodes.app.concurrency"), Some(Provenance::Declared));
-        assert_eq!(of("nodes.app.replicas"), Some(Provenance::Measured));
+        track_changes(imported_document().value(), &mut document);
+        let provenance_of = |path| provenance(&document, path);
+        assert_eq!(
+            provenance_of("nodes.app.concurrency"),
+            Some(Provenance::Declared)
+        );
+        assert_eq!(
+            provenance_of("nodes.app.replicas"),
+            Some(Provenance::Measured)
+        );
     }
 
     #[test]
     fn removing_a_node_drops_its_marks_and_moves_those_of_later_steps() {
-        let edited = edit(&imported(), &Edit::Remove("db".to_owned())).unwrap();
+        let edited = edit(&imported_document(), &Edit::Remove("db".to_owned())).unwrap();
         let expected = json!({
             "nodes.app": "measured",
             "nodes.app.concurrency": "assumed",
             "nodes.app.handlers.any.0": "assumed",
         });
-        assert_eq!(edited.document.get(KEY), Some(&expected));
+        assert_eq!(edited.document.get(PROVENANCE_KEY), Some(&expected));
     }
 }

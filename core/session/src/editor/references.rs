@@ -28,7 +28,7 @@ const NESTED_STEP_KEYS: &[&str] = &["do", "load"];
 /// The key of a database's transactions, whose statements name columns and not nodes.
 const TRANSACTIONS_KEY: &str = "transactions";
 
-/// The `work` step that the palette nests under each key until there is a real step to wrap.
+/// For each key that holds nested steps, the duration of the placeholder `work` step that the palette puts there until a real step replaces it.
 const PLACEHOLDERS: [(&str, &str); 2] = [("load", "exp(20ms)"), ("do", "exp(5ms)")];
 
 /// True if the steps under `key` are empty or only the placeholder.
@@ -43,18 +43,18 @@ fn is_placeholder(key: &str, steps: &Value) -> bool {
 
 /// The placeholder within the last step, at any depth.
 pub(super) fn placeholder(steps: &mut [Value]) -> Option<&mut Value> {
-    let last = steps
+    let last_step = steps
         .last_mut()
         .filter(|step| step.get("repeat").is_none())?;
-    let mut fields = last.as_object_mut()?.iter_mut();
-    let (key, within) = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()))?;
-    if is_placeholder(key, within) {
-        return Some(within);
+    let mut fields = last_step.as_object_mut()?.iter_mut();
+    let (key, nested_steps) = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()))?;
+    if is_placeholder(key, nested_steps) {
+        return Some(nested_steps);
     }
-    placeholder(within.as_array_mut()?)
+    placeholder(nested_steps.as_array_mut()?)
 }
 
-/// True if a key names nodes. A saga step's `compensate` does so beside `call`; otherwise it names a transaction.
+/// True if the value of `key` names nodes. A saga step's `compensate` names a node only if the step has a `call`; otherwise it names a transaction.
 fn is_reference(key: &str, is_call: bool) -> bool {
     REFERENCE_KEYS.contains(&key) || is_call && key == "compensate"
 }
@@ -63,7 +63,7 @@ fn is_name(value: &Value, name: &str) -> bool {
     value.as_str() == Some(name)
 }
 
-/// The pools of a load balancer with their weights, if a field holds them.
+/// A load balancer's map from pool to weight, if this field holds that map.
 fn weights<'a>(key: &str, value: &'a mut Value) -> Option<&'a mut Map<String, Value>> {
     value.as_object_mut().filter(|_| key == "to")
 }
@@ -106,14 +106,15 @@ pub(super) fn cut(value: &mut Value, name: &str) {
         Value::Object(map) => {
             let is_call = map.contains_key("call");
             map.retain(|key, value| {
-                let named = is_reference(key, is_call);
+                let names_nodes = is_reference(key, is_call);
                 if let Some(weights) = weights(key, value) {
                     weights.remove(name);
                 }
-                if let (true, Value::Array(names)) = (named, &mut *value) {
-                    names.retain(|listed| !is_name(listed, name));
+                if let (true, Value::Array(node_names)) = (names_nodes, &mut *value) {
+                    node_names.retain(|entry| !is_name(entry, name));
                 }
-                !(named && is_name(value, name) || value.is_object() && names(value, name))
+                !(names_nodes && is_name(value, name)
+                    || value.is_object() && refers_only_to(value, name))
             });
             if is_call && !map.contains_key("compensate") {
                 map.remove("compensate_endpoint");
@@ -146,24 +147,24 @@ fn is_empty_step(item: &Value) -> bool {
 }
 
 /// True if one of the object's own fields refers to this node and no other.
-fn names(value: &Value, name: &str) -> bool {
+fn refers_only_to(value: &Value, name: &str) -> bool {
     let mut fields = value.as_object().into_iter().flatten();
     fields.any(|(key, value)| {
-        let alone = value
+        let is_sole_entry = value
             .as_array()
-            .is_some_and(|listed| listed.len() == 1 && is_name(&listed[0], name));
-        REFERENCE_KEYS.contains(&key.as_str()) && (is_name(value, name) || alone)
+            .is_some_and(|entries| entries.len() == 1 && is_name(&entries[0], name));
+        REFERENCE_KEYS.contains(&key.as_str()) && (is_name(value, name) || is_sole_entry)
     })
 }
 
 /// Replaces a step that refers to the node with its nested steps. Any other step is returned unchanged.
 fn unwrap_step(step: Value, name: &str) -> Vec<Value> {
-    if !names(&step, name) {
+    if !refers_only_to(&step, name) {
         return vec![step];
     }
     let mut fields = step.as_object().into_iter().flatten();
-    let within = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()));
-    let within = within.filter(|(key, steps)| !is_placeholder(key, steps));
-    let within = within.and_then(|(_, steps)| steps.as_array().cloned());
-    within.unwrap_or_default()
+    let nested_field = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()));
+    let real_steps = nested_field.filter(|(key, steps)| !is_placeholder(key, steps));
+    let nested_steps = real_steps.and_then(|(_, steps)| steps.as_array().cloned());
+    nested_steps.unwrap_or_default()
 }

@@ -34,17 +34,17 @@ fn calls(document: &Document) -> Vec<String> {
 fn every_kind_can_be_added_to_a_service() {
     for kind in Kind::WORDS {
         let edited = add(&blank(), kind, Some("service"));
-        let new = edited.new.unwrap();
+        let new_node = edited.new.unwrap();
         let calls = calls(&edited.document);
         assert!(
-            calls.iter().any(|call| call.contains(&new)),
+            calls.iter().any(|call| call.contains(&new_node)),
             "{kind}: {calls:?}"
         );
-        let alone = Edit::Add {
+        let add_unconnected = Edit::Add {
             kind: (*kind).to_owned(),
             at: None,
         };
-        if let Err(issues) = edit(&blank(), &alone) {
+        if let Err(issues) = edit(&blank(), &add_unconnected) {
             assert!(issues.to_string().contains("select"), "{kind}: {issues}");
         }
     }
@@ -52,12 +52,12 @@ fn every_kind_can_be_added_to_a_service() {
 
 #[test]
 fn edits_build_a_complete_architecture() {
-    let api = add(&blank(), "service", Some("service"));
-    let two = add(&api.document, "service", Some("service"));
-    let cache = add(&two.document, "cache", Some("service2"));
-    let data = add(&cache.document, "store", Some("cache"));
-    let document = connect(&data.document, "service3", "cache").unwrap();
-    let balanced = add(&document, "balancer", Some("users->service"));
+    let two_services = add(&blank(), "service", Some("service"));
+    let three_services = add(&two_services.document, "service", Some("service"));
+    let with_cache = add(&three_services.document, "cache", Some("service2"));
+    let with_store = add(&with_cache.document, "store", Some("cache"));
+    let document = connect(&with_store.document, "service3", "cache").unwrap();
+    let with_balancer = add(&document, "balancer", Some("users->service"));
     let expected = [
         "balancer->service",
         "cache->store",
@@ -67,25 +67,30 @@ fn edits_build_a_complete_architecture() {
         "service3->cache",
         "users->balancer",
     ];
-    assert_eq!(calls(&balanced.document), expected);
-    let policies = balanced.document.get("calls.users->balancer.timeout");
-    assert_eq!(policies, Some(&Value::from("1s")));
-    let summary = experiment::summarise(&balanced.document, 1).unwrap();
+    assert_eq!(calls(&with_balancer.document), expected);
+    let timeout = with_balancer.document.get("calls.users->balancer.timeout");
+    assert_eq!(timeout, Some(&Value::from("1s")));
+    let summary = experiment::summarise(&with_balancer.document, 1).unwrap();
     assert!(summary.notices.is_empty(), "{:?}", summary.notices);
 }
 
 #[test]
 fn pass_through_nodes_can_be_inserted_and_removed() {
-    let data = add(&blank(), "store", Some("service")).document;
+    let with_store = add(&blank(), "store", Some("service")).document;
     for (kind, at) in [
         ("balancer", "service"),
         ("cache", "store"),
         ("balancer", "users"),
     ] {
-        let with = add(&data, kind, Some(at));
-        assert_ne!(calls(&with.document), calls(&data));
-        let without = edit(&with.document, &Edit::Remove(with.new.unwrap())).unwrap();
-        assert_eq!(calls(&without.document), calls(&data), "{kind} at {at}");
+        let with_node = add(&with_store, kind, Some(at));
+        assert_ne!(calls(&with_node.document), calls(&with_store));
+        let without_node =
+            edit(&with_node.document, &Edit::Remove(with_node.new.unwrap())).unwrap();
+        assert_eq!(
+            calls(&without_node.document),
+            calls(&with_store),
+            "{kind} at {at}"
+        );
     }
 }
 
@@ -99,8 +104,12 @@ fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
         for part in parts {
             match edit(&document, &Edit::Remove(part.clone())) {
                 Ok(edited) => {
-                    let left = calls(&edited.document);
-                    assert!(!left.contains(&part), "{}: {part}: {left:?}", lab.id);
+                    let remaining_calls = calls(&edited.document);
+                    assert!(
+                        !remaining_calls.contains(&part),
+                        "{}: {part}: {remaining_calls:?}",
+                        lab.id
+                    );
                 }
                 Err(issues) => assert!(!issues.to_string().is_empty()),
             }
@@ -110,40 +119,43 @@ fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
 
 #[test]
 fn nodes_are_duplicated_with_their_callers() {
-    let two = edit(&blank(), &Edit::Duplicate("users".to_owned())).unwrap();
-    assert_eq!(calls(&two.document), ["users->service", "users2->service"]);
-    let data = add(&blank(), "store", Some("service")).document;
-    let two = edit(&data, &Edit::Duplicate("store".to_owned())).unwrap();
-    let expected = ["service->store", "service->store2", "users->service"];
-    assert_eq!(calls(&two.document), expected);
+    let two_clients = edit(&blank(), &Edit::Duplicate("users".to_owned())).unwrap();
     assert_eq!(
-        two.document.get("nodes.store2.label"),
+        calls(&two_clients.document),
+        ["users->service", "users2->service"]
+    );
+    let with_store = add(&blank(), "store", Some("service")).document;
+    let two_stores = edit(&with_store, &Edit::Duplicate("store".to_owned())).unwrap();
+    let expected = ["service->store", "service->store2", "users->service"];
+    assert_eq!(calls(&two_stores.document), expected);
+    assert_eq!(
+        two_stores.document.get("nodes.store2.label"),
         Some(&"Database 2".into())
     );
 }
 
 #[test]
 fn invalid_edits_report_their_cause() {
-    let data = add(&blank(), "store", Some("service")).document;
-    let edit_error = [
+    let with_store = add(&blank(), "store", Some("service")).document;
+    let cases = [
         (
-            connect(&data, "store", "service").unwrap_err(),
+            connect(&with_store, "store", "service").unwrap_err(),
             "Database cannot call other nodes",
         ),
         (
-            connect(&data, "service", "store").unwrap_err(),
+            connect(&with_store, "service", "store").unwrap_err(),
             "Service already calls Database",
         ),
         (
-            connect(&data, "service", "users").unwrap_err(),
+            connect(&with_store, "service", "users").unwrap_err(),
             "clients cannot receive calls",
         ),
         (
-            connect(&data, "nobody", "store").unwrap_err(),
+            connect(&with_store, "nobody", "store").unwrap_err(),
             "found \"nobody\"",
         ),
         (
-            edit(&data, &Edit::Remove("users->service".into())).unwrap_err(),
+            edit(&with_store, &Edit::Remove("users->service".into())).unwrap_err(),
             "connect it to another node",
         ),
         (
@@ -151,8 +163,8 @@ fn invalid_edits_report_their_cause() {
             "Service is the only node that",
         ),
     ];
-    for (issues, part) in edit_error {
-        assert!(issues.to_string().contains(part), "{issues}");
+    for (issues, expected_text) in cases {
+        assert!(issues.to_string().contains(expected_text), "{issues}");
     }
 }
 
@@ -178,26 +190,32 @@ fn any_parameter_can_be_a_control() {
             .unwrap()
             .document
     };
-    let with = toggle(&blank());
-    let listed = netsplit_model::scenario::controls(&with, &with);
-    assert_eq!(listed.len(), 1);
+    let with_control = toggle(&blank());
+    let control_states = netsplit_model::scenario::controls(&with_control, &with_control);
+    assert_eq!(control_states.len(), 1);
     assert_eq!(
-        (listed[0].label.as_str(), listed[0].text.as_str()),
+        (
+            control_states[0].label.as_str(),
+            control_states[0].text.as_str()
+        ),
         ("Service: concurrency", "16")
     );
-    assert_eq!(with.get("controls.0.to"), Some(&160.into()));
-    assert_eq!(with.get("controls.0.name"), Some(&"concurrency".into()));
-    assert!(netsplit_model::scenario::controls(&toggle(&with), &with).is_empty());
+    assert_eq!(with_control.get("controls.0.to"), Some(&160.into()));
+    assert_eq!(
+        with_control.get("controls.0.name"),
+        Some(&"concurrency".into())
+    );
+    assert!(netsplit_model::scenario::controls(&toggle(&with_control), &with_control).is_empty());
     assert!(edit(&blank(), &Edit::Control("nodes.service.colour".into())).is_err());
 }
 
 #[test]
 fn toggling_a_zone_spreads_or_moves_a_node() {
-    let zone = |document: &Document, node: &str, zone: &str| {
+    let toggle_zone = |document: &Document, node: &str, zone: &str| {
         let (node, zone) = (node.to_owned(), zone.to_owned());
         edit(document, &Edit::Zone { node, zone }).map(|edited| edited.document)
     };
-    let names = |document: &Document, node| {
+    let zone_names = |document: &Document, node| {
         let zones = Zones::of(document, node).unwrap().all.into_iter();
         let occupied = zones
             .filter(|(_, is_occupied)| *is_occupied)
@@ -208,21 +226,31 @@ fn toggling_a_zone_spreads_or_moves_a_node() {
     document.set("nodes.service.replicas", json!(2)).unwrap();
     assert_eq!(Zones::of(&document, "service").unwrap().next, "home/b");
     // Two instances span at most two zones, so a third zone replaces the second.
-    document = zone(&document, "service", "home/b").unwrap();
-    assert_eq!(names(&document, "service"), "home/a home/b");
-    document = zone(&document, "service", "eu/a").unwrap();
-    assert_eq!(names(&document, "service"), "eu/a home/a");
-    document = zone(&document, "service", "home/a").unwrap();
-    assert_eq!(names(&document, "service"), "eu/a");
-    // A node with one process moves.
-    document = zone(&document, "store", "eu/a").unwrap();
-    assert_eq!(names(&document, "store"), "eu/a");
-    document = zone(&document, "users", "eu/a").unwrap();
-    assert_eq!(names(&document, "users"), "eu/a");
-    let nowhere = zone(&document, "store", "eu/a").unwrap_err().to_string();
-    assert!(nowhere.contains("needs at least one zone"), "{nowhere}");
-    let wrong = zone(&document, "store", "eu").unwrap_err().to_string();
-    assert!(wrong.contains("expected region/zone"), "{wrong}");
+    document = toggle_zone(&document, "service", "home/b").unwrap();
+    assert_eq!(zone_names(&document, "service"), "home/a home/b");
+    document = toggle_zone(&document, "service", "eu/a").unwrap();
+    assert_eq!(zone_names(&document, "service"), "eu/a home/a");
+    document = toggle_zone(&document, "service", "home/a").unwrap();
+    assert_eq!(zone_names(&document, "service"), "eu/a");
+    // A node with only one process moves to the new zone.
+    document = toggle_zone(&document, "store", "eu/a").unwrap();
+    assert_eq!(zone_names(&document, "store"), "eu/a");
+    document = toggle_zone(&document, "users", "eu/a").unwrap();
+    assert_eq!(zone_names(&document, "users"), "eu/a");
+    let no_zone_error = toggle_zone(&document, "store", "eu/a")
+        .unwrap_err()
+        .to_string();
+    assert!(
+        no_zone_error.contains("needs at least one zone"),
+        "{no_zone_error}"
+    );
+    let format_error = toggle_zone(&document, "store", "eu")
+        .unwrap_err()
+        .to_string();
+    assert!(
+        format_error.contains("expected region/zone"),
+        "{format_error}"
+    );
 }
 
 #[test]
@@ -249,35 +277,40 @@ fn every_kind_of_node_moves_to_another_zone() {
 
 #[test]
 fn tidying_clears_positions_and_keeps_calls() {
-    let placed = presets::named("sharding").unwrap().document();
-    let tidy = super::edit(&placed, &Edit::Tidy).unwrap().document;
+    let manual_layout = presets::named("sharding").unwrap().document();
+    let auto_layout = super::edit(&manual_layout, &Edit::Tidy).unwrap().document;
     assert_eq!(
-        [&placed, &tidy].map(|version| version.text().contains("\"place\"")),
+        [&manual_layout, &auto_layout].map(|version| version.text().contains("\"place\"")),
         [true, false]
     );
-    assert_eq!(calls(&tidy), calls(&placed));
+    assert_eq!(calls(&auto_layout), calls(&manual_layout));
 }
 
 #[test]
 fn a_backend_replaces_the_placeholder_of_a_cache_or_a_lock() {
     let steps = |document: &Document| document.get("nodes.service.handlers").cloned();
-    let added = |kinds: &[&str]| {
-        let next = |document, kind: &&str| add(&document, kind, Some("service")).document;
-        kinds.iter().fold(blank(), next)
+    let design_with = |kinds: &[&str]| {
+        let add_kind = |document, kind: &&str| add(&document, kind, Some("service")).document;
+        kinds.iter().fold(blank(), add_kind)
     };
     for wrapper in ["cache", "locks"] {
         for backend in ["store", "database", "table", "service"] {
-            let [after, before] =
-                [[wrapper, backend], [backend, wrapper]].map(|kinds| added(&kinds));
-            assert_eq!(steps(&after), steps(&before), "{wrapper}, {backend}");
+            let [wrapper_first, backend_first] =
+                [[wrapper, backend], [backend, wrapper]].map(|kinds| design_with(&kinds));
+            assert_eq!(
+                steps(&wrapper_first),
+                steps(&backend_first),
+                "{wrapper}, {backend}"
+            );
         }
-        let removed = super::edit(&added(&[wrapper]), &Edit::Remove(wrapper.to_owned())).unwrap();
+        let removed =
+            super::edit(&design_with(&[wrapper]), &Edit::Remove(wrapper.to_owned())).unwrap();
         assert_eq!(steps(&removed.document), steps(&blank()), "{wrapper}");
     }
 }
 
 /// The blank design with two more services, a database and these changes.
-fn changed(changes: &[(&str, Value)]) -> Document {
+fn extended_design(changes: &[(&str, Value)]) -> Document {
     let mut document = blank();
     let nodes = [
         ("nodes.a", json!({ "kind": "service" })),
@@ -298,7 +331,7 @@ fn remove(document: &Document, part: &str) -> Document {
 
 #[test]
 fn a_database_without_transactions_gets_a_plain_call() {
-    let document = connect(&changed(&[]), "service", "db").unwrap();
+    let document = connect(&extended_design(&[]), "service", "db").unwrap();
     let step = document.get("nodes.service.handlers.any.1");
     assert_eq!(step, Some(&json!({ "call": "db" })));
 }
@@ -306,12 +339,13 @@ fn a_database_without_transactions_gets_a_plain_call() {
 #[test]
 fn a_weighted_balancer_gains_and_loses_pools() {
     let balancer = json!({ "kind": "balancer", "to": { "a": 9, "b": 1 } });
-    let three = connect(&changed(&[("nodes.lb", balancer)]), "lb", "service").unwrap();
+    let three_pools =
+        connect(&extended_design(&[("nodes.lb", balancer)]), "lb", "service").unwrap();
     assert_eq!(
-        three.get("nodes.lb.to"),
+        three_pools.get("nodes.lb.to"),
         Some(&json!({ "a": 9, "b": 1, "service": 9 }))
     );
-    let single_pool = remove(&remove(&three, "a"), "lb->b");
+    let single_pool = remove(&remove(&three_pools, "a"), "lb->b");
     assert_eq!(
         single_pool.get("nodes.lb.to"),
         Some(&json!({ "service": 9 }))
@@ -322,7 +356,7 @@ fn a_weighted_balancer_gains_and_loses_pools() {
 #[test]
 fn a_saga_gains_and_loses_steps_and_compensations() {
     let step = json!({ "call": "a", "compensate": "b", "compensate_endpoint": "any" });
-    let document = changed(&[
+    let document = extended_design(&[
         (
             "nodes.saga",
             json!({ "kind": "orchestrator", "steps": [step] }),
@@ -343,18 +377,21 @@ fn a_saga_gains_and_loses_steps_and_compensations() {
 
 #[test]
 fn removing_a_node_removes_the_step_lists_that_only_called_it() {
-    let (a, b) = (
+    let (call_a, call_b) = (
         json!([{ "call": "a", "endpoint": "any" }]),
         json!([{ "call": "b" }]),
     );
-    let steps = json!([{ "repeat": 3, "do": a }, { "async": [a] }, { "parallel": [a, b] }]);
-    let document = remove(&changed(&[("nodes.service.handlers.any", steps)]), "a");
-    let left = document.get("nodes.service.handlers.any");
-    assert_eq!(left, Some(&json!([{ "parallel": [b] }])));
+    let steps = json!([{ "repeat": 3, "do": call_a }, { "async": [call_a] }, { "parallel": [call_a, call_b] }]);
+    let document = remove(
+        &extended_design(&[("nodes.service.handlers.any", steps)]),
+        "a",
+    );
+    let remaining_steps = document.get("nodes.service.handlers.any");
+    assert_eq!(remaining_steps, Some(&json!([{ "parallel": [call_b] }])));
 }
 
-/// The design after choosing the requests that make a call.
-fn restricted(document: &Document, call: &str, label: &str) -> Document {
+/// The design after `call` is restricted with the choice that has this label, such as "Reads only".
+fn restrict_call(document: &Document, call: &str, label: &str) -> Document {
     let mut choices = operations::operation_choices(document, call).into_iter();
     let (path, text) = choices
         .find(|choice| choice.label == label)
@@ -367,11 +404,11 @@ fn restricted(document: &Document, call: &str, label: &str) -> Document {
 
 #[test]
 fn reads_and_writes_take_separate_paths() {
-    let store = add(&blank(), "store", Some("service")).document;
-    let both = add(&store, "broker", Some("service")).document;
-    let reads = restricted(&both, "service->store", "Reads only");
-    let split = restricted(&reads, "service->broker", "Writes only");
-    let summary = experiment::summarise(&split, 1).unwrap();
+    let with_store = add(&blank(), "store", Some("service")).document;
+    let unrestricted = add(&with_store, "broker", Some("service")).document;
+    let read_only_store = restrict_call(&unrestricted, "service->store", "Reads only");
+    let split_design = restrict_call(&read_only_store, "service->broker", "Writes only");
+    let summary = experiment::summarise(&split_design, 1).unwrap();
     let attempts = |call: &str| {
         summary
             .routes
@@ -383,10 +420,11 @@ fn reads_and_writes_take_separate_paths() {
     // The workload has 80 % reads.
     assert!((attempts("service->store") / attempts("users->service") - 0.8).abs() < 0.04);
     assert!((attempts("service->broker") / attempts("users->service") - 0.2).abs() < 0.04);
-    let back = restricted(&split, "service->store", "Reads and writes");
-    let back = restricted(&back, "service->broker", "Reads and writes");
+    let partly_restored = restrict_call(&split_design, "service->store", "Reads and writes");
+    let restored = restrict_call(&partly_restored, "service->broker", "Reads and writes");
     assert_eq!(
-        back.get("nodes.service.handlers.any")
+        restored
+            .get("nodes.service.handlers.any")
             .unwrap()
             .as_array()
             .unwrap()
@@ -394,10 +432,10 @@ fn reads_and_writes_take_separate_paths() {
         3
     );
     assert_eq!(
-        restricted(&reads, "service->store", "Reads and writes"),
-        both
+        restrict_call(&read_only_store, "service->store", "Reads and writes"),
+        unrestricted
     );
-    assert!(operations::operation_choices(&split, "users->service").is_empty());
+    assert!(operations::operation_choices(&split_design, "users->service").is_empty());
 }
 
 #[test]
@@ -408,12 +446,18 @@ fn only_the_first_label_renames_a_node_key() {
         .set("nodes.service.label", "Chat API".into())
         .unwrap();
     assert_eq!(naming::follow_label(&document, "service", "Gateway"), None);
-    let (named, key) = naming::follow_label(&document, "service", "Service").unwrap();
+    let (renamed_document, key) = naming::follow_label(&document, "service", "Service").unwrap();
     assert_eq!(key, "chat-api");
-    assert_eq!(calls(&named), ["chat-api->store", "users->chat-api"]);
-    assert_eq!(named.get("faults.0.target"), Some(&json!("chat-api/1")));
     assert_eq!(
-        named.get("calls"),
+        calls(&renamed_document),
+        ["chat-api->store", "users->chat-api"]
+    );
+    assert_eq!(
+        renamed_document.get("faults.0.target"),
+        Some(&json!("chat-api/1"))
+    );
+    assert_eq!(
+        renamed_document.get("calls"),
         Some(&json!({ "users->chat-api": { "timeout": "1s" } }))
     );
     for label in ["Store", "\u{65e5}\u{672c}", "7"] {

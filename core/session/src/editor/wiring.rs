@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 use super::{Design, Wire, edit_error, references};
 
 /// The placeholders of a patch, each with its replacement.
-type Names<'a> = [(&'a str, &'a str)];
+type Substitutions<'a> = [(&'a str, &'a str)];
 
 impl Design {
     /// True if the node can have only one callee.
@@ -30,21 +30,21 @@ impl Design {
             let (from, to) = (self.label(from), self.label(to));
             return Err(edit_error(format!("{from} already calls {to}")));
         }
-        let mut first = None;
-        for anew in [false, true] {
+        let mut first_error = None;
+        for should_reroute in [false, true] {
             for wire_index in 0..self.wire_count(from, to)? {
                 let mut design = self.clone();
                 design.apply_wire(from, to, wire_index);
-                if anew {
+                if should_reroute {
                     design.reroute_callers(from, to)?;
                 }
                 match design.validate_and_prune() {
                     Ok(design) => return Ok(design),
-                    Err(issues) => first = first.or(Some(issues)),
+                    Err(issues) => first_error = first_error.or(Some(issues)),
                 }
             }
         }
-        Err(first
+        Err(first_error
             .unwrap_or_else(|| edit_error(format!("{} cannot call other nodes", self.label(from)))))
     }
 
@@ -68,13 +68,13 @@ impl Design {
     fn wires(&self, from: &str, to: &str) -> Result<Vec<Wire>, Issues> {
         let wires = self.palette.wires(self.kind(from)?, self.kind(to)?);
         let resolved = wires.filter_map(|wire| {
-            let adds = resolve_list_placeholders(
+            let patch = resolve_list_placeholders(
                 &wire.adds,
                 &self.value,
                 &[("$from", from), ("$to", to)],
             )?;
             Some(Wire {
-                adds,
+                adds: patch,
                 ..wire.clone()
             })
         });
@@ -82,13 +82,13 @@ impl Design {
     }
 
     fn apply_wire(&mut self, from: &str, to: &str, wire_index: usize) {
-        // A new pool gets as much traffic as the largest one.
+        // A new pool gets the same weight as the heaviest existing pool.
         let weights = self.weights(from).into_iter().flat_map(Map::values);
-        let size = |weight: &Value| weight.as_f64().unwrap_or(0.0);
-        let largest = weights
-            .max_by(|weight, other_weight| size(weight).total_cmp(&size(other_weight)))
+        let as_number = |weight: &Value| weight.as_f64().unwrap_or(0.0);
+        let max_weight = weights
+            .max_by(|weight, other_weight| as_number(weight).total_cmp(&as_number(other_weight)))
             .cloned();
-        if let Some(weight) = largest {
+        if let Some(weight) = max_weight {
             self.value["nodes"][from]["to"][to] = weight;
             return;
         }
@@ -101,11 +101,11 @@ impl Design {
             return;
         };
         if wire.only {
-            for old in self.callees(from).unwrap_or_default() {
-                self.move_policies(from, &old, to);
+            for old_callee in self.callees(from).unwrap_or_default() {
+                self.move_policies(from, &old_callee, to);
             }
         }
-        // A call is added to the default handlers, so they must be written out.
+        // The patch extends the caller's handlers, so default handlers must first be made explicit.
         let caller = &mut self.value["nodes"][from];
         if wire.adds["nodes"]["$from"].get("handlers").is_some()
             && caller.get("handlers").is_none()
@@ -144,18 +144,18 @@ impl Design {
         if let Some(node) = self.value["nodes"].get_mut(from) {
             references::cut(node, to);
         }
-        self.policies(|route| route != format!("{from}->{to}"));
+        self.retain_policies(|route| route != format!("{from}->{to}"));
     }
 
     /// Removes the policies of all calls from and to a node.
     pub(super) fn drop_policies(&mut self, name: &str) {
-        self.policies(|route| {
+        self.retain_policies(|route| {
             let ends = route.split_once("->");
             ends.is_none_or(|(from, to)| from != name && to != name)
         });
     }
 
-    fn policies(&mut self, should_keep: impl Fn(&str) -> bool) {
+    fn retain_policies(&mut self, should_keep: impl Fn(&str) -> bool) {
         for section in self.route_sections() {
             section.retain(|route, _| should_keep(route));
         }
@@ -196,17 +196,21 @@ impl Design {
     }
 }
 
-/// A patch with the first name of a list in place of `$topics of $to`; `None` if such a list is empty.
-fn resolve_list_placeholders(patch: &Value, design: &Value, names: &Names<'_>) -> Option<Value> {
+/// Replaces each placeholder such as `$topics of $to` with the first name in that node's list; `None` if the list is empty.
+fn resolve_list_placeholders(
+    patch: &Value,
+    design: &Value,
+    names: &Substitutions<'_>,
+) -> Option<Value> {
     match patch {
         Value::String(text) => {
             let reference = text
                 .strip_prefix('$')
                 .and_then(|text| text.split_once(" of "));
-            let Some((list, of)) = reference else {
+            let Some((list, node_placeholder)) = reference else {
                 return Some(patch.clone());
             };
-            let list = design["nodes"][fill_placeholders(of, names)]
+            let list = design["nodes"][fill_placeholders(node_placeholder, names)]
                 .get(list)?
                 .as_object()?;
             Some(Value::from(list.keys().next()?.as_str()))
@@ -230,15 +234,15 @@ fn resolve_list_placeholders(patch: &Value, design: &Value, names: &Names<'_>) -
     }
 }
 
-fn fill_placeholders(text: &str, names: &Names<'_>) -> String {
+fn fill_placeholders(text: &str, names: &Substitutions<'_>) -> String {
     let replacements = names.iter();
-    replacements.fold(text.to_owned(), |text, (stands, name)| {
-        text.replace(stands, name)
+    replacements.fold(text.to_owned(), |text, (placeholder, name)| {
+        text.replace(placeholder, name)
     })
 }
 
 /// Merges a patch into a value. Objects merge by key, where `*` matches every existing key; list items are added.
-pub(super) fn merge(target: &mut Value, patch: &Value, names: &Names<'_>) {
+pub(super) fn merge(target: &mut Value, patch: &Value, names: &Substitutions<'_>) {
     match patch {
         Value::Object(patch) => {
             if !target.is_object() {
@@ -269,28 +273,35 @@ pub(super) fn merge(target: &mut Value, patch: &Value, names: &Names<'_>) {
 }
 
 /// Appends an item to a list. An item under `first` is prepended instead, and an item with `rest` wraps the steps after the leading `work`.
-fn add_item(items: &mut Vec<Value>, item: &Value, names: &Names<'_>) {
-    let mut new = Value::Null;
+fn add_item(items: &mut Vec<Value>, item: &Value, names: &Substitutions<'_>) {
+    let mut new_item = Value::Null;
     if let Some(item) = item.get("first") {
-        merge(&mut new, item, names);
-        return items.insert(0, new);
+        merge(&mut new_item, item, names);
+        return items.insert(0, new_item);
     }
-    merge(&mut new, item, names);
+    merge(&mut new_item, item, names);
     // A cache or lock is added to wrap a backend, so the first backend call replaces its placeholder step.
     let is_backend = ["call", "read", "transaction"]
         .iter()
-        .any(|key| new.get(key).is_some());
-    if is_backend && let Some(within) = references::placeholder(items) {
-        *within = Value::Array(vec![new]);
+        .any(|key| new_item.get(key).is_some());
+    if is_backend && let Some(placeholder_steps) = references::placeholder(items) {
+        *placeholder_steps = Value::Array(vec![new_item]);
         return;
     }
-    let around = new.as_object_mut().into_iter().flat_map(Map::values_mut);
-    for list in around {
-        if let Some(usual) = list.get("rest").cloned() {
-            let works = |item: &&Value| item.get("work").is_some();
-            let rest = items.split_off(items.iter().take_while(works).count());
-            *list = if rest.is_empty() { usual } else { rest.into() };
+    let fields = new_item
+        .as_object_mut()
+        .into_iter()
+        .flat_map(Map::values_mut);
+    for list in fields {
+        if let Some(default_steps) = list.get("rest").cloned() {
+            let is_work_step = |item: &&Value| item.get("work").is_some();
+            let wrapped_steps = items.split_off(items.iter().take_while(is_work_step).count());
+            *list = if wrapped_steps.is_empty() {
+                default_steps
+            } else {
+                wrapped_steps.into()
+            };
         }
     }
-    items.push(new);
+    items.push(new_item);
 }

@@ -23,16 +23,16 @@ impl Zones {
     /// The zone choices for `node`; `None` if the node does not exist or the document is invalid.
     pub fn of(document: &Document, node: &str) -> Option<Self> {
         let scenario = document.scenario().ok()?;
-        let occupied = zones(scenario.nodes.get(node)?);
+        let node_zones = zones(scenario.nodes.get(node)?);
         let design_zones: SortedSet<&String> = scenario.nodes.values().flat_map(zones).collect();
-        let region = occupied.first()?.split('/').next().unwrap_or_default();
-        let mut letters = ('a'..='z').map(|letter| format!("{region}/{letter}"));
-        let next = letters
+        let region = node_zones.first()?.split('/').next().unwrap_or_default();
+        let mut candidate_names = ('a'..='z').map(|letter| format!("{region}/{letter}"));
+        let next = candidate_names
             .find(|name| !design_zones.contains(name))
             .unwrap_or_default();
         let choices = design_zones
             .into_iter()
-            .map(|zone| (zone.clone(), occupied.contains(zone)));
+            .map(|zone| (zone.clone(), node_zones.contains(zone)));
         Some(Self {
             all: choices.collect(),
             next,
@@ -40,7 +40,7 @@ impl Zones {
     }
 }
 
-/// The fault targets for the regions and zones of the servers. The only region, or the only zone, is left out.
+/// The fault targets for the regions and zones that host servers. Regions are listed only if there are several, and the same holds for zones.
 pub fn fault_domains(document: &Document) -> Vec<String> {
     let Ok(scenario) = document.scenario() else {
         return Vec::new();
@@ -55,12 +55,12 @@ pub fn fault_domains(document: &Document) -> Vec<String> {
         .filter_map(|zone| zone.split('/').next())
         .collect();
     let mut targets = Vec::new();
-    for (form, names) in [("region", regions), ("zone", zones)] {
+    for (prefix, names) in [("region", regions), ("zone", zones)] {
         targets.extend(
             names
                 .iter()
                 .filter(|_| names.len() > 1)
-                .map(|name| format!("{form}:{name}")),
+                .map(|name| format!("{prefix}:{name}")),
         );
     }
     targets
@@ -71,39 +71,39 @@ fn zones(node: &Node) -> &[String] {
 }
 
 impl Design {
-    /// Adds a zone to a node, or removes it. If the node has too few processes for another zone, the new zone replaces the last.
+    /// Toggles whether a node is in a zone. If the node has too few processes for another zone, the new zone replaces its last zone.
     pub(super) fn zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
         self.kind(name)?;
         let scenario = self.document()?.scenario()?;
         let node = &scenario.nodes[name];
-        let mut occupied = zones(node).to_vec();
-        if occupied.iter().any(|existing| existing == zone) {
-            occupied.retain(|existing| existing != zone);
+        let mut node_zones = zones(node).to_vec();
+        if node_zones.iter().any(|existing| existing == zone) {
+            node_zones.retain(|existing| existing != zone);
         } else {
-            occupied.truncate(initial_hosting(&scenario, name, node).processes() as usize - 1);
-            occupied.push(zone.to_owned());
+            node_zones.truncate(initial_hosting(&scenario, name, node).processes() as usize - 1);
+            node_zones.push(zone.to_owned());
         }
-        if occupied.is_empty() {
-            let says = format!(
+        if node_zones.is_empty() {
+            let message = format!(
                 "{} needs at least one zone; add another zone before you remove this one",
                 self.label(name)
             );
-            return Err(edit_error(says));
+            return Err(edit_error(message));
         }
         let mut design = self.clone();
-        write_zones(&mut design.value["nodes"][name], &node.write(), occupied);
+        write_zones(&mut design.value["nodes"][name], &node.write(), node_zones);
         design.validate_and_prune()
     }
 }
 
 /// Writes a node's zones to the key that its kind uses: `zones` of a nested section, `zones` or `zone`.
-fn write_zones(node: &mut Value, whole: &Value, zones: Vec<String>) {
-    let mut parts = whole.as_object().into_iter().flatten();
+fn write_zones(node: &mut Value, with_defaults: &Value, zones: Vec<String>) {
+    let mut sections = with_defaults.as_object().into_iter().flatten();
     // The list is empty while the node's only zone is in `zone`.
-    let listed = whole["zones"].as_array();
-    if let Some((name, _)) = parts.find(|(_, part)| part.get("zones").is_some()) {
+    let zone_list = with_defaults["zones"].as_array();
+    if let Some((name, _)) = sections.find(|(_, part)| part.get("zones").is_some()) {
         node[name]["zones"] = zones.into();
-    } else if listed.is_some_and(|listed| !listed.is_empty() || zones.len() > 1) {
+    } else if zone_list.is_some_and(|list| !list.is_empty() || zones.len() > 1) {
         node["zones"] = zones.into();
     } else {
         node["zone"] = zones.last().cloned().into();

@@ -1,10 +1,10 @@
 //! The results of recent and prefetched runs.
 //!
-//! The cache holds what the page draws first, which takes tens of kilobytes, and not the recording, which takes megabytes. Runs are pure,
-//! so the session can simulate the recording again when a request needs it.
+//! The cache holds the data for the page's first render (tens of kilobytes), but not the recording (megabytes). Runs are deterministic, so the session
+//! can recreate the recording when a request needs it.
 //!
-//! An entry holds the summary and the picture at the cursor, keyed by scenario text and seed. The least recently used
-//! entries are evicted beyond [`CAPACITY`]. A run that the wall-clock limit truncated is not reproducible, and is never cached.
+//! An entry holds the summary and the frame at the playback cursor, keyed by scenario text and seed. The least recently used entries are evicted when
+//! the size exceeds [`CAPACITY_BYTES`]. A run that the wall-clock limit truncated is not reproducible, and is never cached.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -24,8 +24,8 @@ use netsplit_model::replay::{Replay, narration};
 use super::job::RunKey;
 use super::{Reply, Response};
 
-/// The estimated bytes of all entries together.
-const CAPACITY: usize = 16_000_000;
+/// The limit on the estimated total size of the entries, in bytes.
+const CAPACITY_BYTES: usize = 16_000_000;
 
 /// Estimated bytes of an entry's metrics, verdicts and figure.
 const ENTRY_BYTES: usize = 32_000;
@@ -68,7 +68,7 @@ impl RunResult {
             Facts::new(plan, recording),
             PlanOptions::of(&plan.settings[0]),
         );
-        // A second run would halve the speed of a drag.
+        // Incident metrics need a second, fault-free run, which would halve the update rate while a slider is dragged.
         if options.is_lab
             && !options
                 .shown_metrics
@@ -92,7 +92,7 @@ impl RunResult {
         }
     }
 
-    /// The figure, if the page shows it, and then the summary.
+    /// The replies to send for this result: the figure, if the page shows it, and then the summary.
     pub(super) fn replies(self, run: u32, view: &View) -> impl Iterator<Item = Reply> + use<> {
         let figure = self
             .figure
@@ -102,7 +102,7 @@ impl RunResult {
                 names: self.names,
                 figure: Some(Box::new(figure)),
             });
-        let ran = Reply {
+        let summary_reply = Reply {
             answer: Response::Ran {
                 run,
                 summary: Box::new(self.summary),
@@ -110,7 +110,7 @@ impl RunResult {
             },
             bulk: self.bulk,
         };
-        figure.map(Reply::from).into_iter().chain([ran])
+        figure.map(Reply::from).into_iter().chain([summary_reply])
     }
 
     fn bytes(&self) -> usize {
@@ -124,7 +124,7 @@ impl RunResult {
     }
 }
 
-/// Lists each check that an SLO requires although the scenario lacks its mechanism, so that the page has its name.
+/// Adds a verdict for each check that an SLO requires but that does not apply to the scenario, so that the page can show the check's name.
 fn add_inapplicable_verdicts(summary: &mut Summary) {
     for slo in &summary.objectives {
         let check = evaluation::verdicts()
@@ -153,9 +153,14 @@ pub(super) struct Cache(VecDeque<Entry>);
 
 impl Cache {
     /// Looks a result up and marks it as recently used.
-    pub(super) fn get(&mut self, key: &RunKey, view: &View, wanted: Match) -> Option<&RunResult> {
+    pub(super) fn get(
+        &mut self,
+        key: &RunKey,
+        view: &View,
+        match_mode: Match,
+    ) -> Option<&RunResult> {
         let matches = |entry: &Entry| {
-            (wanted == Match::AnyView || entry.result.view == *view) && entry.key == *key
+            (match_mode == Match::AnyView || entry.result.view == *view) && entry.key == *key
         };
         let index = self.0.iter().position(matches)?;
         let entry = self.0.remove(index)?;
@@ -163,15 +168,15 @@ impl Cache {
         self.0.back().map(|entry| &entry.result)
     }
 
-    /// Stores a result in place of the same run's result for another view, and evicts entries beyond the capacity.
+    /// Stores a result, replacing any result of the same run, and evicts the least recently used entries until the cache fits its capacity.
     pub(super) fn insert(&mut self, key: RunKey, result: RunResult) {
         let bytes = key.bytes() + result.bytes();
-        if bytes > CAPACITY {
+        if bytes > CAPACITY_BYTES {
             return;
         }
         self.0.retain(|entry| entry.key != key);
         self.0.push_back(Entry { key, result, bytes });
-        while self.0.iter().map(|entry| entry.bytes).sum::<usize>() > CAPACITY {
+        while self.0.iter().map(|entry| entry.bytes).sum::<usize>() > CAPACITY_BYTES {
             self.0.pop_front();
         }
     }
@@ -202,16 +207,16 @@ mod tests {
     fn the_least_recently_used_entry_is_evicted() {
         let mut cache = Cache::default();
         for seed in 1..=3 {
-            insert(&mut cache, seed, CAPACITY / 4);
+            insert(&mut cache, seed, CAPACITY_BYTES / 4);
         }
         assert!(
             cache
                 .get(&key(1), &View::default(), Match::SameView)
                 .is_some()
         );
-        insert(&mut cache, 4, CAPACITY / 4);
+        insert(&mut cache, 4, CAPACITY_BYTES / 4);
         assert_eq!(seeds(&cache), [3, 1, 4]);
-        insert(&mut cache, 5, CAPACITY);
+        insert(&mut cache, 5, CAPACITY_BYTES);
         assert_eq!(seeds(&cache), [3, 1, 4], "an oversized result is skipped");
     }
 
@@ -223,8 +228,12 @@ mod tests {
             at: Instant(at),
             figure: figure.to_owned(),
         };
-        let edited = RunKey::new(1, "{\"v\":1}".to_owned(), &Documents::default());
-        assert!(cache.get(&edited, &view(0, ""), Match::SameView).is_none());
+        let edited_key = RunKey::new(1, "{\"v\":1}".to_owned(), &Documents::default());
+        assert!(
+            cache
+                .get(&edited_key, &view(0, ""), Match::SameView)
+                .is_none()
+        );
         assert!(cache.get(&key(2), &view(0, ""), Match::SameView).is_none());
         assert!(cache.get(&key(1), &view(1, ""), Match::SameView).is_none());
         assert!(

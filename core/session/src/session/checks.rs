@@ -1,4 +1,4 @@
-//! The SLOs and verdicts of a run in one list, with the names that readers see.
+//! Combines the SLOs and verdicts of a run into one list with display names.
 
 use netsplit_base::internal::{
     COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names, slo_warnings,
@@ -11,23 +11,23 @@ use netsplit_model::internal::is_accounting;
 pub struct Check<'a> {
     /// The text of the SLO, or the id of the verdict.
     pub id: &'a str,
-    /// True if the scenario lists it as an SLO.
+    /// True if the scenario lists this check as an SLO.
     pub is_slo: bool,
-    /// The name of its verdict, or its bound: `Latency p99 ≤ 250ms`.
+    /// The display name: the verdict's name, or the SLO's bound, as in `Latency p99 ≤ 250ms`.
     pub name: String,
-    /// What it means if the check fails: `Latency p99 above 250ms`.
+    /// The text to show if the check fails: `Latency p99 above 250ms`.
     pub failure: String,
-    /// The outcome.
+    /// Whether the check passed, failed or was inconclusive.
     pub holds: Holds,
     /// The reason for the outcome.
     pub says: &'a str,
     /// The violation, if the verdict has found one.
     pub evidence: Option<&'a Evidence>,
-    /// The reasons why the pass of an SLO may mislead.
+    /// The reasons why a passing SLO may be misleading.
     pub warnings: Vec<Caveat>,
 }
 
-/// The SLOs, then the other verdicts. A self-check is listed only if it fails, or leaves an SLO inconclusive.
+/// Lists the SLOs, then the other verdicts. A self-check of the simulator is listed only if it fails or leaves an SLO inconclusive.
 pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
     let mut checks = Vec::new();
     for slo in &summary.objectives {
@@ -36,7 +36,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             .iter()
             .find(|verdict| names_verdict(&slo.want, &verdict.id));
         let (name, failure) =
-            verdict.map_or_else(|| bound_words(&slo.want, summary), verdict_words);
+            verdict.map_or_else(|| bound_labels(&slo.want, summary), verdict_labels);
         checks.push(Check {
             id: &slo.want,
             is_slo: true,
@@ -53,7 +53,7 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
             .iter()
             .any(|slo| slo.is_slo && names_verdict(slo.id, &verdict.id))
         {
-            let (name, failure) = verdict_words(verdict);
+            let (name, failure) = verdict_labels(verdict);
             checks.push(Check {
                 id: &verdict.id,
                 is_slo: false,
@@ -75,13 +75,13 @@ pub fn checks(summary: &Summary) -> Vec<Check<'_>> {
 }
 
 impl Check<'_> {
-    /// The id of the metric that an SLO bounds; the id of a verdict.
+    /// The id of the metric that this SLO bounds, or the id of the verdict.
     pub fn subject(&self) -> &str {
-        let name = split(self.id).0;
+        let name = split_slo(self.id).0;
         result_id(name, result_names().map(|(_, id)| id)).unwrap_or(name)
     }
 
-    /// True if it passed without a warning. Only such a check is shown in green.
+    /// True if the check passed without a warning, and so is shown in green.
     pub fn is_plain_pass(&self) -> bool {
         self.holds == Holds::Yes && self.warnings.is_empty()
     }
@@ -96,23 +96,23 @@ impl Check<'_> {
     }
 }
 
-/// The metric and the bound of an SLO.
-fn split(want: &str) -> (&str, &str) {
-    let (id, bound) = want.split_at(want.find(COMPARISON_SIGNS).unwrap_or(want.len()));
+/// Splits the text of an SLO into its metric id and its bound.
+fn split_slo(slo: &str) -> (&str, &str) {
+    let (id, bound) = slo.split_at(slo.find(COMPARISON_SIGNS).unwrap_or(slo.len()));
     (id.trim(), bound)
 }
 
-/// The name of a verdict, and its failure.
-fn verdict_words(verdict: &Verdict) -> (String, String) {
+/// The display name and failure text of a verdict.
+fn verdict_labels(verdict: &Verdict) -> (String, String) {
     (verdict.name.clone(), format!("{} fails", verdict.name))
 }
 
-/// The name of a bound, and its failure.
-fn bound_words(want: &str, summary: &Summary) -> (String, String) {
-    let (id, bound) = split(want);
-    let known = result_id(id, summary.metrics.iter().map(|metric| metric.id.as_str()));
+/// The display name and failure text of an SLO that bounds a metric.
+fn bound_labels(slo: &str, summary: &Summary) -> (String, String) {
+    let (id, bound) = split_slo(slo);
+    let metric_id = result_id(id, summary.metrics.iter().map(|metric| metric.id.as_str()));
     let name = summary
-        .metric(known.unwrap_or(id))
+        .metric(metric_id.unwrap_or(id))
         .map_or(id, |metric| &metric.name);
     let bound = bound.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
     let limit = bound.trim_start_matches(COMPARISON_SIGNS).trim();
@@ -149,7 +149,7 @@ mod tests {
     use super::super::curves::Point;
     use super::*;
 
-    /// The results of 500 successful requests.
+    /// The summary of a run with about 500 successful requests and this SLO.
     fn summary(slo: &str) -> Summary {
         let scenario = json!({
             "v": 1, "duration": "6s",

@@ -1,4 +1,4 @@
-//! The results along a slider: one run for each of about two dozen positions.
+//! Response curves: the results of one run for each of about two dozen slider positions.
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, Kind};
@@ -16,22 +16,22 @@ use super::{Design, Intention};
 /// The name under which the site stores the curves of the home page, in place of a lab's id.
 pub const HOME_CURVES: &str = "home";
 
-/// True if two values of a metric differ by a tenth. A percentage must also differ by one point, and for a percentage such as
-/// availability, a tenth of its distance from 100 % is enough.
+/// True if two values of a metric differ by more than 10 %. For a higher-is-better percentage such as availability, 10 % of its distance from 100 % is
+/// enough. Any percentage must also differ by more than one percentage point.
 pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
-    let (size, difference) = (from.abs().min(to.abs()), (to - from).abs());
+    let (magnitude, difference) = (from.abs().min(to.abs()), (to - from).abs());
     let threshold = match (metric.unit, metric.better) {
-        (Unit::Share, Better::Higher) => (0.1 * size.min(1.0 - from.max(to))).max(0.01),
-        (Unit::Share, _) => (0.1 * size).max(0.01),
-        _ => 0.1 * size,
+        (Unit::Share, Better::Higher) => (0.1 * magnitude.min(1.0 - from.max(to))).max(0.01),
+        (Unit::Share, _) => (0.1 * magnitude).max(0.01),
+        _ => 0.1 * magnitude,
     };
     difference > threshold
 }
 
-/// The results of the run at one position.
+/// The results of the run at one slider position.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Point {
-    /// The values by metric id. A metric that was not kept is missing, and one that the run could not measure is `None`.
+    /// The metric values by id. A discarded metric has no entry; a metric that the run could not measure has the value `None`.
     pub metrics: Vec<(String, Option<f64>)>,
     /// The [`Check::failure`] of each check that fails.
     pub failed: Vec<String>,
@@ -43,21 +43,21 @@ impl Point {
     /// Extracts the metrics and check outcomes of a run.
     pub fn of(summary: &Summary) -> Self {
         let checks = checks(summary);
-        let failed = checks.iter().filter(|check| check.holds == Holds::No);
+        let failed_checks = checks.iter().filter(|check| check.holds == Holds::No);
         Self {
             metrics: summary
                 .metrics
                 .iter()
                 .map(|metric| (metric.id.clone(), metric.value))
                 .collect(),
-            failed: failed.map(|check| check.failure.clone()).collect(),
+            failed: failed_checks.map(|check| check.failure.clone()).collect(),
             passes: summary.truncated.is_none()
                 && !checks.is_empty()
                 && checks.iter().all(Check::is_plain_pass),
         }
     }
 
-    /// The entry of a metric.
+    /// The stored value of the metric `id`; `None` if the metric was discarded.
     pub fn metric(&self, id: &str) -> Option<&Option<f64>> {
         self.metrics
             .iter()
@@ -71,12 +71,12 @@ impl Point {
 pub struct Curve {
     /// The name of the control.
     pub control: String,
-    /// The points by the text of their value, in no order.
+    /// The points, unordered, each keyed by the text of its slider value.
     pub points: Vec<(String, Point)>,
 }
 
 impl Curve {
-    /// The point for a value.
+    /// The point for the slider value `text`, if it has been computed.
     pub fn at(&self, text: &str) -> Option<&Point> {
         self.points
             .iter()
@@ -85,7 +85,7 @@ impl Curve {
     }
 }
 
-/// The kind and the positions of a slider in the simple view. They include its default and the values that steps ask for.
+/// The value kind and the positions of a slider in the simple view. The positions include the default and the values that lesson steps set.
 pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Scale)> {
     let Editor::Slider {
         kind,
@@ -115,7 +115,7 @@ pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Sc
 /// The curves that a lab opens with. They are computed when the site is built.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct DefaultCurves {
-    /// The number of events of the default run. The page compares it with its own, in case a cache has served another release.
+    /// The event count of the default run. The page compares it with the count of its own run, to detect cached curves from another release.
     pub events: u64,
     /// One curve for each slider.
     pub curves: Vec<Curve>,
@@ -130,38 +130,38 @@ impl DefaultCurves {
         Self::of(&Intention::Remove(0).apply_to(document)?)
     }
 
-    /// Runs every position of the lab's opening sliders, and keeps the metrics that its opening shows.
+    /// Simulates every position of the sliders in the lab's initial view, and keeps only the metrics that this view shows.
     ///
     /// # Errors
     /// If the lab is invalid. A position that is invalid has no point.
     pub fn of(document: &Document) -> Result<Self, Issues> {
         let design = Design::of(document, document.text(), document)?;
         let summary = experiment::run(document, DEFAULT_SEED)?.summary;
-        let shown = default_metrics(&summary, &design.outline.tiles);
-        let point = |name: &String, text: String| {
-            let changed = Intention::Set(name.clone(), text.clone())
+        let shown_metrics = default_metrics(&summary, &design.outline.tiles);
+        let simulate_point = |name: &String, text: String| {
+            let variant = Intention::Set(name.clone(), text.clone())
                 .apply_to(document)
                 .ok()?;
-            let mut point = Point::of(&experiment::run(&changed, DEFAULT_SEED).ok()?.summary);
+            let mut point = Point::of(&experiment::run(&variant, DEFAULT_SEED).ok()?.summary);
             point
                 .metrics
-                .retain(|(id, _)| shown.iter().any(|metric| metric.id == *id));
+                .retain(|(id, _)| shown_metrics.iter().any(|metric| metric.id == *id));
             Some((text, point))
         };
-        let curve = |control: &ControlState| {
+        let compute_curve = |control: &ControlState| {
             let (kind, scale) = coarse_scale(&design, control)?;
             let texts = (0..=scale.last()).map(|position| kind.print(scale.value(position)));
             Some(Curve {
                 control: control.name.clone(),
                 points: texts
-                    .filter_map(|text| point(&control.name, text))
+                    .filter_map(|text| simulate_point(&control.name, text))
                     .collect(),
             })
         };
         let controls = default_controls(&design, opening_controls(&design, 1));
         Ok(Self {
             events: summary.events,
-            curves: controls.into_iter().filter_map(curve).collect(),
+            curves: controls.into_iter().filter_map(compute_curve).collect(),
         })
     }
 }

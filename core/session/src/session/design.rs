@@ -30,7 +30,7 @@ pub struct Design {
     /// The sliders for latency, packet loss, error rate and load. If the scenario defines its own control for one of these, that
     /// control is listed both here and in `controls`.
     pub standard: Vec<ControlState>,
-    /// The sliders of all `global` settings, the replaced ones included.
+    /// The sliders of all `global` settings, including sliders that one of the scenario's own controls replaces.
     global: Vec<ControlState>,
     try_settings: Vec<TrySetting>,
     /// Number of faults in the scenario.
@@ -71,7 +71,7 @@ impl Design {
         let scenario = document.scenario().or_else(|_| original.scenario())?;
         let nodes = document.get("nodes").and_then(Value::as_object);
         let nodes = || nodes.into_iter().flatten();
-        let labelled = |(name, node): (&String, &Value)| {
+        let name_and_label = |(name, node): (&String, &Value)| {
             let label = node["label"].as_str().unwrap_or(name);
             (name.clone(), label.to_owned())
         };
@@ -92,7 +92,7 @@ impl Design {
             fault_list: document
                 .get("faults")
                 .map_or_else(String::new, Value::to_string),
-            nodes: nodes().map(labelled).collect(),
+            nodes: nodes().map(name_and_label).collect(),
             has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),
             positions,
             locks: Locks::of(document),
@@ -186,12 +186,12 @@ impl Source {
                 lab,
             } => match lab {
                 None => Link::open(query, fragment),
-                Some(found) => {
-                    let found = match found {
+                Some(lookup) => {
+                    let lab_document = match lookup {
                         Ok(text) => Ok(Document::parse(text)?),
-                        Err(says) => Err(says.clone()),
+                        Err(message) => Err(message.clone()),
                     };
-                    Link::open_with(query, fragment, |_| found)
+                    Link::open_with(query, fragment, |_| lab_document)
                 }
             },
             Self::LinkWithRevisions {
@@ -201,14 +201,14 @@ impl Source {
                 revisions,
             } => {
                 let lab = Document::parse(lab)?;
-                let mut parsed = Vec::new();
+                let mut parsed_revisions = Vec::new();
                 for (engine, text) in revisions {
-                    parsed.push((*engine, Document::parse(text)?));
+                    parsed_revisions.push((*engine, Document::parse(text)?));
                 }
-                Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed)
+                Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed_revisions)
             }
             Self::File { text, .. } => {
-                Link::to(runnable(text).map_err(|issues| located(text, issues))?)
+                Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)
             }
         };
         Opened::of(&link)
@@ -216,7 +216,7 @@ impl Source {
 }
 
 /// Parses a scenario and checks that it can be planned.
-pub(super) fn runnable(text: &str) -> Result<Document, Issues> {
+pub(super) fn parse_runnable(text: &str) -> Result<Document, Issues> {
     let document = Document::parse(text)?;
     experiment::plan(&document)?;
     Ok(document)
@@ -257,22 +257,22 @@ impl Opened {
     /// # Errors
     /// If the link's original scenario is invalid.
     pub fn of(link: &Link) -> Result<Self, Issues> {
-        let design = |document: &Document| Design::of(document, document.text(), &link.original);
-        let current = (
-            design(as_linked_step(link).as_ref().unwrap_or(&link.document))?,
+        let design_of = |document: &Document| Design::of(document, document.text(), &link.original);
+        let current_run = (
+            design_of(as_linked_step(link).as_ref().unwrap_or(&link.document))?,
             link.seed,
         );
         let baseline = netsplit_model::internal::reference_run(link);
         let (first, second) = match &baseline {
-            Some((document, seed)) => ((design(document)?, *seed), Some(current)),
-            None => (current, None),
+            Some((document, seed)) => ((design_of(document)?, *seed), Some(current_run)),
+            None => (current_run, None),
         };
         let scenario = link.document.scenario();
         let problems = link.problems.iter().map(ToString::to_string);
-        let is_current = link.revision().is_none();
+        let is_current_revision = link.revision().is_none();
         Ok(Self {
-            lab: link.lab.clone().filter(|_| is_current),
-            original: design(&link.original)?,
+            lab: link.lab.clone().filter(|_| is_current_revision),
+            original: design_of(&link.original)?,
             first,
             second,
             at: link.at,
@@ -306,14 +306,14 @@ impl WantedLink {
     /// # Errors
     /// If a scenario text cannot be parsed.
     pub fn link(&self, documents: &Documents) -> Result<Link, Issues> {
-        let read = |text| documents.read(text).map(Arc::unwrap_or_clone);
+        let read_document = |text| documents.read(text).map(Arc::unwrap_or_clone);
         let mut link = Link {
             lab: self.lab.clone(),
-            original: read(&self.original)?,
-            ..Link::to(read(&self.scenario)?)
+            original: read_document(&self.original)?,
+            ..Link::to(read_document(&self.scenario)?)
         };
         if let Some((baseline, seed)) = &self.baseline {
-            link = link.compared_with(&read(baseline)?, *seed);
+            link = link.compared_with(&read_document(baseline)?, *seed);
         }
         Ok(link)
     }

@@ -19,7 +19,7 @@ pub struct Documents(RefCell<Vec<Entry>>);
 struct Entry {
     text: String,
     document: Arc<Document>,
-    /// The plan from its validation, until a run takes it.
+    /// The plan that validation produced. It is kept until a run consumes it.
     plan: Option<Arc<Plan>>,
 }
 
@@ -29,42 +29,42 @@ impl Documents {
     /// # Errors
     /// Those of [`Document::parse`].
     pub fn read(&self, text: &str) -> Result<Arc<Document>, Issues> {
-        let mut kept = self.0.borrow_mut();
-        let latest = match kept.iter().position(|entry| entry.text == text) {
-            Some(index) => kept.remove(index),
+        let mut entries = self.0.borrow_mut();
+        let newest_entry = match entries.iter().position(|entry| entry.text == text) {
+            Some(index) => entries.remove(index),
             None => Entry {
                 text: text.to_owned(),
                 document: Arc::new(Document::parse(text)?),
                 plan: None,
             },
         };
-        kept.insert(0, latest);
-        kept.truncate(CAPACITY);
-        Ok(Arc::clone(&kept[0].document))
+        entries.insert(0, newest_entry);
+        entries.truncate(CAPACITY);
+        Ok(Arc::clone(&entries[0].document))
     }
 
-    /// Reads `text`, the text of a changed document, without repeating the validation and planning of that document.
+    /// Caches an edited document and its plan under `text`, so that a later read does not repeat validation and planning.
     pub(super) fn keep(
         &self,
         text: &str,
         document: Document,
         plan: Option<Arc<Plan>>,
     ) -> Result<Arc<Document>, Issues> {
-        // The page hands the text back, and a float may read back differently.
-        let read = self.read(text)?;
-        if *read != document {
-            return Ok(read);
+        // The page will send the text back, and a float may not round-trip through it. In that case, the parsed text takes precedence.
+        let reparsed = self.read(text)?;
+        if *reparsed != document {
+            return Ok(reparsed);
         }
-        let latest = &mut self.0.borrow_mut()[0];
-        (latest.document, latest.plan) = (Arc::new(document), plan);
-        Ok(Arc::clone(&latest.document))
+        let newest_entry = &mut self.0.borrow_mut()[0];
+        (newest_entry.document, newest_entry.plan) = (Arc::new(document), plan);
+        Ok(Arc::clone(&newest_entry.document))
     }
 
-    /// The plan of a text.
+    /// Plans a scenario text, or takes its cached plan.
     pub(super) fn plan(&self, text: &str) -> Result<Arc<Plan>, Issues> {
         let document = self.read(text)?;
-        let kept = self.0.borrow_mut()[0].plan.take();
-        kept.map_or_else(|| experiment::plan(&document).map(Arc::new), Ok)
+        let cached_plan = self.0.borrow_mut()[0].plan.take();
+        cached_plan.map_or_else(|| experiment::plan(&document).map(Arc::new), Ok)
     }
 }
 

@@ -11,7 +11,7 @@ use netsplit_model::scenario::{Document, POSITIONS, change, changed, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::design::runnable;
+use super::design::parse_runnable;
 use super::{Design, Documents, Opened, Source, settings};
 use crate::editor::naming::{NAMED, follow_label};
 use crate::editor::{self, Edit};
@@ -73,8 +73,9 @@ impl Intention {
         original: &str,
         documents: &Documents,
     ) -> Result<Amended, Issues> {
-        let (now, read_original) = (|| documents.read(scenario), || documents.read(original));
-        let planned = |document: Document, plan| {
+        let (read_current, read_original) =
+            (|| documents.read(scenario), || documents.read(original));
+        let design_with_plan = |document: Document, plan| {
             let text = document.text();
             let document = documents.keep(&text, document, plan)?;
             // A value can be valid alone and still conflict with other settings.
@@ -83,47 +84,47 @@ impl Intention {
             original.check_solution(&document)?;
             Design::of(&document, text, &original)
         };
-        let design = |document| planned(document, None);
+        let design_of = |document| design_with_plan(document, None);
         match self {
-            Self::Set(name, earlier) if name.ends_with(NAMED) => {
-                let (now, node) = (now()?, name.split('.').nth(1).unwrap_or_default());
-                let (document, new) = follow_label(&now, node, earlier).unzip();
+            Self::Set(name, previous_label) if name.ends_with(NAMED) => {
+                let (current, node) = (read_current()?, name.split('.').nth(1).unwrap_or_default());
+                let (document, new) = follow_label(&current, node, previous_label).unzip();
                 Ok(Amended::Edited {
-                    design: design(document.unwrap_or_else(|| Document::clone(&now)))?,
+                    design: design_of(document.unwrap_or_else(|| Document::clone(&current)))?,
                     new,
                     dropped: Vec::new(),
                 })
             }
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
-                design(self.apply_to(&*now()?)?).map(Amended::Changed)
+                design_of(self.apply_to(&*read_current()?)?).map(Amended::Changed)
             }
             Self::Try(index) => {
-                let act =
+                let apply_edit =
                     |document: &mut Document| apply_step(document, &*read_original()?, *index);
-                design(amend(&*now()?, act)?).map(Amended::Changed)
+                design_of(amend(&*read_current()?, apply_edit)?).map(Amended::Changed)
             }
             Self::Write(text) => {
                 let document = Document::parse(text)?;
                 let plan = experiment::plan(&document)?;
-                planned(document, Some(plan.into())).map(Amended::Changed)
+                design_with_plan(document, Some(plan.into())).map(Amended::Changed)
             }
             Self::Edit(edit) => {
-                let (edited, plan) = editor::edit_and_plan(&*now()?, edit)?;
+                let (edited, plan) = editor::edit_and_plan(&*read_current()?, edit)?;
                 Ok(Amended::Edited {
-                    design: planned(edited.document, plan)?,
+                    design: design_with_plan(edited.document, plan)?,
                     new: edited.new,
                     dropped: edited.dropped,
                 })
             }
             Self::Compare(a, b) => Ok(Amended::Compared(
-                design(runnable(a)?)?,
-                design(runnable(b)?)?,
+                design_of(parse_runnable(a)?)?,
+                design_of(parse_runnable(b)?)?,
             )),
         }
     }
 
-    /// The scenario after a change of settings or faults, which is all that a slider does. Other intentions leave it unchanged.
+    /// Returns the scenario after a command that changes settings or faults, as a slider does. Other commands leave the scenario unchanged.
     pub(super) fn apply_to(&self, before: &Document) -> Result<Document, Issues> {
         amend(before, |document| match self {
             Self::Set(name, text) => {
@@ -148,10 +149,10 @@ impl Intention {
 
 fn amend(
     before: &Document,
-    act: impl FnOnce(&mut Document) -> Result<(), Issues>,
+    apply_edit: impl FnOnce(&mut Document) -> Result<(), Issues>,
 ) -> Result<Document, Issues> {
     let mut document = before.clone();
-    act(&mut document)?;
+    apply_edit(&mut document)?;
     editor::track_changes(before.value(), &mut document);
     Ok(document)
 }
@@ -169,7 +170,7 @@ impl Amended {
     }
 }
 
-/// Applies a try's settings to the original scenario, so that earlier edits cannot change its result. Nodes keep their positions.
+/// Applies a lesson step's settings to the original scenario, so that earlier edits cannot change the step's result. Nodes keep their positions.
 fn apply_step(document: &mut Document, original: &Document, index: u32) -> Result<(), Issues> {
     let scenario = document.scenario()?;
     let step = scenario.story.tries.0.get(index as usize);
@@ -177,7 +178,7 @@ fn apply_step(document: &mut Document, original: &Document, index: u32) -> Resul
     if !step.set.is_empty() {
         let positions = document.get(POSITIONS).and_then(Value::as_object).cloned();
         *document = changed(original, &step.set)?;
-        // The same settings, made by hand, give the same text.
+        // Drop default values, so that the step gives the same scenario text as the same changes made by hand.
         settings::drop_defaults(
             original,
             document,
@@ -191,14 +192,15 @@ fn apply_step(document: &mut Document, original: &Document, index: u32) -> Resul
     Ok(())
 }
 
-/// The scenario text of the link's step, if it is equivalent to the link's scenario. The page compares scenarios by text.
+/// The document that the link's lesson step produces, if it is equivalent to the link's scenario. The page compares scenarios by text, so it needs
+/// this exact form.
 pub(super) fn as_linked_step(link: &Link) -> Option<Document> {
     let (index, _) = linked_step(link)?;
-    let stepped = amend(&link.document, |document| {
+    let step_document = amend(&link.document, |document| {
         apply_step(document, &link.original, index)
     })
     .ok()?;
-    (stepped.scenario() == link.document.scenario()).then_some(stepped)
+    (step_document.scenario() == link.document.scenario()).then_some(step_document)
 }
 
 fn inject_fault(document: &mut Document, fault: &str, at: f64) -> Result<(), Issues> {

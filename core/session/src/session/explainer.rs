@@ -1,4 +1,5 @@
-//! Computes the finding of the run on screen, in slices, from the recordings that the session still has.
+//! Computes the finding (the one-sentence explanation of the results) for the run on screen. The work is incremental and reuses the session's
+//! recordings.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,15 +14,15 @@ use crate::finding::{Brief, Finder, Question};
 pub struct FindingKey {
     /// The number of the run on screen.
     pub run: u32,
-    /// The number of the run that it is compared with.
+    /// The number of the run to compare with, if any.
     pub before: Option<u32>,
-    /// The index of the run's design in a race.
+    /// The index of the run's design in a race (a side-by-side comparison of designs).
     pub variant: Option<u32>,
     /// The constraints that the page puts on the finding.
     pub brief: Brief,
 }
 
-/// A request for a finding. It replaces the previous one, and a new run cancels it.
+/// A request for a finding. It replaces any pending request, and a new run cancels it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FindingRequest {
     /// Identifies the request, and is returned with the response.
@@ -35,7 +36,7 @@ pub struct FindingRequest {
 #[derive(Default)]
 pub(super) struct Explainer {
     wanted: Option<FindingRequest>,
-    /// Planning waits for idle time, so that it never delays a move.
+    /// The prepared request. It is built only in idle time, so that planning never delays a slider move.
     question: Option<Question>,
     finder: Finder,
 }
@@ -60,32 +61,40 @@ impl Explainer {
         recordings: &Recordings,
         documents: &Documents,
     ) -> Option<Update> {
-        let wanted = self.wanted.take()?;
-        let runs = [wanted.before.as_ref().unwrap_or(&wanted.run), &wanted.run];
+        let request = self.wanted.take()?;
+        let runs = [
+            request.before.as_ref().unwrap_or(&request.run),
+            &request.run,
+        ];
         if self.question.is_none() {
-            let [first, shown] = runs.map(|(text, _)| documents.read(text).ok());
-            let before = first
+            let [baseline_document, shown_document] =
+                runs.map(|(text, _)| documents.read(text).ok());
+            let baseline = baseline_document
                 .as_deref()
-                .zip(wanted.before.as_ref().map(|before| before.1));
+                .zip(request.before.as_ref().map(|before| before.1));
             self.question = self
                 .finder
-                .ask((&*shown?, wanted.run.1), before, wanted.key.brief.clone())
+                .ask(
+                    (&*shown_document?, request.run.1),
+                    baseline,
+                    request.key.brief.clone(),
+                )
                 .ok();
         }
-        let recorded = |side: usize| {
+        let recording_of = |side: usize| {
             let (text, seed) = runs[side].clone();
             recordings
                 .reuse(&RunKey::new(seed, text, documents))?
                 .advance(0)
         };
-        let replay = recordings.replay(wanted.key.run)?;
+        let replay = recordings.replay(request.key.run)?;
         if let Some(finding) =
             self.finder
-                .advance(self.question.as_ref()?, events, replay, &recorded)
+                .advance(self.question.as_ref()?, events, replay, &recording_of)
         {
-            return Some(Update::Found(Box::new((wanted.key, finding))));
+            return Some(Update::Found(Box::new((request.key, finding))));
         }
-        self.wanted = Some(wanted);
+        self.wanted = Some(request);
         None
     }
 }

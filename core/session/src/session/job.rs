@@ -1,4 +1,4 @@
-//! A simulation that advances in slices.
+//! A simulation that runs incrementally, one slice of events at a time.
 
 use std::sync::Arc;
 
@@ -12,18 +12,19 @@ use netsplit_model::scenario::{Document, POSITIONS};
 
 use super::Documents;
 
-/// An early frame pays for its drawing only if at least this many events remain.
+/// An early frame is worth drawing only if at least this many events remain.
 const MIN_REMAINING_EVENTS: f64 = 10_000.0;
 
-/// Once this fraction of the run is simulated, the result follows too soon for an early frame.
+/// No early frame is sent after this fraction of the run is simulated, because the full result will follow soon.
 const MAX_PROGRESS: f64 = 0.7;
 
-/// Everything that a run depends on, given the engine.
+/// The inputs that determine a run's result, for a given engine version.
 #[derive(Clone, Debug)]
 pub(super) struct RunKey {
     pub(super) seed: u32,
     pub(super) scenario: String,
-    /// The text to compare instead, if the scenario is valid and has positions.
+    /// The scenario text without node positions, which do not affect the run. If set, keys are compared by this text. `None` if the scenario is
+    /// invalid or has no positions.
     without_positions: Option<String>,
 }
 
@@ -67,11 +68,11 @@ fn without_positions(document: &Document) -> Option<String> {
     document.get(POSITIONS)?;
     document.scenario().ok()?;
     let entries = document.value().as_object()?.iter();
-    let others: SortedMap<_, _> = entries.filter(|(key, _)| *key != POSITIONS).collect();
-    serde_json::to_string(&others).ok()
+    let other_entries: SortedMap<_, _> = entries.filter(|(key, _)| *key != POSITIONS).collect();
+    serde_json::to_string(&other_entries).ok()
 }
 
-/// A run from its plan to its recording.
+/// A run that is in progress or finished: its plan, and its simulation or recording.
 pub(super) struct Job {
     pub(super) key: RunKey,
     pub(super) plan: Arc<Plan>,
@@ -82,7 +83,7 @@ pub(super) struct Job {
 }
 
 impl Job {
-    /// Starts a run. `plan` is that of the key's scenario.
+    /// Starts a run. `plan` must be the plan of `key.scenario`.
     pub(super) fn start(key: RunKey, plan: Arc<Plan>) -> Self {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(u64::from(key.seed)));
         Self {
@@ -109,14 +110,17 @@ impl Job {
         self.recording.is_some()
     }
 
-    /// Simulates up to this many events. The call after the last event returns the recording, so evaluation gets its own slice.
+    /// Simulates up to `events` events. The recording is returned one call after the last event, so that evaluation gets its own time slice.
     pub(super) fn advance(&mut self, events: u32) -> Option<Arc<Recording>> {
         let Some(simulation) = &mut self.simulation else {
             return self.recording.clone();
         };
         self.events += u64::from(events);
         if simulation.advance(events) == Progress::Ended {
-            self.recording = self.simulation.take().map(|ended| Arc::new(ended.finish()));
+            self.recording = self
+                .simulation
+                .take()
+                .map(|simulation| Arc::new(simulation.finish()));
         }
         None
     }
@@ -129,11 +133,11 @@ impl Job {
 
     /// The recording so far, if it covers `at` and enough work remains to make an early frame useful.
     pub(super) fn snapshot(&self, at: Instant) -> Option<Recording> {
-        let running = self.simulation.as_ref()?;
-        let progress = running.progress();
+        let simulation = self.simulation.as_ref()?;
+        let progress = simulation.progress();
         let is_useful = progress * self.plan.duration.as_secs() > at.as_secs()
             && progress <= MAX_PROGRESS
             && self.events as f64 * (1.0 - progress) >= MIN_REMAINING_EVENTS * progress;
-        is_useful.then(|| running.snapshot())
+        is_useful.then(|| simulation.snapshot())
     }
 }

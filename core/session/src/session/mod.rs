@@ -1,8 +1,8 @@
 //! The message protocol between the browser UI (the page) and the Web Worker that runs simulations. It depends on neither.
 //!
-//! The worker edits the scenario and the page stores it. The page sends an intention with scenario text that it does not parse, and
-//! receives a [`Design`], so a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so
-//! that they and the runs never block each other.
+//! The worker edits the scenario and the page stores it. The page sends an edit command with the unparsed scenario text and receives a [`Design`], so
+//! a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so that their work and the runs never
+//! block each other.
 //!
 //! A run request is served from the result cache, from a recording that is still kept, from a simulation that has already started, or
 //! from a new one. [`Session::work`] lists the order in which the session does its work.
@@ -93,12 +93,12 @@ pub struct Counters {
 /// Builds a response from a run's number and its explanation.
 type ResponseBuilder = fn(u32, Explanation) -> Response;
 
-fn latency_only(run: u32, explanation: Explanation) -> Response {
+fn latency_response(run: u32, explanation: Explanation) -> Response {
     let why = explanation.latency;
     Response::Why { run, why }
 }
 
-fn explained(run: u32, explanation: Explanation) -> Response {
+fn full_response(run: u32, explanation: Explanation) -> Response {
     let explanation = Box::new(explanation);
     Response::Explained { run, explanation }
 }
@@ -119,10 +119,10 @@ fn explained(run: u32, explanation: Explanation) -> Response {
 pub struct Session {
     /// The run in progress.
     running: Option<Running>,
-    /// The run of a scenario that was just changed. It advances while the change travels to the page and the request comes back.
+    /// The run of a scenario that was just edited, started before the page requests it. It advances during the round trip to the page.
     speculative_run: Option<Job>,
     /// The last run, if its result came from the cache and its recording is missing.
-    restoring: Option<Restoring>,
+    restoring: Option<PendingRestore>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     inquiry: Option<(u32, Box<Inquiry>, ResponseBuilder)>,
     explainer: Explainer,
@@ -131,7 +131,7 @@ pub struct Session {
     recordings: Recordings,
     ready: VecDeque<Reply>,
     updates: VecDeque<Update>,
-    /// The page's last known cursor and figure. The figure is sent ahead of each result, which saves a slider one round trip.
+    /// The page's last known playback cursor and figure. The figure is sent before each result, which saves one round trip per slider move.
     view: View,
     wants_early_frame: bool,
     expects_move: bool,
@@ -144,14 +144,14 @@ struct Running {
     at: Instant,
     job: Job,
     owes_early_frame: bool,
-    /// The response to the edit that started the run, if it waits for the result.
+    /// The response to the edit that started this run, if that response is held back until the result is ready.
     held: Option<Response>,
 }
 
-struct Restoring {
+struct PendingRestore {
     run: u32,
     key: RunKey,
-    /// Started on first use: a slider often moves on before that.
+    /// The simulation that rebuilds the recording. It starts lazily, because the slider often moves again before the recording is needed.
     job: Option<Job>,
     /// Requests that wait for the recording.
     requests: Vec<Request>,
@@ -198,19 +198,19 @@ impl Session {
                 let key = RunKey::new(seed, scenario, &self.documents);
                 self.start(run, key, at, Match::SameView);
             }
-            Request::Frames { run, at } => self.query_run(run, |kept| {
-                let replay = kept.replay();
-                let frame = |at: &f64| replay.frame(Instant::from_secs(*at));
-                let frames = at.iter().map(frame).collect();
+            Request::Frames { run, at } => self.query_run(run, |entry| {
+                let replay = entry.replay();
+                let frame_at = |at: &f64| replay.frame(Instant::from_secs(*at));
+                let frames = at.iter().map(frame_at).collect();
                 Response::Frames { run, frames }
             }),
-            Request::Step { run, at, forward } => self.query_run(run, |kept| {
-                let replay = kept.replay();
-                let moment = replay.step(Instant::from_secs(at), forward);
+            Request::Step { run, at, forward } => self.query_run(run, |entry| {
+                let replay = entry.replay();
+                let event_time = replay.step(Instant::from_secs(at), forward);
                 Response::Stepped {
                     run,
-                    frame: replay.frame(moment),
-                    says: replay.told(moment),
+                    frame: replay.frame(event_time),
+                    says: replay.told(event_time),
                 }
             }),
             Request::Log {
@@ -218,17 +218,17 @@ impl Session {
                 at,
                 lines,
                 sought,
-            } => self.query_run(run, |kept| {
-                let replay = kept.replay();
+            } => self.query_run(run, |entry| {
+                let replay = entry.replay();
                 let lines = replay.log_of(Instant::from_secs(at), lines as usize, &sought);
                 Response::Log { run, lines }
             }),
             Request::Inspect { run, at, node } => {
-                self.query_run(run, |kept| Response::Inspected {
+                self.query_run(run, |entry| Response::Inspected {
                     run,
                     node,
                     at,
-                    state_tables: kept.replay().state_tables(Instant::from_secs(at), node),
+                    state_tables: entry.replay().state_tables(Instant::from_secs(at), node),
                 });
             }
             Request::Operations { run, wanted } => {
@@ -243,21 +243,22 @@ impl Session {
                     diagram: viewer.space_time(&wanted),
                 });
             }
-            Request::Figure { run, at, id } => self.query_run(run, |kept| kept.figure(&id, at)),
+            Request::Figure { run, at, id } => self.query_run(run, |entry| entry.figure(&id, at)),
             Request::Read(reading) => {
                 self.prepare_next_run(&reading, reading.answer(&self.documents));
             }
-            Request::Why { run, wanted } => self.start_inquiry(run, wanted, latency_only),
-            Request::Explain { run, wanted } => self.start_inquiry(run, wanted, explained),
-            Request::Write { run, format } => self.query_run(run, |kept| Response::Written {
+            Request::Why { run, wanted } => self.start_inquiry(run, wanted, latency_response),
+            Request::Explain { run, wanted } => self.start_inquiry(run, wanted, full_response),
+            Request::Write { run, format } => self.query_run(run, |entry| Response::Written {
                 run,
                 format,
-                text: format.write(&kept.to_run()).map_err(|issue| issue.problem),
+                text: format.write(&entry.to_run()).map_err(|issue| issue.problem),
             }),
         }
     }
 
-    /// Sends the answer to a request that needs no run, and starts the run that will follow unless another is in progress.
+    /// Queues the response to a request that needs no run. After an edit, also starts the new scenario's run speculatively, unless a run is in
+    /// progress.
     fn prepare_next_run(&mut self, reading: &Reading, answer: Response) {
         if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
             (reading, &answer)
@@ -273,11 +274,11 @@ impl Session {
         self.ready.push_back(answer.into());
     }
 
-    /// The job for a key, with all the work that has been done for it.
+    /// Returns a job for `key`, reusing a finished or partial simulation if there is one.
     fn job(&mut self, key: RunKey) -> Result<Job, Issues> {
-        let started = self.speculative_run.take_if(|job| job.key == key);
-        let started = started.or_else(|| self.prefetcher.take(&key));
-        if let Some(job) = self.recordings.reuse(&key).or(started) {
+        let speculative_job = self.speculative_run.take_if(|job| job.key == key);
+        let started_job = speculative_job.or_else(|| self.prefetcher.take(&key));
+        if let Some(job) = self.recordings.reuse(&key).or(started_job) {
             return Ok(job);
         }
         let plan = self.documents.plan(&key.scenario)?;
@@ -285,23 +286,23 @@ impl Session {
     }
 
     /// Answers a run request from the cache, starts the run, or refuses it.
-    fn start(&mut self, run: u32, key: RunKey, at: f64, wanted: Match) {
-        let held = self
+    fn start(&mut self, run: u32, key: RunKey, at: f64, match_mode: Match) {
+        let held_response = self
             .running
             .as_mut()
             .and_then(|running| running.held.take());
-        self.ready.extend(held.map(Reply::from));
+        self.ready.extend(held_response.map(Reply::from));
         self.explainer.cancel();
-        // A node that is moved during a run does not restart it.
+        // Moving a node in the diagram does not change the key, so the run in progress continues.
         if let Some(running) = self.running.take().filter(|running| running.job.key == key) {
             self.speculative_run = Some(running.job);
         }
         self.view.at = Instant::from_secs(at);
-        if let Some(result) = self.cache.get(&key, &self.view, wanted).cloned() {
+        if let Some(result) = self.cache.get(&key, &self.view, match_mode).cloned() {
             self.counters.hits += 1;
             self.inquiry = None;
             self.ready.extend(result.replies(run, &self.view));
-            self.restoring = Some(Restoring {
+            self.restoring = Some(PendingRestore {
                 run,
                 key,
                 job: None,
@@ -329,16 +330,16 @@ impl Session {
     }
 
     /// Answers a request about a run, unless that run is no longer kept.
-    fn query_run(&mut self, run: u32, answer: impl FnOnce(&mut FinishedRun) -> Response) {
-        if let Some(kept) = self.recordings.get(run) {
-            self.ready.push_back(answer(kept).into());
+    fn query_run(&mut self, run: u32, respond: impl FnOnce(&mut FinishedRun) -> Response) {
+        if let Some(entry) = self.recordings.get(run) {
+            self.ready.push_back(respond(entry).into());
         }
     }
 
-    /// Starts to rerun a kept run, to trace the selected requests.
+    /// Starts simulating a finished run again, to trace the selected requests.
     fn start_inquiry(&mut self, run: u32, wanted: WantedRequests, build_response: ResponseBuilder) {
-        self.inquiry = self.recordings.get(run).map(|kept| {
-            let inquiry = Inquiry::new(&kept.plan, &kept.recording, kept.key.seed, wanted);
+        self.inquiry = self.recordings.get(run).map(|entry| {
+            let inquiry = Inquiry::new(&entry.plan, &entry.recording, entry.key.seed, wanted);
             (run, Box::new(inquiry), build_response)
         });
     }
@@ -404,13 +405,13 @@ impl Session {
             let (plan, prefix) = (&running.job.plan, Arc::new(prefix));
             let (frame, figure) =
                 Replay::first_frame_and_figure(plan, &prefix, running.at, &self.view.figure);
-            let early = EarlyFrame {
+            let early_frame = EarlyFrame {
                 run: running.run,
                 topology: plan.shape.topology.clone(),
                 frame,
                 figure,
             };
-            let response = Response::EarlyFrame(Box::new(early));
+            let response = Response::EarlyFrame(Box::new(early_frame));
             self.ready.push_back(response.into());
         }
         self.running = Some(running);
@@ -432,14 +433,14 @@ impl Session {
         self.restoring = None;
     }
 
-    /// Advances the recording of a cached result, and answers the waiting requests once it is complete.
+    /// Continues rebuilding the recording of a cached result, and answers the waiting requests once the recording is complete.
     fn restore(&mut self, events: u32) {
         let Some(mut restoring) = self.restoring.take() else {
             return;
         };
-        let started = restoring.job.take();
+        let started_job = restoring.job.take();
         // The scenario has run before, so it is valid.
-        let Some(mut job) = started.or_else(|| self.job(restoring.key.clone()).ok()) else {
+        let Some(mut job) = started_job.or_else(|| self.job(restoring.key.clone()).ok()) else {
             return;
         };
         if let Some(recording) = job.advance(events) {
@@ -460,8 +461,8 @@ impl Session {
         if inquiry.advance(events) == Progress::Running {
             self.inquiry = Some((run, inquiry, build_response));
         } else {
-            self.query_run(run, |kept| {
-                build_response(run, inquiry.explain(&kept.viewer))
+            self.query_run(run, |entry| {
+                build_response(run, inquiry.explain(&entry.viewer))
             });
         }
     }
@@ -503,7 +504,10 @@ impl Session {
 
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
-        let restores = self.restoring.is_some() && !self.expects_move;
-        !self.is_awaited() && self.explainer.is_idle() && self.prefetcher.is_idle() && !restores
+        let should_restore = self.restoring.is_some() && !self.expects_move;
+        !self.is_awaited()
+            && self.explainer.is_idle()
+            && self.prefetcher.is_idle()
+            && !should_restore
     }
 }

@@ -1,4 +1,4 @@
-//! The part of the protocol that only Netsplit's own page uses: moves, points of curves and findings.
+//! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
 use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
@@ -9,29 +9,30 @@ use super::curves::Point;
 use super::explainer::{FindingKey, FindingRequest};
 use super::job::RunKey;
 use super::recordings::is_reproducible;
-use super::{Amended, Design, Hint, Intention, Reading, Response, Restoring, Session};
+use super::{Amended, Design, Hint, Intention, PendingRestore, Reading, Response, Session};
 use crate::finding::Finding;
 
-/// Milliseconds that a slider's run may block the next move: with an early frame, and without.
+/// How long a slider's run may block the next move, in milliseconds. The second value applies while an early frame is still pending, and the first
+/// value otherwise.
 const MOVE_TIMEOUTS_MS: (f64, f64) = (500.0, 1000.0);
 
 /// An edit and its run in one request.
 ///
-/// The page sends one move at a time, and the next when it has the edited scenario. For a slider, that scenario arrives together with
+/// The page sends the next move only after it has received the edited scenario of the previous move. For a slider, that scenario arrives together with
 /// the result, so a fast drag skips positions instead of cancelling every run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Move {
     /// The edit, a [`Reading::Amend`].
     pub edit: Reading,
-    /// The text of the page's scenario. An edit that results in it starts no run.
+    /// The text of the page's current scenario. No run starts if the edit produces the same text.
     pub current: String,
     /// The number of the new run.
     pub run: u32,
-    /// The time of the picture that comes with the result, in seconds.
+    /// The playback time of the frame that is sent with the result, in seconds.
     pub at: f64,
-    /// True if a cached result may come with the picture of another time or figure.
+    /// True if a cached result is acceptable even though it was drawn for another time or figure.
     pub takes_any_picture: bool,
-    /// The ratio of the measurement window to run, for a scenario that is too heavy to follow a drag.
+    /// The fraction of the measurement window to simulate, if the full scenario is too slow to keep up with a drag.
     pub preview: Option<f64>,
 }
 
@@ -54,20 +55,20 @@ impl Move {
 pub enum Update {
     /// The results at a slider position.
     Point {
-        /// The run whose hint has asked for it.
+        /// The number of the run whose hint requested this point.
         run: u32,
         /// The name of the control.
         control: String,
         /// The value of the control.
         text: String,
-        /// The results.
+        /// The metrics and check outcomes at this value.
         point: Point,
     },
     /// The answer to a [`FindingRequest`].
     Found(Box<(FindingKey, Finding)>),
 }
 
-/// All that a new session needs to answer requests about the last run of another.
+/// The state that a new session needs to answer requests about another session's last run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Checkpoint {
     run: u32,
@@ -80,7 +81,8 @@ pub struct Checkpoint {
 pub trait PageSession {
     /// Applies an edit and starts its run.
     fn make_move(&mut self, request: &Move);
-    /// Lets the page move on if a slider's run has taken `elapsed` milliseconds, and that is too long.
+    /// Sends the held edit response if the slider's run has exceeded its timeout, so that the page can make its next move. `elapsed` is the run's
+    /// duration so far, in milliseconds.
     fn pace(&mut self, elapsed: f64);
     /// Like [`Session::hint`]. Each change also yields an [`Update::Point`] that names this run.
     fn hint_curves(&mut self, hint: Hint, run: u32);
@@ -88,36 +90,36 @@ pub trait PageSession {
     fn find(&mut self, request: FindingRequest);
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
-    /// `None` while work remains, or if the last run cannot be repeated.
+    /// Captures the state for resuming in a new session; `None` while work remains, or if the last run is not reproducible.
     fn checkpoint(&self) -> Option<Checkpoint>;
-    /// Continues from a checkpoint. Its run is simulated again, but its result is not sent.
+    /// Continues from a checkpoint. The checkpoint's run is simulated again, but the result is not sent.
     fn resume(&mut self, checkpoint: Checkpoint);
 }
 
 impl PageSession for Session {
     fn make_move(&mut self, request: &Move) {
-        let answer = request.edit.answer(&self.documents);
+        let response = request.edit.answer(&self.documents);
         let (
             Reading::Amend {
                 intention, seed, ..
             },
             Response::Amended(amended),
-        ) = (&request.edit, &answer)
+        ) = (&request.edit, &response)
         else {
-            return self.ready.push_back(answer.into());
+            return self.ready.push_back(response.into());
         };
         let Some(design) = request.design_to_run(amended) else {
-            return self.prepare_next_run(&request.edit, answer);
+            return self.prepare_next_run(&request.edit, response);
         };
         let preview = request
             .preview
-            .and_then(|ratio| shortened(design.text(), design.outline.duration, ratio));
+            .and_then(|ratio| preview_scenario(design.text(), design.outline.duration, ratio));
         let key = RunKey::new(
             *seed,
             preview.unwrap_or_else(|| design.text().to_owned()),
             &self.documents,
         );
-        let sent = self.ready.len();
+        let reply_index = self.ready.len();
         self.start(
             request.run,
             key,
@@ -133,8 +135,8 @@ impl PageSession for Session {
             .as_mut()
             .filter(|running| running.run == request.run && matches!(intention, Intention::Set(..)))
         {
-            Some(running) => running.held = Some(answer),
-            None => self.ready.insert(sent, answer.into()),
+            Some(running) => running.held = Some(response),
+            None => self.ready.insert(reply_index, response.into()),
         }
     }
 
@@ -167,7 +169,9 @@ impl PageSession for Session {
     fn checkpoint(&self) -> Option<Checkpoint> {
         let (run, key) = match (&self.restoring, self.recordings.0.back()) {
             (Some(restoring), _) => (restoring.run, &restoring.key),
-            (None, Some(last)) if is_reproducible(&last.recording) => (last.run, &last.key),
+            (None, Some(last_run)) if is_reproducible(&last_run.recording) => {
+                (last_run.run, &last_run.key)
+            }
             _ => return None,
         };
         self.is_idle().then(|| Checkpoint {
@@ -180,7 +184,7 @@ impl PageSession for Session {
 
     fn resume(&mut self, checkpoint: Checkpoint) {
         self.view.figure = checkpoint.figure;
-        self.restoring = Some(Restoring {
+        self.restoring = Some(PendingRestore {
             run: checkpoint.run,
             key: RunKey::new(checkpoint.seed, checkpoint.scenario, &self.documents),
             job: None,
@@ -189,15 +193,15 @@ impl PageSession for Session {
     }
 }
 
-/// The scenario with `ratio` of its measurement window.
-fn shortened(text: &str, duration: f64, ratio: f64) -> Option<String> {
+/// The scenario text with its measurement window scaled by `ratio`.
+fn preview_scenario(text: &str, duration: f64, ratio: f64) -> Option<String> {
     let mut scenario: Value = serde_json::from_str(text).ok()?;
     let seconds = |key: &str, default: f64| match scenario.get(key) {
         Some(value) => Some(value.as_str()?.parse::<Span>().ok()?.as_secs()),
         None => Some(default),
     };
-    let unmeasured = seconds("warm_up", 0.0)? + seconds("cool_down", 1.0)?;
-    let duration = unmeasured + (duration - unmeasured) * ratio;
+    let unmeasured_secs = seconds("warm_up", 0.0)? + seconds("cool_down", 1.0)?;
+    let duration = unmeasured_secs + (duration - unmeasured_secs) * ratio;
     scenario["duration"] = format!("{}ms", (duration * 1e3).ceil()).into();
     Some(scenario.to_string())
 }
@@ -208,7 +212,7 @@ mod tests {
 
     #[test]
     fn only_the_measurement_window_shrinks() {
-        let preview = shortened(r#"{"duration":"43s","warm_up":"2s"}"#, 43.0, 0.25).unwrap();
+        let preview = preview_scenario(r#"{"duration":"43s","warm_up":"2s"}"#, 43.0, 0.25).unwrap();
         assert!(preview.contains(r#""duration":"13000ms""#), "{preview}");
     }
 }

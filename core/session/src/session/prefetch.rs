@@ -1,8 +1,8 @@
 //! Speculative runs: while no request waits, the session fills its cache with the changes that the page expects next.
 //!
-//! The page hints at the positions around the slider that is hovered, focused or dragged, in the drag's direction first. The simple view
-//! then asks for the missing points of its curves, and gets each as an update. Prefetching advances in short slices, so any request takes priority, and a request for the position
-//! being prefetched continues that simulation.
+//! The page sends a hint with the positions near the slider that is hovered, focused or dragged, starting in the direction of the drag. The simple
+//! view also requests the missing points of its curves, and receives each point as an update. Prefetching advances in short slices, so any request
+//! takes priority. A request for the position being prefetched continues that simulation.
 
 use std::collections::VecDeque;
 
@@ -17,11 +17,11 @@ use super::job::{Job, RunKey};
 use super::moves::Update;
 use super::{Documents, Intention};
 
-/// The most events that one hint may cause.
-const EVENTS_PER_HINT: u64 = 3_000_000;
+/// The maximum number of events to simulate for one hint.
+const MAX_HINT_EVENTS: u64 = 3_000_000;
 
-/// A longer run ends prefetching, because its evaluation cannot be interrupted and would delay requests.
-const EVENTS_PER_RUN: u64 = 500_000;
+/// A prefetched run is abandoned after this many events, because its evaluation cannot be interrupted and would delay requests.
+const MAX_RUN_EVENTS: u64 = 500_000;
 
 /// A prefetch hint: the UI's prediction of its next requests. A hint has no response, changes no result, and replaces the previous hint.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -51,15 +51,15 @@ pub(super) struct Prefetcher {
     /// The change that is being looked up or run.
     change: Option<Intention>,
     job: Option<Job>,
-    /// The unfinished job of an earlier hint. A drag usually wants it again.
+    /// The unfinished job of an earlier hint. It is kept because a drag usually requests the same run again.
     paused: Option<Job>,
 }
 
 impl Prefetcher {
     pub(super) fn follow(&mut self, hint: Hint) {
-        let unfinished = self.job.take().or(self.paused.take());
+        let unfinished_job = self.job.take().or(self.paused.take());
         *self = Self {
-            paused: unfinished.filter(|_| !hint.changes.is_empty()),
+            paused: unfinished_job.filter(|_| !hint.changes.is_empty()),
             hint,
             ..Self::default()
         };
@@ -74,7 +74,7 @@ impl Prefetcher {
         self.job.is_none() && self.hint.changes.is_empty()
     }
 
-    /// Hands over the unfinished job for a key.
+    /// Removes and returns the unfinished job for `key`, if there is one.
     pub(super) fn take(&mut self, key: &RunKey) -> Option<Job> {
         let mut slots = [&mut self.job, &mut self.paused].into_iter();
         slots.find_map(|slot| slot.take_if(|job| job.key == *key))
@@ -101,11 +101,11 @@ impl Prefetcher {
             return false;
         };
         self.events += u64::from(events);
-        if self.events > EVENTS_PER_HINT || job.events > EVENTS_PER_RUN && self.curves_of.is_none()
+        if self.events > MAX_HINT_EVENTS || job.events > MAX_RUN_EVENTS && self.curves_of.is_none()
         {
             self.follow(Hint::default());
-        } else if job.events > EVENTS_PER_RUN {
-            // Other positions of the curve may need fewer events.
+        } else if job.events > MAX_RUN_EVENTS {
+            // Drop only this job, because other positions of the curve may need fewer events.
         } else if let Some(recording) = job.advance(events) {
             let result = RunResult::of(&job.plan, &recording, view);
             updates.extend(self.point(&result.summary));
@@ -129,16 +129,19 @@ impl Prefetcher {
         })
     }
 
-    /// The run after the next change; `None` if the change is invalid.
+    /// Takes the hint's next change and returns the key of the resulting run; `None` if the change is invalid.
     fn next_key(&mut self, documents: &Documents) -> Option<RunKey> {
         let change = self.change.insert(self.hint.changes.pop_front()?);
-        let before = documents.read(&self.hint.scenario).ok()?;
-        Some(RunKey::of(self.hint.seed, &change.apply_to(&before).ok()?))
+        let document = documents.read(&self.hint.scenario).ok()?;
+        Some(RunKey::of(
+            self.hint.seed,
+            &change.apply_to(&document).ok()?,
+        ))
     }
 
     fn start(&mut self, key: RunKey) -> Option<Job> {
         self.take(&key).or_else(|| {
-            // Parsed here, so that speculation does not evict the documents that requests use.
+            // Bypass the document cache, so that prefetching does not evict the documents that requests use.
             let document = Document::parse(&key.scenario).ok()?;
             Some(Job::start(key, experiment::plan(&document).ok()?.into()))
         })

@@ -1,4 +1,4 @@
-//! Chooses the number that tells the designs of a race apart.
+//! Chooses the metric that best distinguishes the designs in a race (a side-by-side comparison).
 
 use netsplit_base::summary::{Better, Metric, Summary};
 use netsplit_base::unit::Unit;
@@ -13,39 +13,44 @@ const MIN_RELATIVE_GAP: f64 = 0.1;
 
 /// The first metric in which the runs clearly differ, if any.
 ///
-/// The order is `preferred`, the metrics of SLOs with different outcomes, those of other SLOs, availability, other ratios,
-/// p99 and the rest. Metrics that are neither better nor worse when they rise count only if they are preferred or have an SLO.
+/// Metrics are tried in this order: `preferred`, the metrics of SLOs whose outcomes differ, the metrics of other SLOs, availability, other ratios, p99
+/// and the rest. A metric that has no better direction is considered only if it is preferred or has an SLO.
 pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Option<&'a Metric> {
-    let (first, others) = summaries.split_first()?;
-    let slos = checks(first);
-    let other_slos: Vec<_> = others.iter().flat_map(|summary| checks(summary)).collect();
-    let is_decisive = |slo: &&Check<'_>| {
+    let (first_run, other_runs) = summaries.split_first()?;
+    let slos = checks(first_run);
+    let other_slos: Vec<_> = other_runs
+        .iter()
+        .flat_map(|summary| checks(summary))
+        .collect();
+    let outcome_differs = |slo: &&Check<'_>| {
         other_slos
             .iter()
             .any(|other| other.id == slo.id && other.holds != slo.holds)
     };
-    let decisive: Vec<_> = slos
+    let decisive_ids: Vec<_> = slos
         .iter()
-        .filter(is_decisive)
+        .filter(outcome_differs)
         .map(Check::subject)
         .collect();
-    let judged = first
+    let directional_metrics = first_run
         .metrics
         .iter()
         .filter(|metric| metric.better != Better::Neither);
-    let ratios = judged.clone().filter(|metric| metric.unit == Unit::Share);
+    let ratios = directional_metrics
+        .clone()
+        .filter(|metric| metric.unit == Unit::Share);
     let mut ids: Vec<_> = preferred.iter().map(String::as_str).collect();
-    ids.extend(&decisive);
+    ids.extend(&decisive_ids);
     ids.extend(slos.iter().map(Check::subject));
     ids.push("availability");
     ids.extend(ratios.map(|metric| metric.id.as_str()));
     ids.push("p99");
-    ids.extend(judged.map(|metric| metric.id.as_str()));
-    let mut metrics = ids.into_iter().filter_map(|id| first.metric(id));
-    metrics.find(|metric| decisive.contains(&metric.id.as_str()) || differs(metric, summaries))
+    ids.extend(directional_metrics.map(|metric| metric.id.as_str()));
+    let mut metrics = ids.into_iter().filter_map(|id| first_run.metric(id));
+    metrics.find(|metric| decisive_ids.contains(&metric.id.as_str()) || differs(metric, summaries))
 }
 
-/// False if a run lacks the metric.
+/// True if the metric differs between the runs by more than the minimum gap. False if any run lacks the metric.
 fn differs(metric: &Metric, summaries: &[&Summary]) -> bool {
     let (mut min, mut max) = (f64::INFINITY, f64::NEG_INFINITY);
     for summary in summaries {
@@ -70,8 +75,9 @@ mod tests {
 
     use super::*;
 
-    fn with_read_quorum(read: u32) -> Summary {
-        let replication = json!({ "mode": "quorum", "replicas": 3, "read": read, "write": 1 });
+    fn with_read_quorum(read_quorum: u32) -> Summary {
+        let replication =
+            json!({ "mode": "quorum", "replicas": 3, "read": read_quorum, "write": 1 });
         let scenario = json!({
             "v": 1, "duration": "5s",
             "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
@@ -83,15 +89,15 @@ mod tests {
 
     #[test]
     fn a_race_of_read_quorums_shows_stale_reads_unless_its_author_prefers_latency() {
-        let [small, large] = [1, 3].map(with_read_quorum);
-        let shown = |preferred: &str| {
-            differing_metric(&[&small, &large], &[preferred.to_owned()])
+        let [small_quorum, large_quorum] = [1, 3].map(with_read_quorum);
+        let chosen_metric = |preferred: &str| {
+            differing_metric(&[&small_quorum, &large_quorum], &[preferred.to_owned()])
                 .unwrap()
                 .id
                 .clone()
         };
-        assert_eq!(shown("availability"), "stale_reads");
-        assert_eq!(shown("p99"), "p99");
-        assert_eq!(differing_metric(&[&small, &small], &[]), None);
+        assert_eq!(chosen_metric("availability"), "stale_reads");
+        assert_eq!(chosen_metric("p99"), "p99");
+        assert_eq!(differing_metric(&[&small_quorum, &small_quorum], &[]), None);
     }
 }

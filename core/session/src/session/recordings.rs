@@ -15,7 +15,7 @@ use netsplit_model::replay::Replay;
 use super::Response;
 use super::job::{Job, RunKey};
 
-/// The most recordings that a session keeps.
+/// The maximum number of recordings that a session keeps.
 pub(super) const MAX_RECORDINGS: usize = 8;
 
 /// The memory limit of all kept recordings, in bytes. The latest recording is kept even if it exceeds the limit.
@@ -27,7 +27,7 @@ pub(super) struct FinishedRun {
     pub(super) key: RunKey,
     pub(super) plan: Arc<Plan>,
     pub(super) recording: Arc<Recording>,
-    /// Created on first use: a slider often moves on before that.
+    /// The replay is created lazily, because the slider often moves again before it is needed.
     replay: OnceCell<Replay>,
     pub(super) viewer: Viewer,
 }
@@ -67,7 +67,7 @@ pub(super) fn is_reproducible(recording: &Recording) -> bool {
     recording.truncated != Some(Budget::Time)
 }
 
-/// The most recent runs, the last one at the back.
+/// The most recent runs, oldest first.
 #[derive(Default)]
 pub(super) struct Recordings(pub(super) VecDeque<FinishedRun>);
 
@@ -98,7 +98,7 @@ impl Recordings {
         Some(Job::finished(key.clone(), plan, recording))
     }
 
-    /// Keeps a run, in place of an older one with the same number, and drops the oldest runs beyond the limits.
+    /// Stores a run, replacing any run with the same number, and evicts the oldest runs until the count and memory limits are met.
     pub(super) fn keep(&mut self, run: u32, job: Job, recording: Arc<Recording>) {
         self.0.retain(|other| other.run != run);
         self.0.push_back(FinishedRun {

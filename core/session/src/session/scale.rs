@@ -6,11 +6,11 @@ use netsplit_base::params::Kind;
 use netsplit_base::sort;
 
 /// A linear slider has between about 1 and 2.5 times this many steps.
-const EQUAL_STEPS: f64 = 100.0;
+const LINEAR_STEPS: f64 = 100.0;
 
 const MAX_STEPS: f64 = 1000.0;
 
-/// The steps of a slider whose positions are all simulated.
+/// The target number of steps in a coarse scale, where every position is simulated.
 const COARSE_STEPS: u32 = 23;
 
 /// A slider's values in ascending order.
@@ -21,23 +21,23 @@ pub struct Scale {
 }
 
 impl Scale {
-    /// A scale between two ends for values of this kind, in steps of that size if one is given.
+    /// Creates a scale from `min` to `max` for values of `kind`. If `step` is given, the values are that far apart.
     pub fn new(kind: Kind, (min, max): (f64, f64), logarithmic: bool, step: Option<f64>) -> Self {
         let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
         let logarithmic = logarithmic && min > 0.0 && step.is_none();
         let step = step.map(|step| step.max((max - min) / MAX_STEPS));
-        let between = if let Some(step) = step.filter(|step| *step > 0.0) {
+        let candidates = if let Some(step) = step.filter(|step| *step > 0.0) {
             let count = ((max - min) / step) as u32;
             let value = |index: u32| round_decimal(min + step * f64::from(index));
             (1..=count).map(value).collect()
         } else if logarithmic {
-            ratios(min, max, is_integer)
+            logarithmic_values(min, max, is_integer)
         } else {
-            steps(min, max, is_integer)
+            linear_values(min, max, is_integer)
         };
-        let inside = |value: &f64| *value > min * (1.0 + 1e-9) && *value < max * (1.0 - 1e-9);
+        let is_interior = |value: &f64| *value > min * (1.0 + 1e-9) && *value < max * (1.0 - 1e-9);
         let mut values = vec![min];
-        values.extend(between.into_iter().filter(inside));
+        values.extend(candidates.into_iter().filter(is_interior));
         values.push(max);
         Self {
             values,
@@ -45,42 +45,44 @@ impl Scale {
         }
     }
 
-    /// About two dozen of the positions: both ends, the roundest value near each even step, and `anchors` in place of their neighbours.
+    /// Reduces the scale to about two dozen positions: both ends, the `anchors`, and the roundest value near each evenly spaced position that is not
+    /// too close to an end or an anchor.
     #[must_use]
     pub fn coarse(&self, anchors: &[f64]) -> Self {
-        let (last, ends) = (self.last(), [self.value(0), self.value(self.last())]);
+        let (last_position, ends) = (self.last(), [self.value(0), self.value(self.last())]);
         let anchors = anchors
             .iter()
             .filter(|value| (ends[0]..=ends[1]).contains(value));
         let mut values: Vec<f64> = anchors.chain(&ends).copied().collect();
-        let fixed: Vec<_> = values
+        let fixed_positions: Vec<_> = values
             .iter()
             .map(|value| f64::from(self.position(*value)))
             .collect();
-        // Keep the steps of a linear scale equal. Its values are already round.
+        // A whole-number stride keeps a linear scale evenly spaced, and such a scale's values are already round.
         let strides = [1, 2, 4, 5, 10, 20, 40, 50].into_iter();
         let stride = strides
-            .min_by_key(|stride| (last / stride).abs_diff(COARSE_STEPS))
+            .min_by_key(|stride| (last_position / stride).abs_diff(COARSE_STEPS))
             .unwrap_or(1);
-        let is_even = !self.logarithmic || last <= COARSE_STEPS + COARSE_STEPS / 4;
-        let stride = if is_even {
+        let has_whole_stride =
+            !self.logarithmic || last_position <= COARSE_STEPS + COARSE_STEPS / 4;
+        let stride = if has_whole_stride {
             f64::from(stride)
         } else {
-            f64::from(last) / f64::from(COARSE_STEPS)
+            f64::from(last_position) / f64::from(COARSE_STEPS)
         };
         let mut from = 0;
-        for step in 0..=(f64::from(last) / stride) as u32 {
-            let to = (((f64::from(step) + 0.5) * stride).ceil() as u32).min(last);
+        for step in 0..=(f64::from(last_position) / stride) as u32 {
+            let to = (((f64::from(step) + 0.5) * stride).ceil() as u32).min(last_position);
             let roundest = (from..to)
                 .min_by_key(|position| roughness(self.value(*position), self.round_unit(stride)));
-            let is_free = |position: &u32| {
-                fixed
+            let is_clear_of_anchors = |position: &u32| {
+                fixed_positions
                     .iter()
                     .all(|other| (other - f64::from(*position)).abs() >= stride / 2.0)
             };
             values.extend(
                 roundest
-                    .filter(is_free)
+                    .filter(is_clear_of_anchors)
                     .map(|position| self.value(position)),
             );
             from = to;
@@ -98,7 +100,7 @@ impl Scale {
         (!self.logarithmic && self.last() > 2).then(|| (self.value(2) - self.value(1)) * stride)
     }
 
-    /// All positions, so that each prefix covers the range evenly: the ends, the middle, the quarters, and so on.
+    /// All positions, ordered so that each prefix covers the range evenly: the ends, the middle, the quarters, and so on.
     pub fn coarse_first(&self) -> Vec<u32> {
         let mut order = vec![0, self.last()];
         let mut gaps = VecDeque::from([(0, self.last())]);
@@ -132,13 +134,13 @@ impl Scale {
         nearest.map_or(0, |(position, _)| position)
     }
 
-    /// The value at a position; the largest beyond the end.
+    /// The value at `position`, or the largest value if `position` is past the end.
     pub fn value(&self, position: u32) -> f64 {
         self.values[position.min(self.last()) as usize]
     }
 }
 
-/// Orders values by how round they look: multiples of `unit` first, then those with fewer digits.
+/// A sort key that is lower for rounder values: multiples of `unit` come first, then values with fewer digits.
 fn roughness(value: f64, unit: Option<f64>) -> usize {
     let is_multiple = |unit: f64| (value / unit - (value / unit).round()).abs() < 1e-6;
     let decade = libm::exp10(libm::log10(value.max(1e-12)).floor());
@@ -155,25 +157,25 @@ fn roughness(value: f64, unit: Option<f64>) -> usize {
         .count()
 }
 
-/// Multiples of a round step.
-fn steps(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
-    let step = round_step((max - min) / EQUAL_STEPS);
+/// The values of a linear scale: multiples of a round step that cover `min` to `max`.
+fn linear_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
+    let step = round_step((max - min) / LINEAR_STEPS);
     let step = if is_integer { step.max(1.0) } else { step };
-    let first = (min / step).floor() as i64;
-    let last = (max / step).ceil() as i64;
-    (first..=last)
+    let first_multiple = (min / step).floor() as i64;
+    let last_multiple = (max / step).ceil() as i64;
+    (first_multiple..=last_multiple)
         .map(|count| round_decimal(count as f64 * step))
         .collect()
 }
 
-/// Round numbers of each decade: tenths from 1 to 2, fifths to 5, halves to 10.
-fn ratios(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
-    let first = libm::log10(min).floor() as i32;
-    let last = libm::log10(max).ceil() as i32;
+/// The values of a logarithmic scale. Within each decade, the mantissa steps by 0.1 from 1 to 2, by 0.2 up to 5, and by 0.5 up to 10.
+fn logarithmic_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
+    let first_decade = libm::log10(min).floor() as i32;
+    let end_decade = libm::log10(max).ceil() as i32;
     let mantissas = (10..20)
         .chain((20..50).step_by(2))
         .chain((50..100).step_by(5));
-    (first..last)
+    (first_decade..end_decade)
         .flat_map(|decade| mantissas.clone().map(move |mantissa| (decade, mantissa)))
         .map(|(decade, mantissa)| {
             round_decimal(f64::from(mantissa) * libm::exp10(f64::from(decade - 1)))
@@ -182,7 +184,7 @@ fn ratios(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
         .collect()
 }
 
-/// The largest of 1, 2 or 5 times a power of ten that is not larger.
+/// Rounds `size` down to 1, 2 or 5 times a power of ten.
 fn round_step(size: f64) -> f64 {
     let power = libm::exp10(libm::log10(size.max(1e-12)).floor());
     let factor = [5.0, 2.0]
@@ -193,7 +195,7 @@ fn round_step(size: f64) -> f64 {
 
 /// Rounds to twelve significant digits to remove floating-point error.
 fn round_decimal(value: f64) -> f64 {
-    // Powers of ten are exact up to this one, so the quotient is the float nearest to the decimal number.
+    // An `f64` holds powers of ten exactly up to this exponent, so the division below gives the float nearest to the decimal number.
     const MAX_EXACT_EXPONENT: f64 = 22.0;
     let decimals = (11.0 - libm::log10(value.abs()).floor()).clamp(0.0, MAX_EXACT_EXPONENT);
     let power = (0..decimals as u32).fold(1.0, |power, _| power * 10.0);
@@ -236,8 +238,8 @@ mod tests {
         let scale = Scale::new(Kind::Rate, (10.0, 100.0), true, Some(25.0));
         let values: Vec<_> = (0..=scale.last()).map(|step| scale.value(step)).collect();
         assert_eq!(values, [10.0, 35.0, 60.0, 85.0, 100.0]);
-        let tiny = Scale::new(Kind::Rate, (0.0, 100.0), false, Some(1e-9));
-        assert_eq!(tiny.last(), 1000);
+        let fine_scale = Scale::new(Kind::Rate, (0.0, 100.0), false, Some(1e-9));
+        assert_eq!(fine_scale.last(), 1000);
     }
 
     #[test]

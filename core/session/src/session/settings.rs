@@ -1,10 +1,10 @@
-//! Applies the page's settings so that only their own values change in the document.
+//! Applies the page's settings to a document without adding unrelated default values.
 
 use netsplit_base::params::Issues;
 use netsplit_model::scenario::{Document, Scenario, apply};
 use serde_json::Value;
 
-use super::design::runnable;
+use super::design::parse_runnable;
 
 /// Sets a control, or a parameter by its path.
 pub(super) fn set(document: &mut Document, name: &str, text: &str) -> Result<(), Issues> {
@@ -25,9 +25,9 @@ pub(super) fn set(document: &mut Document, name: &str, text: &str) -> Result<(),
     Ok(apply(document, name, text)?)
 }
 
-/// Replaces an SLO, removes it if `text` is empty, or adds one at the index `new`.
+/// Replaces the SLO at `index`, or removes it if `text` is empty. The index `new` appends an SLO.
 ///
-/// Only the planner can check an SLO, so an invalid one is refused here instead of in the next run.
+/// Only the planner can validate an SLO, so this function plans the scenario to reject an invalid SLO before the next run.
 fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issues> {
     let (mut slos, text) = (
         document.value()["objectives"]
@@ -41,11 +41,11 @@ fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issue
         Err(_) if index == "new" => slos.push(text.into()),
         _ => {
             document.set(&format!("objectives.{index}.want"), text.into())?;
-            return runnable(&document.text()).map(drop);
+            return parse_runnable(&document.text()).map(drop);
         }
     }
     document.set("objectives", slos.into())?;
-    runnable(&document.text()).map(drop)
+    parse_runnable(&document.text()).map(drop)
 }
 
 /// Removes the redundant default values that [`apply`] wrote into a document while assigning the settings in `names`.
@@ -81,16 +81,16 @@ fn paths<'a>(scenario: &'a Scenario, name: &'a str) -> Vec<&'a str> {
     written_paths.map(String::as_str).collect()
 }
 
-/// The other keys of the objects that were added on the way to these paths.
+/// The paths of the extra keys in the parent objects that were created to hold `paths`.
 fn added_siblings(before: &Document, after: &Document, paths: &[&str]) -> Vec<String> {
     let parents = paths
         .iter()
         .flat_map(|path| path.match_indices('.').map(|(end, _)| &path[..end]));
-    let added: Vec<_> = parents
+    let added_parents: Vec<_> = parents
         .filter(|parent| before.get(parent).is_none())
         .collect();
     let mut siblings = Vec::new();
-    for parent in &added {
+    for parent in &added_parents {
         for (key, _) in after
             .get(parent)
             .and_then(Value::as_object)
@@ -98,7 +98,10 @@ fn added_siblings(before: &Document, after: &Document, paths: &[&str]) -> Vec<St
             .flatten()
         {
             let path = format!("{parent}.{key}");
-            if !paths.contains(&&*path) && !added.contains(&&*path) && !siblings.contains(&path) {
+            if !paths.contains(&&*path)
+                && !added_parents.contains(&&*path)
+                && !siblings.contains(&path)
+            {
                 siblings.push(path);
             }
         }
@@ -107,14 +110,14 @@ fn added_siblings(before: &Document, after: &Document, paths: &[&str]) -> Vec<St
 }
 
 fn remove_if_redundant(document: &mut Document, paths: &[String]) -> bool {
-    let mut shorter = document.clone();
+    let mut candidate = document.clone();
     let is_redundant = paths
         .iter()
-        .all(|path| shorter.set(path, Value::Null).is_ok())
-        && shorter.scenario().is_ok()
-        && shorter.scenario() == document.scenario();
+        .all(|path| candidate.set(path, Value::Null).is_ok())
+        && candidate.scenario().is_ok()
+        && candidate.scenario() == document.scenario();
     if is_redundant {
-        *document = shorter;
+        *document = candidate;
     }
     is_redundant
 }

@@ -6,7 +6,7 @@ use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
 use super::Design;
 use crate::finding::clip::Clip;
 
-/// The sliders for latency and failures fill the list of controls up to this length.
+/// Default sliders are added only if a view has fewer controls than this.
 const DEFAULT_CONTROL_COUNT: usize = 3;
 
 const DEFAULT_METRIC_COUNT: usize = 2;
@@ -16,7 +16,7 @@ pub fn question(design: &Design) -> &str {
     &design.question
 }
 
-/// The text and the loop of each page of the scenario's `introduction`.
+/// The text and the looping clip of each page of the scenario's `introduction`.
 pub fn introduction(design: &Design) -> &[(String, Clip)] {
     &design.introduction
 }
@@ -31,52 +31,58 @@ pub fn is_slider(control: &ControlState) -> bool {
     matches!(control.editor, Editor::Slider { .. })
 }
 
-/// The scenario's controls, then the standard sliders that none of them replaces.
+/// The scenario's own controls, followed by the standard sliders that they do not replace.
 pub fn all_controls(design: &Design) -> Vec<&ControlState> {
     let mut controls: Vec<_> = design.controls.iter().collect();
     for control in &design.standard {
-        if controls.iter().all(|listed| listed.name != control.name) {
+        if controls
+            .iter()
+            .all(|existing| existing.name != control.name)
+        {
             controls.push(control);
         }
     }
     controls
 }
 
-/// Controls by name, each once. `global.latency` names the scenario's own slider where that replaces the standard one.
+/// Looks up controls by name, without duplicates. A name such as `global.latency` resolves to the scenario's own slider if that replaces the standard
+/// slider.
 pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a ControlState> {
-    let mut found = Vec::new();
+    let mut controls = Vec::new();
     for name in names {
-        let slot = name.strip_prefix("global.");
-        let is_named = |control: &&ControlState| {
+        let standard_name = name.strip_prefix("global.");
+        let has_name = |control: &&ControlState| {
             control.name == *name
                 || control
                     .standard
-                    .is_some_and(|slider| Some(slider.word()) == slot)
+                    .is_some_and(|slider| Some(slider.word()) == standard_name)
         };
-        let control = all_controls(design).into_iter().find(is_named);
-        found.extend(control.filter(|control| !found.contains(control)));
+        let control = all_controls(design).into_iter().find(has_name);
+        controls.extend(control.filter(|control| !controls.contains(control)));
     }
-    found
+    controls
 }
 
-/// The controls that the story names, or else the scenario's first `count`.
+/// The controls listed in `story.embed_controls`, or else the scenario's first `count` controls.
 pub fn opening_controls(design: &Design, count: usize) -> Vec<&ControlState> {
-    let named = named_controls(design, &design.outline.embed_controls);
-    if named.is_empty() {
+    let embed_controls = named_controls(design, &design.outline.embed_controls);
+    if embed_controls.is_empty() {
         design.controls.iter().take(count).collect()
     } else {
-        named
+        embed_controls
     }
 }
 
 /// True if the scenario lists the control under `immune_to`.
 pub fn is_immune(design: &Design, control: &ControlState) -> bool {
-    let listed = named_controls(design, &design.immune_to);
-    listed.iter().any(|slider| slider.name == control.name)
+    let immune_sliders = named_controls(design, &design.immune_to);
+    immune_sliders
+        .iter()
+        .any(|slider| slider.name == control.name)
 }
 
-/// Adds the scenario's `default_sliders` to fewer than three controls. The default is latency and packet loss, and the error rate stands in
-/// for either if it is there already.
+/// Appends the scenario's `default_sliders` if there are fewer than three controls. Without that list, appends the latency and packet loss sliders,
+/// and then the error rate slider if there is still room.
 pub fn default_controls<'a>(
     design: &'a Design,
     mut controls: Vec<&'a ControlState>,
@@ -84,22 +90,23 @@ pub fn default_controls<'a>(
     if controls.len() >= DEFAULT_CONTROL_COUNT {
         return controls;
     }
-    let mut chosen = named_controls(design, &design.sliders);
-    if !chosen.is_empty() {
-        chosen.retain(|slider| controls.iter().all(|control| control.name != slider.name));
-        controls.append(&mut chosen);
+    let mut default_sliders = named_controls(design, &design.sliders);
+    if !default_sliders.is_empty() {
+        default_sliders.retain(|slider| controls.iter().all(|control| control.name != slider.name));
+        controls.append(&mut default_sliders);
         return controls;
     }
-    for slot in [
+    for slider_kind in [
         StandardSlider::Latency,
         StandardSlider::Loss,
         StandardSlider::Errors,
     ] {
-        let has_room = slot != StandardSlider::Errors || controls.len() < DEFAULT_CONTROL_COUNT;
+        let has_room =
+            slider_kind != StandardSlider::Errors || controls.len() < DEFAULT_CONTROL_COUNT;
         let slider = design
             .standard
             .iter()
-            .find(|candidate| candidate.standard == Some(slot));
+            .find(|candidate| candidate.standard == Some(slider_kind));
         let slider = slider.filter(|slider| {
             has_room && controls.iter().all(|control| control.name != slider.name)
         });
@@ -108,24 +115,28 @@ pub fn default_controls<'a>(
     controls
 }
 
-/// Two metrics: those of `preferred` that the run has, then any with a value.
+/// Chooses two metrics of the run, in this order of priority: `preferred`, availability, p99, and any metric with a value.
 pub fn default_metrics<'a>(summary: &'a Summary, preferred: &[String]) -> Vec<&'a Metric> {
     let preferred = preferred
         .iter()
         .map(String::as_str)
         .chain(["availability", "p99"]);
-    let measured = summary
+    let measured_metrics = summary
         .metrics
         .iter()
         .filter(|metric| metric.value.is_some());
-    let mut shown: Vec<&Metric> = Vec::new();
+    let mut chosen_metrics: Vec<&Metric> = Vec::new();
     for metric in preferred
         .filter_map(|id| summary.metric(id))
-        .chain(measured)
+        .chain(measured_metrics)
     {
-        if shown.len() < DEFAULT_METRIC_COUNT && shown.iter().all(|listed| listed.id != metric.id) {
-            shown.push(metric);
+        if chosen_metrics.len() < DEFAULT_METRIC_COUNT
+            && chosen_metrics
+                .iter()
+                .all(|existing| existing.id != metric.id)
+        {
+            chosen_metrics.push(metric);
         }
     }
-    shown
+    chosen_metrics
 }

@@ -1,4 +1,4 @@
-//! Slow motion: playback slows down around cues, so that an event of a few milliseconds can be watched.
+//! Slow motion: playback slows down around cues (timeline annotations), so that an event of a few milliseconds can be watched.
 
 use super::Outline;
 
@@ -14,17 +14,18 @@ const RUN_SECONDS: f64 = 20.0;
 /// Playback time of an event at the default speed, in seconds.
 const EVENT_SECONDS: f64 = 4.0;
 
-/// The lead-in of an event, as a ratio of its duration.
-const LEAD_IN: f64 = 0.15;
+/// Slow motion starts this fraction of an event's duration before the event.
+const LEAD_IN_RATIO: f64 = 0.15;
 
-/// Speed factor around any other cue.
+/// The speed factor around a cue, outside the cue's event.
 const CUE_FACTOR: f64 = 0.4;
 
-/// The time before and after a cue that is slowed down, in seconds of normal playback.
+/// How long playback is slowed before and after a cue, in seconds of normal playback.
 const CUE_MARGINS: (f64, f64) = (0.15, 0.6);
 
-/// The slowest pace of a witness, in simulated seconds per real second. Its frames are still many nanoseconds apart.
-const MIN_PACE: f64 = 2e-5;
+/// The minimum playback speed of a witness (the example that illustrates a finding), in simulated seconds per real second. Even at this speed, frames
+/// are many nanoseconds apart.
+const MIN_WITNESS_SPEED: f64 = 2e-5;
 
 /// A time range that plays at a fraction of the chosen speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -39,7 +40,7 @@ struct SlowRange {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SpeedProfile {
     cues: Vec<SlowRange>,
-    /// Consecutive ranges across a witness, which override those of the cues.
+    /// Consecutive ranges that set the speed while a finding's example plays. They take precedence over `cues`.
     pace: Vec<SlowRange>,
 }
 
@@ -59,48 +60,48 @@ impl SpeedProfile {
     /// Playback slows down around `cues`, the `(time, description)` timeline annotations. `events` gives the `(start, duration)` of
     /// the cues that span an interval.
     pub fn new(duration: f64, cues: &[(f64, String)], events: &[(f64, f64)]) -> Self {
-        let normal = Self::default_speed(duration);
-        let mut zones = Vec::new();
+        let normal_speed = Self::default_speed(duration);
+        let mut ranges = Vec::new();
         for &(at, _) in cues {
-            let mut to = at + CUE_MARGINS.1 * normal;
+            let mut to = at + CUE_MARGINS.1 * normal_speed;
             let event = events.iter().find(|event| event.0 == at && event.1 > 0.0);
             if let Some(&(_, length)) = event {
                 to = at;
-                zones.push(SlowRange {
-                    from: (at - LEAD_IN * length).max(0.0),
+                ranges.push(SlowRange {
+                    from: (at - LEAD_IN_RATIO * length).max(0.0),
                     to: at + length,
-                    factor: length / EVENT_SECONDS / normal,
+                    factor: length / EVENT_SECONDS / normal_speed,
                     is_event: true,
                 });
             }
-            zones.push(SlowRange {
-                from: at - CUE_MARGINS.0 * normal,
+            ranges.push(SlowRange {
+                from: at - CUE_MARGINS.0 * normal_speed,
                 to,
                 factor: CUE_FACTOR,
                 is_event: false,
             });
         }
-        zones.retain(|zone| zone.factor < 1.0);
+        ranges.retain(|range| range.factor < 1.0);
         Self {
-            cues: zones,
+            cues: ranges,
             pace: Vec::new(),
         }
     }
 
-    /// Plays ascending instants at the given seconds of playback.
+    /// Sets the speeds so that playback follows `instants`, an ascending list of `(simulated time, playback time)` pairs in seconds.
     pub(crate) fn paced(self, instants: &[(f64, f64)], duration: f64) -> Self {
-        let zones = instants.windows(2).map(|pair| {
+        let ranges = instants.windows(2).map(|pair| {
             let ((from, start), (to, end)) = (pair[0], pair[1]);
             let speed = (to - from) / (end - start).max(0.01);
             SlowRange {
                 from,
                 to,
-                factor: speed.max(MIN_PACE) / Self::default_speed(duration),
+                factor: speed.max(MIN_WITNESS_SPEED) / Self::default_speed(duration),
                 is_event: true,
             }
         });
         Self {
-            pace: zones.collect(),
+            pace: ranges.collect(),
             ..self
         }
     }
@@ -108,17 +109,17 @@ impl SpeedProfile {
     /// The speed factor at an instant, and the next instant at which it may change.
     fn segment(&self, at: f64) -> (f64, f64) {
         let (mut factor, mut end) = (1.0_f64, f64::INFINITY);
-        match self.pace.iter().find(|zone| at < zone.to) {
-            Some(zone) if zone.from <= at => return (zone.factor, zone.to),
-            Some(zone) => end = zone.from,
+        match self.pace.iter().find(|range| at < range.to) {
+            Some(range) if range.from <= at => return (range.factor, range.to),
+            Some(range) => end = range.from,
             None => {}
         }
-        for zone in &self.cues {
-            if at < zone.from {
-                end = end.min(zone.from);
-            } else if at < zone.to {
-                factor = factor.min(zone.factor);
-                end = end.min(zone.to);
+        for range in &self.cues {
+            if at < range.from {
+                end = end.min(range.from);
+            } else if at < range.to {
+                factor = factor.min(range.factor);
+                end = end.min(range.to);
             }
         }
         (factor, end)
@@ -132,20 +133,21 @@ impl SpeedProfile {
     /// The inclusive `(start, end)`, in seconds, of the slow-motion range around the event playing at time `at`; `None` if there is no
     /// such event. If several overlap, returns the last.
     pub fn event(&self, at: f64) -> Option<(f64, f64)> {
-        let is_here = |zone: &&SlowRange| zone.is_event && zone.from <= at && at <= zone.to;
-        let zone = self.cues.iter().rfind(is_here)?;
-        Some((zone.from, zone.to))
+        let is_current_event =
+            |range: &&SlowRange| range.is_event && range.from <= at && at <= range.to;
+        let range = self.cues.iter().rfind(is_current_event)?;
+        Some((range.from, range.to))
     }
 
     /// Advances the playback position `at` by `distance` simulated seconds, scaled down within slow-motion ranges. Returns the new position.
     pub fn advance(&self, mut at: f64, mut distance: f64) -> f64 {
         loop {
             let (factor, end) = self.segment(at);
-            let cost = (end - at) / factor;
-            if cost >= distance || !cost.is_finite() {
+            let distance_to_end = (end - at) / factor;
+            if distance_to_end >= distance || !distance_to_end.is_finite() {
                 return at + distance * factor;
             }
-            distance -= cost;
+            distance -= distance_to_end;
             at = end;
         }
     }
@@ -190,18 +192,18 @@ mod tests {
     #[test]
     fn a_large_step_stops_inside_an_event() {
         let profile = profile(20.0, 5.0, Some(0.005));
-        let reached = profile.advance(4.0, 3.0);
-        assert!(reached > 5.0 && reached < 5.005, "{reached}");
-        assert!((profile.distance(4.0, reached) - 3.0).abs() < 1e-6);
-        assert!(profile.event(reached).is_some() && profile.event(4.9995).is_some());
+        let position = profile.advance(4.0, 3.0);
+        assert!(position > 5.0 && position < 5.005, "{position}");
+        assert!((profile.distance(4.0, position) - 3.0).abs() < 1e-6);
+        assert!(profile.event(position).is_some() && profile.event(4.9995).is_some());
         assert_eq!(profile.event(5.006), None);
     }
 
     #[test]
     fn a_plain_cue_slows_moderately_and_a_long_event_is_not_sped_up() {
-        let plain = profile(20.0, 5.0, None);
-        assert!((plain.distance(5.0, 5.4) - 1.0).abs() < 1e-9);
-        assert!(plain.is_slow(5.0) && !plain.is_slow(6.0) && plain.event(5.0).is_none());
+        let cue_only = profile(20.0, 5.0, None);
+        assert!((cue_only.distance(5.0, 5.4) - 1.0).abs() < 1e-9);
+        assert!(cue_only.is_slow(5.0) && !cue_only.is_slow(6.0) && cue_only.event(5.0).is_none());
         assert!((profile(20.0, 5.0, Some(10.0)).distance(5.0, 15.0) - 10.0).abs() < 1e-9);
         assert!((profile(20.0, 5.0, Some(0.0)).distance(5.0, 5.4) - 1.0).abs() < 1e-9);
     }

@@ -1,4 +1,4 @@
-//! A story as steps: the pages of its introduction, and the settings of its tries.
+//! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
 use netsplit_model::internal::Lesson;
 use netsplit_model::scenario::{ControlState, Document, Try, parameters};
@@ -37,10 +37,10 @@ pub struct TrySetting {
     pub value: String,
     /// True if the previous tutorial step assigns the same value.
     pub is_kept: bool,
-    /// True if the step leaves this assignment to the reader.
+    /// True if the user makes this assignment with a control, instead of the step applying it.
     #[serde(default)]
     pub is_control: bool,
-    /// The value from which the reader changes it, if that is not the scenario's.
+    /// The value at which the user's control starts, if it differs from the scenario's value.
     #[serde(default)]
     pub from: Option<String>,
     /// A UI control for the parameter. Present only if `name` is a path and the current value differs from the original.
@@ -61,9 +61,9 @@ pub(super) fn settings(tries: &[Try], document: &Document, original: &Document) 
             assignments.push(TrySetting {
                 index: index as u32,
                 name: name.clone(),
-                value: text(value),
+                value: value_text(value),
                 is_control,
-                from: lesson.from.as_ref().filter(|_| is_control).map(text),
+                from: lesson.from.as_ref().filter(|_| is_control).map(value_text),
                 is_kept: previous.is_some_and(|previous| previous.set.get(name) == Some(value)),
                 parameter,
             });
@@ -72,13 +72,14 @@ pub(super) fn settings(tries: &[Try], document: &Document, original: &Document) 
     assignments
 }
 
-fn text(value: &serde_json::Value) -> String {
+fn value_text(value: &serde_json::Value) -> String {
     value
         .as_str()
         .map_or_else(|| value.to_string(), str::to_owned)
 }
 
-/// Unchanged parameters are skipped, because listing them would slow down every slider.
+/// The control for the parameter at `path`, if its value differs from the original. Building controls for unchanged parameters would slow down every
+/// slider move.
 fn changed_parameter(path: &str, document: &Document, original: &Document) -> Option<ControlState> {
     let (parent, _) = path.rsplit_once('.')?;
     if parent == "global" || document.get(path) == original.get(path) {

@@ -23,7 +23,11 @@ fn a_run_returns_the_frame_at_the_requested_time() {
             seed: 1,
             at,
         });
-        let Response::Ran { frame: first, .. } = answer(&mut session) else {
+        let Response::Ran {
+            frame: initial_frame,
+            ..
+        } = answer(&mut session)
+        else {
             panic!("the first lab runs");
         };
         session.ask(Request::Frames {
@@ -33,7 +37,7 @@ fn a_run_returns_the_frame_at_the_requested_time() {
         let Response::Frames { frames, .. } = answer(&mut session) else {
             panic!("frames of the last run are given");
         };
-        assert_eq!(frames, [first]);
+        assert_eq!(frames, [initial_frame]);
     }
 }
 
@@ -53,17 +57,17 @@ fn ask(session: &mut Session, run: u32, rate: &str) {
         at: 1.0,
     });
     assert!(matches!(answer(session), Response::Ran { .. }));
-    settle(session);
+    run_until_idle(session);
 }
 
-/// Finishes the work that no request waits for.
-fn settle(session: &mut Session) {
+/// Runs the session's background work until it is idle.
+fn run_until_idle(session: &mut Session) {
     while !session.is_idle() {
         assert_eq!(session.work(1000), None, "no request is waiting");
     }
 }
 
-fn is_kept(session: &mut Session, run: u32) -> bool {
+fn has_recording(session: &mut Session, run: u32) -> bool {
     session.ask(Request::Frames { run, at: vec![1.0] });
     !session.is_idle() && matches!(answer(session), Response::Frames { run: of, .. } if of == run)
 }
@@ -71,14 +75,14 @@ fn is_kept(session: &mut Session, run: u32) -> bool {
 #[test]
 fn recent_runs_can_be_queried_by_id() {
     let mut session = Session::new();
-    let last = MAX_RECORDINGS as u32 + 2;
-    for run in 1..=last {
+    let last_run = MAX_RECORDINGS as u32 + 2;
+    for run in 1..=last_run {
         ask(&mut session, run, "5/s");
     }
-    let kept: Vec<_> = (1..=last)
-        .filter(|run| is_kept(&mut session, *run))
+    let kept_runs: Vec<_> = (1..=last_run)
+        .filter(|run| has_recording(&mut session, *run))
         .collect();
-    assert_eq!(kept, (3..=last).collect::<Vec<_>>());
+    assert_eq!(kept_runs, (3..=last_run).collect::<Vec<_>>());
     ask(&mut session, 5, "5/s");
     assert_eq!(
         session.recordings.0.len(),
@@ -122,7 +126,7 @@ fn the_runs_that_are_kept_take_bounded_memory() {
         "{}",
         session.recordings.0.len()
     );
-    assert!(is_kept(&mut session, 6));
+    assert!(has_recording(&mut session, 6));
 }
 
 fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
@@ -136,8 +140,8 @@ fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
     answer(session)
 }
 
-/// A session that has changed the rate of the first lab and has nothing more to do, and the new scenario.
-fn amended() -> (Session, String) {
+/// Changes the request rate of the first lab, and returns the idle session and the new scenario text.
+fn edited_session() -> (Session, String) {
     let mut session = Session::new();
     let original = netsplit_model::presets::first().document().text();
     session.ask(Request::Read(Reading::Amend {
@@ -149,13 +153,13 @@ fn amended() -> (Session, String) {
     let Response::Amended(Amended::Changed(design)) = answer(&mut session) else {
         panic!("the rate is allowed");
     };
-    settle(&mut session);
+    run_until_idle(&mut session);
     (session, design.text().to_owned())
 }
 
 #[test]
 fn a_changed_scenario_is_run_before_the_page_asks() {
-    let (mut session, scenario) = amended();
+    let (mut session, scenario) = edited_session();
     session.ask(Request::Run {
         run: 7,
         scenario,
@@ -167,12 +171,12 @@ fn a_changed_scenario_is_run_before_the_page_asks() {
 
 #[test]
 fn a_speculative_run_changes_no_response() {
-    let (_, changed) = amended();
-    let other = changed.replace("20/s", "30/s");
-    for (scenario, seed) in [(&changed, 1), (&changed, 2), (&other, 1)] {
-        let [early, plain] = [amended().0, Session::new()]
+    let (_, edited_text) = edited_session();
+    let other_text = edited_text.replace("20/s", "30/s");
+    for (scenario, seed) in [(&edited_text, 1), (&edited_text, 2), (&other_text, 1)] {
+        let [speculative_response, fresh_response] = [edited_session().0, Session::new()]
             .map(|mut session| format!("{:?}", run(&mut session, scenario, seed)));
-        assert_eq!(early, plain);
+        assert_eq!(speculative_response, fresh_response);
     }
 }
 
@@ -211,13 +215,13 @@ fn inspecting_a_node_returns_its_state_tables() {
 #[test]
 fn the_last_requested_figure_comes_ahead_of_the_next_run() {
     let mut session = Session::new();
-    let run = |run| Request::Run {
+    let run_request = |run| Request::Run {
         run,
         scenario: netsplit_model::presets::first().document().text(),
         seed: 1,
         at: 15.0,
     };
-    session.ask(run(1));
+    session.ask(run_request(1));
     assert!(matches!(answer(&mut session), Response::Ran { .. }));
     session.ask(Request::Figure {
         run: 1,
@@ -228,9 +232,11 @@ fn the_last_requested_figure_comes_ahead_of_the_next_run() {
         panic!("a figure was requested");
     };
     assert!(figure.is_some());
-    session.ask(run(2));
-    let ahead = answer(&mut session);
-    assert!(matches!(ahead, Response::Figure { run: 2, figure: same, .. } if same == figure));
+    session.ask(run_request(2));
+    let first_response = answer(&mut session);
+    assert!(
+        matches!(first_response, Response::Figure { run: 2, figure: same, .. } if same == figure)
+    );
     assert!(!session.is_idle());
     assert!(matches!(answer(&mut session), Response::Ran { run: 2, .. }));
     assert!(session.is_idle());

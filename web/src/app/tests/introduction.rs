@@ -1,10 +1,10 @@
-//! A page of an introduction is shown only with the run and the time that it describes.
+//! Tests that an introduction page is shown only with the run and the playback time that it describes.
 
 use super::*;
 use crate::store::target::Target;
 use crate::store::{Environment, Preferences};
 
-fn simple(query: &str) -> Rc<State> {
+fn open_simple_view(query: &str) -> Rc<State> {
     let environment = Environment {
         preferences: Preferences {
             simple: true,
@@ -21,8 +21,8 @@ fn simple(query: &str) -> Rc<State> {
 
 #[test]
 fn only_a_plain_link_opens_the_introduction() {
-    assert_eq!(simple("lab=quorum").playback.page(), Some(0));
-    for other in [
+    assert_eq!(open_simple_view("lab=quorum").playback.page(), Some(0));
+    for extra_param in [
         "r=3",
         "seed=2",
         "step=1",
@@ -32,35 +32,39 @@ fn only_a_plain_link_opens_the_introduction() {
         "tab=log",
     ] {
         assert_eq!(
-            simple(&format!("lab=quorum&{other}")).playback.page(),
+            open_simple_view(&format!("lab=quorum&{extra_param}"))
+                .playback
+                .page(),
             None,
-            "{other}"
+            "{extra_param}"
         );
     }
 }
 
 #[test]
 fn the_page_follows_the_cursor_and_survives_a_link() {
-    let state = simple("lab=quorum");
-    let still = state.introduction()[2].1.still;
-    let state = state.after(Action::Play(false)).after(Action::Seek(still));
+    let state = open_simple_view("lab=quorum");
+    let still_time = state.introduction()[2].1.still;
+    let state = state
+        .after(Action::Play(false))
+        .after(Action::Seek(still_time));
     assert_eq!(state.playback.page(), Some(2));
-    assert_eq!(simple(&address(&state)).playback.page(), Some(2));
+    assert_eq!(open_simple_view(&address(&state)).playback.page(), Some(2));
 }
 
 #[test]
 fn another_run_or_time_ends_the_introduction() {
     let crash = json!({ "fault": "crash", "target": "db/1" }).to_string();
-    let skip = Action::Introduce(simple("lab=quorum").introduction().len());
+    let skip_introduction = Action::Introduce(open_simple_view("lab=quorum").introduction().len());
     for action in [
-        skip,
+        skip_introduction,
         set("r", "3", true),
         Action::Seed(2),
         Action::Seek(9.0),
         Action::InjectFault(crash),
         Action::Explore(true),
     ] {
-        let state = simple("lab=quorum").after(action);
+        let state = open_simple_view("lab=quorum").after(action);
         assert_eq!(
             (state.playback.page(), state.settings.try_index()),
             (None, None)
@@ -77,20 +81,25 @@ fn a_click_step_waits_on_the_page_and_in_an_embed() {
         "two-phase-commit",
     ] {
         for view in ["", "&embed=1"] {
-            let state = simple(&format!("lab={lab}{view}"));
-            let (last, faults) = (
+            let state = open_simple_view(&format!("lab={lab}{view}"));
+            let (last_step, fault_count) = (
                 Step::Try(state.outline().tries.len() as u32 - 1),
                 state.design().faults,
             );
-            let state = state.after(Action::Approach(last));
+            let state = state.after(Action::Approach(last_step));
             assert!(
                 matches!(state.target(), Some(Target::Part(_))),
                 "{lab}{view}"
             );
-            let done = state.after(Action::Step(last));
-            assert_eq!((done.target(), done.design().faults), (None, faults + 1));
+            let after_step = state.after(Action::Step(last_step));
+            assert_eq!(
+                (after_step.target(), after_step.design().faults),
+                (None, fault_count + 1)
+            );
             assert!(
-                simple(&address(&done)).settings.has_step_settings(),
+                open_simple_view(&address(&after_step))
+                    .settings
+                    .has_step_settings(),
                 "{lab}"
             );
         }

@@ -1,19 +1,19 @@
-//! A link gives its recipient the sender's run, step and comparison.
+//! Tests that a link gives its recipient the sender's run, lesson step and comparison.
 
 use super::*;
 use crate::store::{Environment, Preferences};
 
 /// Completes all runs that the page requests.
-fn settled(state: Rc<State>) -> Rc<State> {
+fn finish_runs(state: Rc<State>) -> Rc<State> {
     let run = state.runs.newest();
     if state.runs.is_current() {
         state
     } else {
-        settled(state.after(ran(run, 0.0)))
+        finish_runs(state.after(run_result(run, 0.0)))
     }
 }
 
-/// A newcomer's page.
+/// Opens an address as a first-time visitor, who gets the simple view.
 fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
     let preferences = Preferences {
@@ -24,44 +24,48 @@ fn visit(address: &str) -> Rc<State> {
         preferences,
         ..Environment::default()
     };
-    settled(Rc::new(State::start(&Opened::of(&link).unwrap(), environment)).process_requests())
+    finish_runs(Rc::new(State::start(&Opened::of(&link).unwrap(), environment)).process_requests())
 }
 
-/// The page of the recipient, after checking that it tells the same story.
-fn received(sender: &Rc<State>) -> Rc<State> {
-    let link = encoded(sender).links().shared_relative(true);
+/// Opens the sender's shared link, asserts that it restores the same runs and lesson step, and returns the recipient's state.
+fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
+    let link = with_encoded_link(sender).links().shared_relative(true);
     let recipient = visit(&link);
-    let runs = |state: &State| {
+    let runs_of = |state: &State| {
         let reference = state
             .comparison
             .reference()
-            .map(|run| (read(&run.design).scenario(), run.seed));
-        (read(state.design()).scenario(), state.seed(), reference)
+            .map(|run| (document_of(&run.design).scenario(), run.seed));
+        (
+            document_of(state.design()).scenario(),
+            state.seed(),
+            reference,
+        )
     };
-    let step = |state: &State| {
+    let step_status = |state: &State| {
         (
             state.settings.try_index(),
             state.settings.is_waiting(),
             state.target().is_some(),
         )
     };
-    assert!(runs(&recipient) == runs(sender), "{link}");
-    assert_eq!(step(&recipient), step(sender), "{link}");
+    assert!(runs_of(&recipient) == runs_of(sender), "{link}");
+    assert_eq!(step_status(&recipient), step_status(sender), "{link}");
     recipient
 }
 
 #[test]
 fn a_shared_link_includes_the_run_before_the_change() {
-    let whole = Link::to(read(opened().design())).address();
-    for start in ["?lab=start", "?lab=start&step=1", &whole] {
+    let packed_address = Link::to(document_of(start_lab().design())).address();
+    for start_address in ["?lab=start", "?lab=start&step=1", &packed_address] {
         let fault = json!({ "fault": "crash", "target": "db" }).to_string();
         for action in [
             set("rate", "300/s", false),
             Action::Seed(4),
             Action::InjectFault(fault),
         ] {
-            let sender = settled(visit(start).after(action));
-            let recipient = received(&sender);
+            let sender = finish_runs(visit(start_address).after(action));
+            let recipient = open_as_recipient(&sender);
             assert!(recipient.view.is_simple() && recipient.view.has_acted());
             assert!(recipient.comparison.reference().is_some());
             assert!(!sender.is_user_design(), "using a link saves no design");
@@ -71,18 +75,25 @@ fn a_shared_link_includes_the_run_before_the_change() {
 
 #[test]
 fn only_the_choice_of_explore_opens_it_for_the_recipient() {
-    let selected = visit("?lab=start").after(Action::Select(Some(Selection::named("app"))));
-    assert!(!selected.view.is_simple() && received(&selected).view.is_simple());
-    let exploring = selected.after(Action::Explore(true));
-    assert!(!received(&exploring).view.is_simple());
-    let pinned = settled(
-        exploring
+    let with_selection = visit("?lab=start").after(Action::Select(Some(Selection::named("app"))));
+    assert!(
+        !with_selection.view.is_simple() && open_as_recipient(&with_selection).view.is_simple()
+    );
+    let in_explore = with_selection.after(Action::Explore(true));
+    assert!(!open_as_recipient(&in_explore).view.is_simple());
+    let with_baseline = finish_runs(
+        in_explore
             .after(Action::Pin)
             .after(set("rate", "300/s", false)),
     );
-    assert!(received(&pinned).comparison.baseline().is_some());
     assert!(
-        received(&pinned.after(Action::Explore(false)))
+        open_as_recipient(&with_baseline)
+            .comparison
+            .baseline()
+            .is_some()
+    );
+    assert!(
+        open_as_recipient(&with_baseline.after(Action::Explore(false)))
             .view
             .is_simple()
     );
@@ -90,16 +101,16 @@ fn only_the_choice_of_explore_opens_it_for_the_recipient() {
 
 #[test]
 fn a_step_is_compared_with_the_run_before_its_move_however_it_is_reached() {
-    let waiting = visit("?lab=start").after(Action::Approach(Step::Try(2)));
-    let jumped = settled(visit("?lab=start&rate=20/s").after(Action::Step(Step::Try(2))));
+    let before_step = visit("?lab=start").after(Action::Approach(Step::Try(2)));
+    let after_jump = finish_runs(visit("?lab=start&rate=20/s").after(Action::Step(Step::Try(2))));
     for state in [
-        jumped,
+        after_jump,
         visit("?lab=start&step=3"),
         visit("?lab=start&step=3&embed=1"),
     ] {
         assert_eq!(
             state.comparison.reference().unwrap().design.text(),
-            waiting.design().text()
+            before_step.design().text()
         );
     }
 }
@@ -120,10 +131,14 @@ fn a_link_restores_every_step_whether_waiting_or_done() {
     for preset in netsplit_model::presets::all() {
         let lab = visit(&format!("?lab={}", preset.id));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
-            let waiting = settled(Rc::clone(&lab).after(Action::Approach(step)));
-            received(&waiting);
-            let done = received(&settled(waiting.after(Action::Step(step))));
-            assert!(done.settings.has_step_settings(), "{} {step:?}", preset.id);
+            let before_step = finish_runs(Rc::clone(&lab).after(Action::Approach(step)));
+            open_as_recipient(&before_step);
+            let after_step = open_as_recipient(&finish_runs(before_step.after(Action::Step(step))));
+            assert!(
+                after_step.settings.has_step_settings(),
+                "{} {step:?}",
+                preset.id
+            );
         }
     }
 }
@@ -132,28 +147,28 @@ fn a_link_restores_every_step_whether_waiting_or_done() {
 fn the_readers_fault_survives_a_link_undo_and_redo() {
     let crash = |state: Rc<State>, at: f64| {
         let fault = json!({ "fault": "crash", "target": "db", "lasts": "1s" }).to_string();
-        settled(
+        finish_runs(
             state
                 .after(Action::Seek(at))
                 .after(Action::InjectFault(fault)),
         )
     };
-    for start in ["?lab=start", "?lab=start&step=1", "?lab=start&t=1s"] {
-        let first = visit(start);
-        let is_playing = first.playback.is_playing();
-        let sender = crash(crash(first, 3.0), 6.0);
-        for state in [&sender, &received(&sender)] {
-            assert_eq!(state.playback.fault(), Some((6.0, None)), "{start}");
+    for start_address in ["?lab=start", "?lab=start&step=1", "?lab=start&t=1s"] {
+        let initial_state = visit(start_address);
+        let is_playing = initial_state.playback.is_playing();
+        let sender = crash(crash(initial_state, 3.0), 6.0);
+        for state in [&sender, &open_as_recipient(&sender)] {
+            assert_eq!(state.playback.fault(), Some((6.0, None)), "{start_address}");
             assert_eq!(
                 (state.playback.cursor(), state.playback.is_playing()),
                 (6.0, is_playing),
-                "{start}"
+                "{start_address}"
             );
         }
-        let undone = settled(sender.after(Action::Undo));
-        assert_eq!(undone.playback.fault(), Some((3.0, None)));
-        let redone = settled(undone.after(Action::Redo));
-        assert_eq!(redone.playback.fault(), Some((6.0, None)));
-        assert_eq!(redone.after(Action::ResetStep).playback.fault(), None);
+        let after_undo = finish_runs(sender.after(Action::Undo));
+        assert_eq!(after_undo.playback.fault(), Some((3.0, None)));
+        let after_redo = finish_runs(after_undo.after(Action::Redo));
+        assert_eq!(after_redo.playback.fault(), Some((6.0, None)));
+        assert_eq!(after_redo.after(Action::ResetStep).playback.fault(), None);
     }
 }

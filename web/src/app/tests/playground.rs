@@ -28,10 +28,10 @@ fn figures(run: u32) -> Action {
 
 #[test]
 fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
-    let state = with_figure("").after(ran(1, 0.0));
+    let state = with_figure("").after(run_result(1, 0.0));
     assert!(state.stage().shows_figure());
     assert_eq!(state.stage().drawn_run(), 0);
-    let state = state.after(Action::Rerun).after(ran(2, 0.0));
+    let state = state.after(Action::Rerun).after(run_result(2, 0.0));
     let state = state.after(figures(1));
     assert_eq!(state.stage().drawn_run(), 1);
     assert_eq!(
@@ -46,7 +46,7 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
 
 #[test]
 fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
-    let state = with_figure("").after(ran(1, 0.0)).after(figures(1));
+    let state = with_figure("").after(run_result(1, 0.0)).after(figures(1));
     let state = state.after(Action::Figure("queue:db".to_owned()));
     assert_eq!(
         state.links().view_params(),
@@ -54,16 +54,16 @@ fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
     );
     let state = state.after(Action::Figure("queue:app".to_owned()));
     assert!(state.links().view_params().is_empty());
-    let selected = with_figure("select=app");
-    assert_eq!(selected.stage().wanted_figure(), DIAGRAM);
-    assert_eq!(selected.links().view_params().len(), 1);
-    let both = with_figure("figure=queue:db&select=app");
-    assert_eq!(both.stage().wanted_figure(), "queue:db");
+    let selection_only = with_figure("select=app");
+    assert_eq!(selection_only.stage().wanted_figure(), DIAGRAM);
+    assert_eq!(selection_only.links().view_params().len(), 1);
+    let figure_and_selection = with_figure("figure=queue:db&select=app");
+    assert_eq!(figure_and_selection.stage().wanted_figure(), "queue:db");
 }
 
 #[test]
 fn an_unknown_figure_in_a_link_is_reported() {
-    let state = with_figure("figure=ring").after(ran(1, 0.0));
+    let state = with_figure("figure=ring").after(run_result(1, 0.0));
     let state = state.after(figures(1));
     assert!(state.errors.problems()[0].contains("found \"ring\""));
     assert_eq!(state.stage().wanted_figure(), "queue");
@@ -72,14 +72,14 @@ fn an_unknown_figure_in_a_link_is_reported() {
 #[test]
 fn editing_and_comparing_show_the_diagram() {
     for action in [Action::Editor(true), Action::Pin] {
-        let state = with_figure("").after(ran(1, 0.0));
+        let state = with_figure("").after(run_result(1, 0.0));
         assert_eq!(state.after(action).stage().wanted_figure(), DIAGRAM);
     }
 }
 
 #[test]
 fn a_step_shows_its_own_figure_or_that_of_the_story() {
-    let mut state = with_figure("").after(ran(1, 0.0));
+    let mut state = with_figure("").after(run_result(1, 0.0));
     for (index, figure) in (0..).zip(["queue", "queue:db", "queue"]) {
         state = state.after(Action::Step(Step::Try(index)));
         assert_eq!(
@@ -111,23 +111,27 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
         (loss, "app->db", ["5%", "10%", "0%"]),
     ] {
         let name = slider.control(part, &FaultList::default()).name;
-        let mut state = opened();
+        let mut state = start_lab();
         let initial_faults = state.design().faults;
-        for (value, added) in values.into_iter().zip([1, 1, 0]) {
+        for (value, added_faults) in values.into_iter().zip([1, 1, 0]) {
             state = state.after(set(&name, value, true));
             let control = slider.control(part, &FaultList::of(state.design()));
             assert_eq!(
                 state.design().faults,
-                initial_faults + added,
+                initial_faults + added_faults,
                 "{name}={value}"
             );
-            assert_eq!(control.is_changed(), added == 1);
-            assert!(added == 0 || control.text == value, "{}", control.text);
-            netsplit_analysis::experiment::plan(&read(state.design())).unwrap();
+            assert_eq!(control.is_changed(), added_faults == 1);
+            assert!(
+                added_faults == 0 || control.text == value,
+                "{}",
+                control.text
+            );
+            netsplit_analysis::experiment::plan(&document_of(state.design())).unwrap();
         }
         assert!(!state.settings.is_changed());
-        let refused = state.after(set(&name, "much", false));
-        let entry = FieldInput::find(refused.edits.entries(), &name).unwrap();
+        let after_refusal = state.after(set(&name, "much", false));
+        let entry = FieldInput::find(after_refusal.edits.entries(), &name).unwrap();
         assert!(entry.problem.unwrap().contains("much"));
     }
 }
@@ -157,14 +161,14 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
         badge: "want p99 <= 1s".to_owned(),
         evidence: None,
     };
-    let state = opened().after(run_with_slo(1, "p99 <= 1s"));
+    let state = start_lab().after(run_with_slo(1, "p99 <= 1s"));
     let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(proof))));
     let state = state.after(set(PATH, "happiness >= 3", false));
     let entry = FieldInput::find(state.edits.entries(), PATH).unwrap();
     assert!(entry.problem.unwrap().contains("happiness"));
     assert!(!state.settings.is_changed());
     let state = state.after(set(PATH, "p99 <= 2s", false));
-    assert_eq!(read(state.design()).get(PATH).unwrap(), "p99 <= 2s");
+    assert_eq!(document_of(state.design()).get(PATH).unwrap(), "p99 <= 2s");
     let state = state.after(run_with_slo(2, "p99 <= 2s"));
     assert_eq!(
         state.panel.evidence().proof.as_ref().unwrap().id(),
@@ -181,7 +185,7 @@ fn early_frame(run: u32, at: f64) -> Action {
 
 #[test]
 fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
-    let state = with_figure("figure=diagram").after(ran(1, 0.0));
+    let state = with_figure("figure=diagram").after(run_result(1, 0.0));
     assert!(!state.is_pending());
     let at = state.playback.cursor();
     let state = state.after(Action::Rerun).after(early_frame(2, at));
@@ -190,7 +194,7 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
     for action in [Action::Seek(at + 1.0), Action::Play(true)] {
         assert_eq!(state.clone().after(action).stage().pictured_run(), 1);
     }
-    let state = state.after(ran(2, at));
+    let state = state.after(run_result(2, at));
     assert_eq!(
         (state.stage().pictured_run(), state.is_pending()),
         (2, false)
@@ -199,7 +203,7 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
 
 #[test]
 fn only_a_visible_paused_page_prefetches() {
-    let state = opened().after(ran(1, 0.0));
+    let state = start_lab().after(run_result(1, 0.0));
     assert!(!hint(&state, true, 3).changes.is_empty());
     assert!(hint(&state, false, 3).changes.is_empty());
     let playing = state.clone().after(Action::Play(true));
@@ -213,23 +217,27 @@ fn only_a_visible_paused_page_prefetches() {
 
 #[test]
 fn a_smaller_prefetch_limit_gives_a_prefix_of_the_hint() {
-    let state = opened().after(ran(1, 0.0));
-    let mut long = hint(&state, true, 48);
-    assert!((4..=48).contains(&long.changes.len()));
-    long.changes.truncate(3);
-    assert_eq!(hint(&state, true, 3), long);
+    let state = start_lab().after(run_result(1, 0.0));
+    let mut long_hint = hint(&state, true, 48);
+    assert!((4..=48).contains(&long_hint.changes.len()));
+    long_hint.changes.truncate(3);
+    assert_eq!(hint(&state, true, 3), long_hint);
 }
 
 #[test]
 fn a_change_is_compared_with_the_run_before_its_gesture() {
-    let earlier = |state: &State| state.comparison.reference().map(|before| before.run);
-    let state = opened().after(ran(1, 0.0));
-    assert_eq!(earlier(&state), None);
-    let state = state.after(set("rate", "200/s", true)).after(ran(2, 0.0));
-    let state = state.after(set("rate", "300/s", true)).after(ran(3, 0.0));
-    assert_eq!(earlier(&state), Some(1));
+    let reference_run = |state: &State| state.comparison.reference().map(|reference| reference.run);
+    let state = start_lab().after(run_result(1, 0.0));
+    assert_eq!(reference_run(&state), None);
+    let state = state
+        .after(set("rate", "200/s", true))
+        .after(run_result(2, 0.0));
+    let state = state
+        .after(set("rate", "300/s", true))
+        .after(run_result(3, 0.0));
+    assert_eq!(reference_run(&state), Some(1));
     let state = state
         .after(Action::EndGesture)
         .after(set("rate", "400/s", true));
-    assert_eq!(earlier(&state), Some(3));
+    assert_eq!(reference_run(&state), Some(3));
 }

@@ -5,7 +5,7 @@ use crate::store::target::Target;
 
 #[test]
 fn queued_changes_keep_their_order_while_the_worker_is_busy() {
-    let steps = || {
+    let actions = || {
         [
             set("rate", "200/s", false),
             Action::Seed(4),
@@ -14,22 +14,25 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
             set("latency", "soon", false),
         ]
     };
-    let slow = steps().into_iter().fold(opened(), Reducible::reduce);
-    assert!(slow.edits.is_busy() && !slow.settings.is_changed());
-    let (slow, quick) = (
-        slow.process_requests(),
-        steps().into_iter().fold(opened(), SyncWorker::after),
+    let busy_state = actions().into_iter().fold(start_lab(), Reducible::reduce);
+    assert!(busy_state.edits.is_busy() && !busy_state.settings.is_changed());
+    let (slow_state, fast_state) = (
+        busy_state.process_requests(),
+        actions().into_iter().fold(start_lab(), SyncWorker::after),
     );
     assert_eq!(
-        (slow.design().text(), slow.seed()),
-        (quick.design().text(), 4)
+        (slow_state.design().text(), slow_state.seed()),
+        (fast_state.design().text(), 4)
     );
     assert_eq!(
-        (&**slow.edits.entries(), slow.edits.entries().len()),
-        (&**quick.edits.entries(), 1)
+        (
+            &**slow_state.edits.entries(),
+            slow_state.edits.entries().len()
+        ),
+        (&**fast_state.edits.entries(), 1)
     );
     assert_eq!(
-        [value(&slow, "rate"), value(&slow, "attempts")],
+        [value(&slow_state, "rate"), value(&slow_state, "attempts")],
         ["200/s", "1"]
     );
 }
@@ -37,13 +40,13 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
 #[test]
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set("rate", rate, true));
-    let state = moves.into_iter().fold(opened(), Reducible::reduce);
-    let first = state
+    let state = moves.into_iter().fold(start_lab(), Reducible::reduce);
+    let first_response = state
         .edits
         .request(&state.settings)
         .unwrap()
         .answer(&Documents::default());
-    let state = state.reduce(Action::Received(Box::new(first)));
+    let state = state.reduce(Action::Received(Box::new(first_response)));
     assert_eq!(value(&state, "rate"), "200/s");
     assert_eq!(
         FieldInput::find(state.edits.entries(), "rate")
@@ -61,7 +64,7 @@ fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others
 
 #[test]
 fn an_imported_model_opens_as_one_step_of_undo() {
-    let before = opened().after(set("rate", "200/s", false));
+    let before = start_lab().after(set("rate", "200/s", false));
     let (name, text) = (
         String::new(),
         before.design().text().replace("200/s", "20/s"),
@@ -69,13 +72,13 @@ fn an_imported_model_opens_as_one_step_of_undo() {
     let open = Action::Open(Source::File { name, text }, HistoryMode::Undoable);
     let model = Rc::clone(&before).after(open);
     assert!(model.settings.lab().is_none() && !model.settings.is_changed());
-    let undone = model.after(Action::Undo);
+    let after_undo = model.after(Action::Undo);
     assert_eq!(
-        (undone.settings.lab(), value(&undone, "rate")),
+        (after_undo.settings.lab(), value(&after_undo, "rate")),
         (before.settings.lab(), "200/s".to_owned())
     );
-    assert!(undone.settings.is_changed() && undone.settings.can_undo());
-    assert!(undone.after(Action::Redo).settings.lab().is_none());
+    assert!(after_undo.settings.is_changed() && after_undo.settings.can_undo());
+    assert!(after_undo.after(Action::Redo).settings.lab().is_none());
 }
 
 #[test]
@@ -84,32 +87,42 @@ fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
         events: 1_000_000,
         ..Summary::default()
     });
-    let ran = Response::Ran {
+    let response = Response::Ran {
         run: 1,
         summary,
         frame: Frame::default(),
     };
-    let heavy = with_other_tries("").after(Action::Received(Box::new(ran)));
-    let dragged = heavy.after(set("rate", "200/s", true));
-    assert!(dragged.runs.is_preview());
-    assert_eq!(dragged.runs.preview_ratio(&dragged.settings), Some(0.1));
-    let released = Rc::clone(&dragged).after(Action::EndGesture);
-    assert_eq!(released.runs.newest(), dragged.runs.newest() + 1);
-    assert!(!released.runs.is_preview());
-    assert!(!opened().after(set("rate", "200/s", true)).runs.is_preview());
+    let heavy_state = with_custom_steps("").after(Action::Received(Box::new(response)));
+    let during_drag = heavy_state.after(set("rate", "200/s", true));
+    assert!(during_drag.runs.is_preview());
+    assert_eq!(
+        during_drag.runs.preview_ratio(&during_drag.settings),
+        Some(0.1)
+    );
+    let after_drag = Rc::clone(&during_drag).after(Action::EndGesture);
+    assert_eq!(after_drag.runs.newest(), during_drag.runs.newest() + 1);
+    assert!(!after_drag.runs.is_preview());
+    assert!(
+        !start_lab()
+            .after(set("rate", "200/s", true))
+            .runs
+            .is_preview()
+    );
 }
 
 #[test]
 fn opening_a_file_succeeds_or_reports_an_error() {
-    let file = |text: &str| {
+    let open_file = |text: &str| {
         let (name, text) = ("mine.json".to_owned(), text.to_owned());
-        opened().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
+        start_lab().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
     };
     let text = netsplit_model::presets::first().text;
-    assert!(file(text).settings.lab().is_none() && file(text).address.visited().is_some());
-    let nowhere = text.replace("\"db\": {", "\"other\": {");
-    for wrong in ["{}", r#"{"v":1,"nodes":5}"#, &nowhere] {
-        let state = file(wrong);
+    assert!(
+        open_file(text).settings.lab().is_none() && open_file(text).address.visited().is_some()
+    );
+    let missing_callee = text.replace("\"db\": {", "\"other\": {");
+    for invalid_text in ["{}", r#"{"v":1,"nodes":5}"#, &missing_callee] {
+        let state = open_file(invalid_text);
         assert!(
             state.settings.lab().is_some() && state.errors.problems()[0].starts_with("mine.json: ")
         );
@@ -124,26 +137,26 @@ fn every_lab_survives_the_transfer_from_the_worker() {
             postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
         assert_eq!(received.original.controls, sent.original.controls);
         assert_eq!(received.original.outline, sent.original.outline);
-        assert_eq!(read(&received.original), preset.document());
+        assert_eq!(document_of(&received.original), preset.document());
     }
 }
 
 #[test]
 fn a_step_waits_for_the_reader_to_reach_its_design() {
-    let (mut steps, mut waiting) = (0, 0);
+    let (mut step_count, mut waiting_count) = (0, 0);
     for preset in netsplit_model::presets::all() {
         let lab = Rc::new(open(&Link::open(&format!("lab={}", preset.id), "")));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
-            let done = Rc::clone(&lab).after(Action::Step(step));
+            let after_step = Rc::clone(&lab).after(Action::Step(step));
             let state = Rc::clone(&lab).after(Action::Approach(step));
             let context = format!("{} {step:?}", preset.id);
             assert!(
-                state.errors.problems().is_empty() && !done.settings.is_waiting(),
+                state.errors.problems().is_empty() && !after_step.settings.is_waiting(),
                 "{context}: {:?}",
                 state.errors
             );
-            steps += 1;
-            waiting += usize::from(state.settings.is_waiting());
+            step_count += 1;
+            waiting_count += usize::from(state.settings.is_waiting());
             let state = match state.target() {
                 Some(Target::Control(control)) => {
                     state.after(set(&control.name, &control.text, false))
@@ -153,11 +166,14 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
             };
             assert!(state.target().is_none(), "{context}");
             assert_eq!(
-                read(state.design()).scenario(),
-                read(done.design()).scenario(),
+                document_of(state.design()).scenario(),
+                document_of(after_step.design()).scenario(),
                 "{context}"
             );
         }
     }
-    assert!(waiting * 4 > steps * 3, "{waiting} of {steps} steps wait");
+    assert!(
+        waiting_count * 4 > step_count * 3,
+        "{waiting_count} of {step_count} steps wait"
+    );
 }

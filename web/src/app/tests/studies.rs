@@ -4,41 +4,44 @@ use super::*;
 
 #[test]
 fn a_check_is_current_until_either_design_changes() {
-    let state = opened().after(ran(1, 0.0)).after(Action::Pin);
+    let state = start_lab().after(run_result(1, 0.0)).after(Action::Pin);
     let state = state.after(set("rate", "300/s", false));
     let state = state.after(Action::Study(Some(Topic::Check)));
     let study = state.studies.current().cloned().unwrap();
-    let is_of =
+    let is_current =
         |state: &State| study.is_of(state.design(), state.comparison.pinned_design().as_ref());
     let designs = study.designs();
     assert_eq!(designs.len(), 2);
     assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
     let links = study.addresses().answer(&Documents::default()).unwrap();
     assert!(links[1].contains("rate=300/s"), "{links:?}");
-    let compares = links.iter().any(|link| link.contains("baseline"));
-    assert!(!compares, "each link is of one design: {links:?}");
-    assert!(is_of(&state));
+    let has_baseline = links.iter().any(|link| link.contains("baseline"));
+    assert!(!has_baseline, "each link is of one design: {links:?}");
+    assert!(is_current(&state));
     let state = state.after(set("rate", "200/s", false));
-    assert!(!is_of(&state));
+    assert!(!is_current(&state));
     let state = state.after(Action::Undo);
-    assert!(is_of(&state), "it is what it was");
+    assert!(is_current(&state), "it is what it was");
     let state = state.after(Action::Unpin);
-    assert!(!is_of(&state));
+    assert!(!is_current(&state));
     let state = state.after(Action::Study(Some(Topic::Check)));
-    let again = state.studies.current().unwrap();
-    assert_eq!((again.designs().len(), again.number), (1, study.number + 1));
+    let second_study = state.studies.current().unwrap();
+    assert_eq!(
+        (second_study.designs().len(), second_study.number),
+        (1, study.number + 1)
+    );
     assert!(state.after(Action::Study(None)).studies.current().is_none());
 }
 
 #[test]
 fn a_sweep_stays_current_if_only_the_swept_control_changes() {
-    let state = opened().after(Action::Study(Some(Topic::Sweep(Range::default()))));
-    let of = |name: &str| Range {
+    let state = start_lab().after(Action::Study(Some(Topic::Sweep(Range::default()))));
+    let range_for = |name: &str| Range {
         control: Some(name.to_owned()),
         ..Range::default()
     };
-    let sweep = Sweep::new(state.design(), &of("rate")).unwrap();
-    let is_alike = |state: &State| {
+    let sweep = Sweep::new(state.design(), &range_for("rate")).unwrap();
+    let is_current = |state: &State| {
         let query = state.studies.current().unwrap().equal_except(
             state.design(),
             vec![(sweep.control.name.clone(), sweep.values[0].clone())],
@@ -52,28 +55,31 @@ fn a_sweep_stays_current_if_only_the_swept_control_changes() {
     assert_eq!(ends, [&kind.print(min), &kind.print(max)]);
     assert_eq!(sweep.designs(state.design())[2].set[0].1, sweep.values[2]);
     let state = state.after(set("rate", &sweep.values[2], false));
-    assert!(is_alike(&state));
+    assert!(is_current(&state));
     assert_eq!(sweep.place(state.design()), Some(2.0));
-    let other = state
+    let other_control = state
         .design()
         .controls
         .iter()
         .find(|control| control.name != "rate");
     let path = "nodes.app.replicas";
-    assert!(other.is_some() && read(state.design()).get("nodes.app").is_some());
+    assert!(other_control.is_some() && document_of(state.design()).get("nodes.app").is_some());
     let state = state.after(set(path, "7", false));
-    assert!(!is_alike(&state));
-    assert_eq!(Sweep::new(state.design(), &of("nope")), None);
-    assert!(Sweep::new(state.design(), &of("global.errors")).is_some());
-    let part = Range {
+    assert!(!is_current(&state));
+    assert_eq!(Sweep::new(state.design(), &range_for("nope")), None);
+    assert!(Sweep::new(state.design(), &range_for("global.errors")).is_some());
+    let subrange = Range {
         ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
-        ..of("rate")
+        ..range_for("rate")
     };
-    let part = Sweep::new(state.design(), &part).unwrap();
+    let partial_sweep = Sweep::new(state.design(), &subrange).unwrap();
     assert_eq!(
-        (&*part.values[0], &*part.values[part.values.len() - 1]),
+        (
+            &*partial_sweep.values[0],
+            &*partial_sweep.values[partial_sweep.values.len() - 1]
+        ),
         ("100/s", "200/s")
     );
-    assert!(part.check("150/s").is_ok());
-    assert!(part.check("1ms").is_err() && part.check("9000000/s").is_err());
+    assert!(partial_sweep.check("150/s").is_ok());
+    assert!(partial_sweep.check("1ms").is_err() && partial_sweep.check("9000000/s").is_err());
 }

@@ -1,4 +1,4 @@
-//! The result cache, prefetching and early frames.
+//! Tests of the result cache, prefetching and early frames.
 
 use netsplit_base::panel::Sought;
 use netsplit_formats::run_export::Format;
@@ -6,27 +6,27 @@ use netsplit_model::presets;
 
 use super::*;
 
-const AT: f64 = 10.0;
+const CURSOR_SECS: f64 = 10.0;
 
-fn lab() -> String {
+fn lab_text() -> String {
     presets::first().document().text()
 }
 
-fn set(rate: &str) -> Intention {
+fn set_rate(rate: &str) -> Intention {
     Intention::Set("rate".to_owned(), rate.to_owned())
 }
 
 fn hint(rates: &[&str]) -> Hint {
     Hint {
-        at: AT,
-        scenario: lab(),
+        at: CURSOR_SECS,
+        scenario: lab_text(),
         seed: 1,
-        changes: rates.iter().copied().map(set).collect(),
+        changes: rates.iter().copied().map(set_rate).collect(),
         ..Hint::default()
     }
 }
 
-/// The replies that the page waits for.
+/// Runs the session until no request is pending, and returns its replies.
 fn replies(session: &mut Session) -> Vec<Reply> {
     let mut received = Vec::new();
     while session.is_awaited() {
@@ -38,9 +38,9 @@ fn replies(session: &mut Session) -> Vec<Reply> {
 /// Moves the slider and requests the run, as the page does.
 fn slide(session: &mut Session, run: u32, rate: &str) {
     session.ask(Request::Read(Reading::Amend {
-        intention: set(rate),
-        scenario: lab(),
-        original: lab(),
+        intention: set_rate(rate),
+        scenario: lab_text(),
+        original: lab_text(),
         seed: 1,
     }));
     let Response::Amended(Amended::Changed(design)) = answer(session) else {
@@ -50,11 +50,11 @@ fn slide(session: &mut Session, run: u32, rate: &str) {
         run,
         scenario: design.text().to_owned(),
         seed: 1,
-        at: AT,
+        at: CURSOR_SECS,
     });
 }
 
-/// The result of a move and the replies to later requests, as text because charts hold NaN.
+/// Moves a slider, queries the run and returns all replies. They are formatted as text for comparison, because charts contain NaN.
 fn transcript(session: &mut Session) -> String {
     slide(session, 1, "20/s");
     let mut received = replies(session);
@@ -89,11 +89,11 @@ fn transcript(session: &mut Session) -> String {
 
 #[test]
 fn a_prefetched_run_answers_like_a_fresh_one() {
-    let fresh = transcript(&mut Session::new());
+    let fresh_transcript = transcript(&mut Session::new());
     let mut session = Session::new();
     session.hint(hint(&["invalid", "20/s", "25/s", "20/s"]));
-    settle(&mut session);
-    assert_eq!(transcript(&mut session), fresh);
+    run_until_idle(&mut session);
+    assert_eq!(transcript(&mut session), fresh_transcript);
     let expected = Counters {
         hits: 1,
         misses: 0,
@@ -104,14 +104,14 @@ fn a_prefetched_run_answers_like_a_fresh_one() {
 
 #[test]
 fn a_request_takes_over_or_interrupts_prefetching() {
-    let fresh = transcript(&mut Session::new());
+    let fresh_transcript = transcript(&mut Session::new());
     for rate in ["20/s", "25/s"] {
         let mut session = Session::new();
         session.hint(hint(&[rate]));
         for _ in 0..3 {
             session.work(100);
         }
-        assert_eq!(transcript(&mut session), fresh);
+        assert_eq!(transcript(&mut session), fresh_transcript);
         assert_eq!(session.counters().prefetched, 0);
         assert_eq!(session.is_idle(), rate == "20/s");
     }
@@ -119,17 +119,20 @@ fn a_request_takes_over_or_interrupts_prefetching() {
 
 #[test]
 fn a_moving_slider_gets_recordings_only_on_request() {
-    let moving = || {
+    let dragging_session = || {
         let mut session = Session::new();
         session.hint(Hint {
             expects_move: true,
             ..hint(&["20/s"])
         });
-        settle(&mut session);
+        run_until_idle(&mut session);
         session
     };
-    assert_eq!(transcript(&mut moving()), transcript(&mut Session::new()));
-    let mut session = moving();
+    assert_eq!(
+        transcript(&mut dragging_session()),
+        transcript(&mut Session::new())
+    );
+    let mut session = dragging_session();
     slide(&mut session, 1, "20/s");
     replies(&mut session);
     assert!(session.is_idle());
@@ -159,7 +162,7 @@ fn a_run_that_the_clock_truncated_is_not_reused() {
 
 #[test]
 fn an_early_frame_equals_the_final_frame_and_changes_no_result() {
-    let [early, plain] = [true, false].map(|wants_early_frame| {
+    let [with_early_frame, normal_replies] = [true, false].map(|wants_early_frame| {
         let mut session = Session::new();
         session.hint(Hint {
             wants_early_frame,
@@ -168,11 +171,17 @@ fn an_early_frame_equals_the_final_frame_and_changes_no_result() {
         slide(&mut session, 1, "200/s");
         replies(&mut session)
     });
-    assert_eq!(format!("{:?}", &early[1..]), format!("{plain:?}"));
-    let (Response::EarlyFrame(first), Response::Ran { summary, frame, .. }) =
-        (&early[0].answer, &early[1].answer)
+    assert_eq!(
+        format!("{:?}", &with_early_frame[1..]),
+        format!("{normal_replies:?}")
+    );
+    let (Response::EarlyFrame(early_frame), Response::Ran { summary, frame, .. }) =
+        (&with_early_frame[0].answer, &with_early_frame[1].answer)
     else {
         panic!("expected an early frame and a result");
     };
-    assert_eq!((&first.topology, &first.frame), (&summary.topology, frame));
+    assert_eq!(
+        (&early_frame.topology, &early_frame.frame),
+        (&summary.topology, frame)
+    );
 }

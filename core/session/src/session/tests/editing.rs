@@ -1,4 +1,4 @@
-//! Positions, free text, and edits that change only their own part of the document.
+//! Tests that node positions, free text and other edits change only their own part of the document.
 
 use netsplit_analysis::experiment;
 use netsplit_model::link::Link;
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::*;
 use crate::editor::Edit;
 
-fn sparse() -> Value {
+fn minimal_scenario() -> Value {
     json!({
         "v": 1, "duration": "2s",
         "nodes": {
@@ -25,8 +25,8 @@ fn document(value: &Value) -> Document {
     Document::from_value(value.clone()).unwrap()
 }
 
-fn with(path: &str, value: Value) -> Value {
-    let mut document = document(&sparse());
+fn scenario_with(path: &str, value: Value) -> Value {
+    let mut document = document(&minimal_scenario());
     document.set(path, value).unwrap();
     document.value().clone()
 }
@@ -37,7 +37,7 @@ fn design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
     Ok(amended.next_run().unwrap().0.clone())
 }
 
-fn after(before: &Value, intention: &Intention) -> Value {
+fn apply_edit(before: &Value, intention: &Intention) -> Value {
     design(before, intention).unwrap().text().parse().unwrap()
 }
 
@@ -47,15 +47,15 @@ fn set(name: &str, text: &str) -> Intention {
 
 #[test]
 fn positions_merge_and_get_no_provenance_mark() {
-    let mut expected = with("provenance", json!({ "nodes.app": "measured" }));
-    let first = after(
+    let mut expected = scenario_with("provenance", json!({ "nodes.app": "measured" }));
+    let after_first_move = apply_edit(
         &expected,
         &set("positions", r#"{"app":[1,2],"db":[3,4],"mail":[0,0]}"#),
     );
-    let second = set("positions", r#"{"app":[-5.0,6],"mail":null}"#);
+    let second_move = set("positions", r#"{"app":[-5.0,6],"mail":null}"#);
     expected["positions"] = json!({ "app": [-5, 6], "db": [3, 4] });
-    assert_eq!(after(&first, &second), expected);
-    let design = design(&first, &second).unwrap();
+    assert_eq!(apply_edit(&after_first_move, &second_move), expected);
+    let design = design(&after_first_move, &second_move).unwrap();
     assert!(design.has_places);
     assert_eq!(design.positions()[0], ("app".to_owned(), [-5.0, 6.0]));
 }
@@ -69,29 +69,32 @@ fn invalid_positions_are_refused_at_their_path() {
         (json!({ "app": [0.5, 2] }), "positions.app.0"),
         (json!({ "app": [0, -100_001] }), "positions.app.1"),
     ] {
-        let refused = design(&sparse(), &set("positions", &positions.to_string()));
-        assert_eq!(refused.unwrap_err().0[0].path, path);
-        let refused = document(&with("positions", positions)).scenario();
-        assert_eq!(refused.unwrap_err().0[0].path, path);
+        let edit_result = design(
+            &minimal_scenario(),
+            &set("positions", &positions.to_string()),
+        );
+        assert_eq!(edit_result.unwrap_err().0[0].path, path);
+        let parse_result = document(&scenario_with("positions", positions)).scenario();
+        assert_eq!(parse_result.unwrap_err().0[0].path, path);
     }
 }
 
 #[test]
 fn positions_change_no_result_and_need_no_simulation() {
-    let moved = with("positions.app", json!([7, -7]));
+    let with_moved_node = scenario_with("positions.app", json!([7, -7]));
     let summary = |value| {
         format!(
             "{:?}",
             experiment::run(&document(value), 1).unwrap().summary
         )
     };
-    assert_eq!(summary(&moved), summary(&sparse()));
+    assert_eq!(summary(&with_moved_node), summary(&minimal_scenario()));
     let mut session = Session::new();
-    let invalid = with("positions.nowhere", json!([0, 0]));
+    let invalid = scenario_with("positions.nowhere", json!([0, 0]));
     for (run, value, at) in [
-        (1, &sparse(), 1.0),
-        (2, &moved, 1.0),
-        (3, &moved, 0.5),
+        (1, &minimal_scenario(), 1.0),
+        (2, &with_moved_node, 1.0),
+        (3, &with_moved_node, 0.5),
         (4, &invalid, 0.5),
     ] {
         let scenario = value.to_string();
@@ -105,7 +108,7 @@ fn positions_change_no_result_and_need_no_simulation() {
             matches!(answer(&mut session), Response::Ran { .. }),
             run < 4
         );
-        settle(&mut session);
+        run_until_idle(&mut session);
     }
     assert_eq!(session.counters().hits, 1);
     let recordings = &session.recordings.0;
@@ -126,26 +129,32 @@ fn links_carry_positions() {
         assert_eq!(Link::follow(&address).unwrap().document, link.document);
     }
     std::mem::swap(&mut link.original, &mut link.document);
-    let tidied = Link::follow_with(&link.address(), |_| Ok(link.original.clone()));
-    assert_eq!(tidied.unwrap().document, link.document);
+    let tidied_link = Link::follow_with(&link.address(), |_| Ok(link.original.clone()));
+    assert_eq!(tidied_link.unwrap().document, link.document);
 }
 
 #[test]
 fn tidying_and_removing_drop_positions() {
-    let before = with("positions", json!({ "app": [1, 2], "db": [3, 4] }));
-    assert_eq!(after(&before, &Intention::Edit(Edit::Tidy)), sparse());
-    let removed = after(&before, &Intention::Edit(Edit::Remove("db".to_owned())));
-    assert_eq!(removed["positions"], json!({ "app": [1, 2] }));
+    let before = scenario_with("positions", json!({ "app": [1, 2], "db": [3, 4] }));
+    assert_eq!(
+        apply_edit(&before, &Intention::Edit(Edit::Tidy)),
+        minimal_scenario()
+    );
+    let without_db = apply_edit(&before, &Intention::Edit(Edit::Remove("db".to_owned())));
+    assert_eq!(without_db["positions"], json!({ "app": [1, 2] }));
 }
 
 #[test]
 fn free_text_is_stored_literally() {
     for path in ["title", "story.claim", "nodes.app.label"] {
         for text in ["none", "default", "12", "{a}", " a\nb ", ""] {
-            assert_eq!(after(&sparse(), &set(path, text)), with(path, text.into()));
+            assert_eq!(
+                apply_edit(&minimal_scenario(), &set(path, text)),
+                scenario_with(path, text.into())
+            );
         }
     }
-    assert!(design(&sparse(), &set("nodes.nowhere.label", "a")).is_err());
+    assert!(design(&minimal_scenario(), &set("nodes.nowhere.label", "a")).is_err());
 }
 
 #[test]
@@ -158,7 +167,10 @@ fn a_setting_writes_no_defaults() {
         ("nodes.db.replication.mode", "raft"),
         ("story.watch", "The queue."),
     ] {
-        assert_eq!(after(&sparse(), &set(path, text)), with(path, text.into()));
+        assert_eq!(
+            apply_edit(&minimal_scenario(), &set(path, text)),
+            scenario_with(path, text.into())
+        );
     }
 }
 
@@ -178,8 +190,8 @@ fn an_edit_and_its_inverse_leave_no_trace() {
     ] {
         let [edit, inverse] = edits.map(Intention::Edit);
         assert_eq!(
-            after(&after(&sparse(), &edit), &inverse),
-            sparse(),
+            apply_edit(&apply_edit(&minimal_scenario(), &edit), &inverse),
+            minimal_scenario(),
             "{edit:?}"
         );
     }
@@ -191,23 +203,23 @@ fn an_edit_drops_only_the_parts_that_it_invalidates() {
         kind: "balancer".to_owned(),
         at: Some("app->mail".to_owned()),
     });
-    let mistyped = with(
+    let with_bad_target = scenario_with(
         "faults",
         json!([{ "fault": "crash", "at": "1s", "target": "bd" }]),
     );
     assert!(
-        design(&mistyped, &insert).unwrap_err().0[0]
+        design(&with_bad_target, &insert).unwrap_err().0[0]
             .path
             .starts_with("faults.0")
     );
-    let mut before = with(
+    let mut before = scenario_with(
         "calls.app->mail",
         json!({ "timeout": "1s", "discovery": { "registry": "names" } }),
     );
     before["nodes"]["mail"]["registers"] = json!({ "at": "names" });
     before["nodes"]["names"] = json!({ "kind": "registry" });
     assert_eq!(
-        after(&before, &insert)["calls"]["app->balancer"],
+        apply_edit(&before, &insert)["calls"]["app->balancer"],
         json!({ "timeout": "1s" })
     );
 }

@@ -1,4 +1,4 @@
-//! Moves, points of curves and explanations.
+//! Tests of moves (an edit plus its run), curve points and findings.
 
 use netsplit_analysis::experiment;
 use netsplit_model::presets;
@@ -7,23 +7,25 @@ use netsplit_model::scenario::Document;
 use super::*;
 use crate::internal::{Brief, FindingKey, FindingRequest, Move, PageSession, Point, Update};
 
-fn set(rate: &str) -> Intention {
+fn set_rate(rate: &str) -> Intention {
     Intention::Set("rate".to_owned(), rate.to_owned())
 }
 
-fn lab(rate: &str) -> Document {
-    set(rate).apply_to(&presets::first().document()).unwrap()
+fn lab_with_rate(rate: &str) -> Document {
+    set_rate(rate)
+        .apply_to(&presets::first().document())
+        .unwrap()
 }
 
 fn slide(session: &mut Session, from: &str, to: &str) {
     session.make_move(&Move {
         edit: Reading::Amend {
-            intention: set(to),
-            scenario: lab(from).text(),
-            original: lab(from).text(),
+            intention: set_rate(to),
+            scenario: lab_with_rate(from).text(),
+            original: lab_with_rate(from).text(),
             seed: 1,
         },
-        current: lab(from).text(),
+        current: lab_with_rate(from).text(),
         run: 2,
         at: 10.0,
         takes_any_picture: false,
@@ -32,7 +34,7 @@ fn slide(session: &mut Session, from: &str, to: &str) {
 }
 
 fn updates(session: &mut Session) -> Vec<Update> {
-    settle(session);
+    run_until_idle(session);
     std::iter::from_fn(|| session.next_update()).collect()
 }
 
@@ -48,8 +50,8 @@ fn a_move_answers_with_its_design_and_its_result_together() {
     else {
         panic!("the result needs no more work");
     };
-    let fresh = experiment::run(&lab("30/s"), 1).unwrap().summary;
-    assert_eq!(summary.metrics, fresh.metrics);
+    let fresh_summary = experiment::run(&lab_with_rate("30/s"), 1).unwrap().summary;
+    assert_eq!(summary.metrics, fresh_summary.metrics);
 }
 
 #[test]
@@ -60,15 +62,15 @@ fn a_resumed_session_has_the_frames_of_the_last_move() {
     assert_eq!(session.checkpoint(), None);
     while !matches!(answer(&mut session), Response::Ran { .. }) {}
     resumed.resume(session.checkpoint().unwrap());
-    let [expected, found] = [session, resumed].map(|mut session| {
+    let [expected, actual] = [session, resumed].map(|mut session| {
         session.ask(Request::Frames {
             run: 2,
             at: vec![1.0, 12.5],
         });
         answer(&mut session)
     });
-    assert!(matches!(found, Response::Frames { run: 2, .. }));
-    assert_eq!(found, expected);
+    assert!(matches!(actual, Response::Frames { run: 2, .. }));
+    assert_eq!(actual, expected);
 }
 
 #[test]
@@ -86,9 +88,9 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
     // The second round comes from the cache.
     for run in [1, 2] {
         let hint = Hint {
-            scenario: lab("20/s").text(),
+            scenario: lab_with_rate("20/s").text(),
             seed: 7,
-            changes: rates.map(set).into(),
+            changes: rates.map(set_rate).into(),
             ..Hint::default()
         };
         session.hint_curves(hint, run);
@@ -96,7 +98,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
             run,
             control: "rate".to_owned(),
             text: rate.to_owned(),
-            point: Point::of(&experiment::run(&lab(rate), 7).unwrap().summary),
+            point: Point::of(&experiment::run(&lab_with_rate(rate), 7).unwrap().summary),
         });
         assert_eq!(updates(&mut session), expected);
     }
@@ -105,7 +107,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
 #[test]
 fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();
-    let run = (lab("20/s").text(), 1);
+    let run = (lab_with_rate("20/s").text(), 1);
     session.ask(crate::session::Request::Run {
         run: 2,
         scenario: run.0.clone(),
@@ -124,9 +126,12 @@ fn equal_runs_are_explained_as_unchanged() {
         before: Some(run.clone()),
         run,
     });
-    let [Update::Found(found)] = &updates(&mut session)[..] else {
+    let [Update::Found(finding)] = &updates(&mut session)[..] else {
         panic!("expected one finding");
     };
-    assert_eq!(found.0, key);
-    assert!(found.1.says.starts_with("Nothing changes:"), "{found:?}");
+    assert_eq!(finding.0, key);
+    assert!(
+        finding.1.says.starts_with("Nothing changes:"),
+        "{finding:?}"
+    );
 }
