@@ -164,7 +164,7 @@ pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
             | Mechanism::Failed(_)
             | Mechanism::Crashed
             | Mechanism::NoLeader(_),
-        ) => return Some(format!("{} and are retried", general(mechanism))),
+        ) => return Some(format!("{} and are retried", general_predicate(mechanism))),
         (
             Harm::Elections,
             Mechanism::NoLeader(Vacancy::Unnoticed | Vacancy::Failover | Vacancy::Voting),
@@ -185,7 +185,7 @@ pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
             "miss a write that last-write-wins at @ discarded"
         }
         (_, Mechanism::Unflushed) if is_read => "miss a write that @ lost before it was durable",
-        _ => return Some(general(mechanism)),
+        _ => return Some(general_predicate(mechanism)),
     };
     Some(phrase.to_owned())
 }
@@ -223,7 +223,7 @@ pub fn duration(
 
 /// The phrase for a mechanism that has no wording specific to the harm.
 #[rustfmt::skip]
-fn general(mechanism: Mechanism) -> String {
+fn general_predicate(mechanism: Mechanism) -> String {
     let phrase = match mechanism {
         Mechanism::Unknown => "fail at @",
         Mechanism::Spent(delay) => return format!("spend time {}", activity(delay)),

@@ -18,16 +18,16 @@ use crate::node_kinds::outbox_backlog;
 pub const CHARTS: [&str; 3] = ["backlog", "queue", "utilisation"];
 
 /// A node with this mean utilisation in the second half of a run has no capacity left to catch up.
-const SATURATED: f64 = 0.99;
+const SATURATION_THRESHOLD: f64 = 0.99;
 
 /// The line of the consumer lag chart that sums the others.
-const TOTAL: &str = "all";
+const TOTAL_LINE: &str = "all";
 
-/// A smaller increase, in requests or events, is not a backlog.
+/// The smallest increase, in requests or events, that counts as a backlog.
 const MIN_INCREASE: f64 = 10.0;
 
 /// A backlog that ends below this ratio of its peak is draining.
-const DRAINING: f64 = 0.8;
+const DRAINING_RATIO: f64 = 0.8;
 
 /// A queue overflows if it rejects this ratio of the asynchronous calls to it.
 const MIN_REJECTED: f64 = 0.05;
@@ -61,7 +61,7 @@ impl fmt::Display for Backlog {
         let name = &self.name;
         match self.kind {
             Kind::Queue => write!(f, "the backlog in the queue of {name}")?,
-            Kind::ConsumerLag if name == TOTAL => f.write_str("the backlog (consumer lag)")?,
+            Kind::ConsumerLag if name == TOTAL_LINE => f.write_str("the backlog (consumer lag)")?,
             Kind::ConsumerLag => write!(f, "the backlog (consumer lag) of {name}")?,
             Kind::InFlight => write!(f, "the backlog of unfinished work in {name}")?,
             Kind::Named => f.write_str(name)?,
@@ -126,8 +126,8 @@ pub fn async_routes(plan: &Plan) -> SortedSet<u16> {
 pub fn growing(charts: &[Chart]) -> Option<Backlog> {
     let utilisation = charts.iter().filter(|chart| chart.id == CHARTS[2]);
     let is_saturated = utilisation.flat_map(|chart| &chart.lines).any(|line| {
-        let late = &line.values[line.values.len() / 2..];
-        late.iter().sum::<f64>() > SATURATED * late.len() as f64
+        let second_half = &line.values[line.values.len() / 2..];
+        second_half.iter().sum::<f64>() > SATURATION_THRESHOLD * second_half.len() as f64
     });
     let charts = charts
         .iter()
@@ -164,9 +164,10 @@ fn growth(chart: &Chart, values: &[f64], is_saturated: bool) -> Option<f64> {
     let drift = (steps.map(|step| step * step).sum::<f64>() / stride as f64).sqrt();
     let (last, peak) = (*values.last()?, values.iter().copied().fold(0.0, f64::max));
     let increase = last - first.min(second);
-    let has_stopped = fourth - third < 0.1 * increase || last < fourth || last < DRAINING * peak;
+    let has_stopped =
+        fourth - third < 0.1 * increase || last < fourth || last < DRAINING_RATIO * peak;
     let is_stuck =
-        is_saturated && increase > MIN_INCREASE && fourth > third && last >= DRAINING * peak;
+        is_saturated && increase > MIN_INCREASE && fourth > third && last >= DRAINING_RATIO * peak;
     (is_stuck || increase > drift + MIN_INCREASE && !has_stopped).then(|| {
         late_slope(&values, last - 0.8 * increase)
             .unwrap_or((fourth - third) / (values.len() / 4) as f64)
@@ -201,7 +202,7 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
     let queues = chart(CHARTS[1])?;
     let values = |id| chart(id).and_then(|chart| Some(chart.lines.first()?.values.clone()));
     // `step` scales the series: it is the amount that is equivalent to one queued request.
-    let named = |name: &str, kind, mut values: Vec<f64>, step: f64| {
+    let backlog_of = |name: &str, kind, mut values: Vec<f64>, step: f64| {
         for value in &mut values {
             *value /= step;
         }
@@ -210,9 +211,9 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
         Some(Backlog { name, kind, growth })
     };
     growing(charts)
-        .or_else(|| saturated(facts, queues, chart(CHARTS[2])?))
+        .or_else(|| saturated_queue(facts, queues, chart(CHARTS[2])?))
         .or_else(|| {
-            named(
+            backlog_of(
                 "the outbox backlog",
                 Kind::Named,
                 outbox_backlog(facts),
@@ -220,20 +221,20 @@ pub(super) fn unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
             )
         })
         .or_else(|| {
-            named(
+            backlog_of(
                 "the projection backlog",
                 Kind::Named,
                 values("projections")?,
                 1.0,
             )
         })
-        .or_else(|| named("", Kind::ReplicationLag, values("lag")?, 0.05))
+        .or_else(|| backlog_of("", Kind::ReplicationLag, values("lag")?, 0.05))
         .or_else(|| in_flight(facts, queues))
         .or_else(|| overflowing(facts.plan, facts.recording))
 }
 
 /// The queue of a node that an open loop overloads so slightly that its growth looks like a random walk.
-fn saturated(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<Backlog> {
+fn saturated_queue(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<Backlog> {
     const MIN_RISE: f64 = 1.2;
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
@@ -246,7 +247,7 @@ fn saturated(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<B
         let is_growing = fourth > MIN_RISE * f64::midpoint(first, second) + MIN_INCREASE
             && *queue.values.last()? > peak / 2.0;
         let seconds = 0.75 * queue.values.len() as f64 * queues.bin;
-        (late.min(last) > SATURATED && is_growing && fourth > first).then(|| Backlog {
+        (late.min(last) > SATURATION_THRESHOLD && is_growing && fourth > first).then(|| Backlog {
             name: queue.name.clone(),
             kind: Kind::Queue,
             growth: (fourth - first) / seconds,
@@ -260,7 +261,7 @@ fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
     let (shape, time_axis) = (&facts.plan.shape, Course::of(facts.recording));
     let offered = quarters(&time_axis.rates(&facts.get::<Totals>().0.offered))?;
     let rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
-    let grows = |node: &NodeShape| {
+    let growth_rate = |node: &NodeShape| {
         let mut areas = vec![0; time_axis.bins()];
         for process in node.processes() {
             let bins = &facts.recording.processes[process as usize].bins;
@@ -277,7 +278,7 @@ fn in_flight(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
         quarters(&values).filter(|means| means[3] > rise * means[1].max(MIN_INCREASE))?;
         growth(axis, &values, false)
     };
-    let rates: Vec<_> = shape.topology.nodes.iter().map(grows).collect();
+    let rates: Vec<_> = shape.topology.nodes.iter().map(growth_rate).collect();
     let has_growing_callee = |node: usize| {
         let mut callees = shape.routes_of[node].iter();
         callees.any(|route| {

@@ -21,23 +21,23 @@ pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -
         return false;
     }
     // The binomial probabilities, relative to that of `events`.
-    let (mut below, mut term) = (1.0, 1.0);
+    let (mut lower_tail, mut term) = (1.0, 1.0);
     for count in (1..=events).rev() {
         term *= count as f64 / ((total - count as f64 + 1.0) * odds);
-        below += term;
-        if term < NEGLIGIBLE * below {
+        lower_tail += term;
+        if term < NEGLIGIBLE * lower_tail {
             break;
         }
     }
-    let (mut above, mut term) = (0.0, 1.0);
+    let (mut upper_tail, mut term) = (0.0, 1.0);
     for count in events..trials {
         term *= (total - count as f64) / (count as f64 + 1.0) * odds;
-        above += term;
-        if above >= min_tail_ratio * below || term < NEGLIGIBLE * above {
+        upper_tail += term;
+        if upper_tail >= min_tail_ratio * lower_tail || term < NEGLIGIBLE * upper_tail {
             break;
         }
     }
-    above >= min_tail_ratio * below
+    upper_tail >= min_tail_ratio * lower_tail
 }
 
 /// True if `misses` among `requests` rule out a true miss ratio of `ratio` or more, with 95 % confidence.

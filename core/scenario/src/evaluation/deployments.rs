@@ -280,9 +280,9 @@ pub(crate) fn postponed_replicas(plan: &Plan, recording: &Recording) -> Option<N
         return None;
     }
     let mut observations = recording.observations.iter();
-    let seen = observations
+    let postponement = observations
         .find(|seen| matches!(seen.what, Observed::Deployment(DeploymentChange::Postponed)))?;
-    let node = plan.shape.processes[seen.process as usize].node;
+    let node = plan.shape.processes[postponement.process as usize].node;
     let path = Path::root()
         .child("nodes")
         .child(&plan.shape.topology.nodes[node as usize].name);
@@ -294,15 +294,15 @@ pub(crate) fn postponed_replicas(plan: &Plan, recording: &Recording) -> Option<N
     ))
 }
 
-fn log_line(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    let Observed::Deployment(change) = seen.what else {
+fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Deployment(change) = observation.what else {
         return None;
     };
     let is_bad = matches!(
         change,
         DeploymentChange::Removed { .. } | DeploymentChange::Checked { passed: false, .. }
     );
-    Some((seen.what.says()?, is_bad))
+    Some((observation.what.says()?, is_bad))
 }
 
 /// Marks the replicas that run a new version.

@@ -31,9 +31,9 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
 fn by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
     let shape = &facts.plan.shape;
     let mut duplicates: SortedMap<_, u32> = SortedMap::new();
-    for seen in &facts.recording.observations {
-        if let Observed::Repeated { request } = seen.what {
-            let node = shape.processes[seen.process as usize].node;
+    for observation in &facts.recording.observations {
+        if let Observed::Repeated { request } = observation.what {
+            let node = shape.processes[observation.process as usize].node;
             *duplicates.entry((node, request)).or_default() += 1;
         }
     }
@@ -47,8 +47,8 @@ fn by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
             .count(written_by(write.request))
             .min(write.submitted);
         let count = duplicates.entry((write.store, write.request)).or_default();
-        let min = if versions.is_complete { 0 } else { *count };
-        *count = applied.saturating_sub(write.intended).max(min);
+        let lower_bound = if versions.is_complete { 0 } else { *count };
+        *count = applied.saturating_sub(write.intended).max(lower_bound);
     }
     duplicates
 }

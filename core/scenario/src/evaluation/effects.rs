@@ -58,12 +58,12 @@ pub(super) const EFFECTS: Observer = Observer {
             check: check_cascade,
         },
     ],
-    tells: &[ejected],
+    tells: &[ejection_log_line],
     ..Observer::NONE
 };
 
 /// The log line for an ejection by outlier detection.
-fn ejected(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn ejection_log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Ejected { callee, lasts } = observation.what else {
         return None;
     };
@@ -79,18 +79,18 @@ fn may_repeat(plan: &Plan) -> bool {
 
 /// The nodes that faults target, each with the start of its first fault.
 fn faulted_nodes(plan: &Plan) -> Vec<(u16, Instant)> {
-    let mut hit: Vec<(u16, Instant)> = Vec::new();
-    let harmful = |fault: &&PlannedFault| fault.effect.is_some() && fault.does_something();
-    for fault in plan.faults.iter().filter(harmful) {
+    let mut fault_starts: Vec<(u16, Instant)> = Vec::new();
+    let is_harmful = |fault: &&PlannedFault| fault.effect.is_some() && fault.does_something();
+    for fault in plan.faults.iter().filter(is_harmful) {
         for process in &fault.processes {
             let node = plan.shape.processes[*process as usize].node;
-            match hit.iter_mut().find(|(known, _)| *known == node) {
+            match fault_starts.iter_mut().find(|(known, _)| *known == node) {
                 Some((_, from)) => *from = fault.from.min(*from),
-                None => hit.push((node, fault.from)),
+                None => fault_starts.push((node, fault.from)),
             }
         }
     }
-    hit
+    fault_starts
 }
 
 /// The utilisation at which a thread pool counts as exhausted.
@@ -125,12 +125,12 @@ struct Exposure {
 /// Every exposed node, with its earliest fault.
 fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
     let shape = &facts.plan.shape;
-    let mut hit = faulted_nodes(facts.plan);
-    hit.retain(|(_, from)| *from < facts.recording.end);
-    sort::by_key(&mut hit, |(_, from)| *from);
-    let mut known: SortedSet<_> = hit.iter().map(|(node, _)| *node).collect();
+    let mut fault_starts = faulted_nodes(facts.plan);
+    fault_starts.retain(|(_, from)| *from < facts.recording.end);
+    sort::by_key(&mut fault_starts, |(_, from)| *from);
+    let mut visited: SortedSet<_> = fault_starts.iter().map(|(node, _)| *node).collect();
     let mut exposures = Vec::new();
-    for (faulty_node, from) in hit {
+    for (faulty_node, from) in fault_starts {
         let mut callees = vec![faulty_node];
         while let Some(callee) = callees.pop() {
             for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
@@ -138,7 +138,7 @@ fn exposures(facts: &Facts<'_>) -> Vec<Exposure> {
                 if route.to == callee
                     && series.was_used()
                     && !shape.is_client(node)
-                    && known.insert(node)
+                    && visited.insert(node)
                 {
                     exposures.push(Exposure {
                         node,
@@ -158,16 +158,16 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
     let exhausted = exposed
         .iter()
         .filter_map(|exposure| Some((*exposure, exhausted_at(facts, exposure.node)?)));
-    let (before, after): (Vec<_>, Vec<_>) =
+    let (before_fault, after_fault): (Vec<_>, Vec<_>) =
         exhausted.partition(|(exposure, at)| *at <= exposure.from);
     let Some((
         Exposure {
             node, faulty_node, ..
         },
         at,
-    )) = after.into_iter().min_by_key(|(_, at)| *at)
+    )) = after_fault.into_iter().min_by_key(|(_, at)| *at)
     else {
-        if let Some((exposure, _)) = before.first() {
+        if let Some((exposure, _)) = before_fault.first() {
             let label = &facts.plan.shape.topology.nodes[exposure.node as usize].label;
             return Judgement::inconclusive(format!(
                 "Fault containment cannot be checked, because {label} had exhausted its thread pool before the fault."

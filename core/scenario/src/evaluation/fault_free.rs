@@ -14,7 +14,7 @@ use super::incident::is_incident_metric;
 use super::requests::{Counts, Totals, allowed_failures};
 use crate::planner::faults::disabled;
 
-/// A run with more events is repeated only for an SLO on the incident.
+/// The event count above which the fault-free run is skipped, unless an SLO needs it.
 const MAX_EVENTS: u64 = 5_000_000;
 
 /// Failures within this time after a fault may still be its effect.
@@ -51,7 +51,7 @@ impl Derived for IsSkipped {
     }
 }
 
-/// For a study that does not show the cost of an incident: saves the second run, unless an SLO needs it.
+/// Skips the fault-free run unless an SLO needs it. This suits studies that do not show the cost of an incident.
 pub fn skip_fault_free_run(facts: &Facts<'_>) {
     facts.get::<IsSkipped>().0.set(true);
 }
@@ -61,7 +61,8 @@ pub(super) fn is_incident(plan: &Plan, fault: &PlannedFault) -> bool {
     fault.does_something() && fault.from > plan.window.0
 }
 
-/// True if no request fails, or if those outside the incident all succeed, under as much load, and are enough to confirm the SLO.
+/// True if no request fails outside the incident. If any fail during it, the other requests must see a similar load and be numerous enough to confirm
+/// the SLO.
 fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
     let faults = facts
         .plan
@@ -123,12 +124,12 @@ fn simulate(facts: &Facts<'_>) -> Option<FailureRatios> {
 fn ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
     let (counts, totals) = (facts.get::<Counts>(), facts.get::<Totals>());
     let (mut requests, mut successes) = (counts.judged, counts.successes);
-    if let Some(elected) = start_up(facts) {
+    if let Some(elected_at) = start_up(facts) {
         for second in totals
             .0
             .seconds
             .iter()
-            .take_while(|second| second.end.since(elected) < AFTERMATH + Span(SECOND))
+            .take_while(|second| second.end.since(elected_at) < AFTERMATH + Span(SECOND))
         {
             (requests, successes) = (
                 requests.saturating_sub(second.requests),

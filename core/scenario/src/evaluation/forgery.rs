@@ -1,4 +1,4 @@
-//! Forged requests: how many were executed, and where first.
+//! Counts the forged requests that were executed, and reports the first execution.
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::{Better, Evidence};
@@ -21,7 +21,7 @@ pub(super) const FORGERY: Observer = Observer {
         line: None,
         text: "Number of forged requests that at least one service or store executed successfully, over the whole run. A forged request counts as executed even if its sender timed out before the response.",
         applies: |plan| !forged_types(plan).is_empty() || plan.wants("forgeries_accepted"),
-        measure: |facts| Some(accepted(facts) as f64),
+        measure: |facts| Some(accepted_count(facts) as f64),
         note: no_note,
     }],
     verdicts: &[VerdictDefinition {
@@ -48,7 +48,7 @@ fn executions<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u
     })
 }
 
-fn accepted(facts: &Facts<'_>) -> usize {
+fn accepted_count(facts: &Facts<'_>) -> usize {
     let requests = executions(facts).map(|(_, request)| request);
     requests.collect::<SortedSet<_>>().len()
 }
@@ -60,7 +60,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let requests = requests.zip(&facts.recording.operations);
     let forged = requests.filter(|(kind, _)| types.contains(kind));
     let sent = forged.clone().count();
-    let Some((seen, request)) = executions(facts).next() else {
+    let Some((execution, request)) = executions(facts).next() else {
         let rejected = forged.filter(|(_, request)| request.outcome == Some(Outcome::Unauthorized));
         let rejected = rejected.count();
         let says = format!(
@@ -69,24 +69,24 @@ fn check(facts: &Facts<'_>) -> Judgement {
         return Judgement::checked(rejected, "rejected forged requests", says, None);
     };
     let evidence = Evidence {
-        at: seen.at.as_secs(),
+        at: execution.at.as_secs(),
         requests: vec![request],
-        processes: vec![seen.process],
+        processes: vec![execution.process],
         says: format!(
             "At {:.3} s, {} executed forged request {request} without authenticating its sender.",
-            seen.at.as_secs(),
-            facts.plan.process_label(seen.process),
+            execution.at.as_secs(),
+            facts.plan.process_label(execution.process),
         ),
     };
     let says = format!(
         "{} of {sent} forged requests were executed as if they were genuine.",
-        accepted(facts)
+        accepted_count(facts)
     );
     Judgement::failed(says, evidence)
 }
 
-fn log_line(_: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    let Observed::Forged { request } = seen.what else {
+fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Forged { request } = observation.what else {
         return None;
     };
     Some((format!("executes forged request {request}"), true))

@@ -22,14 +22,14 @@ impl Harm {
             Self::Duplicates => duplicates::parts(facts),
             Self::Anomalies => parts::anomalies(facts),
             Self::LostEvents => parts::lost_events(facts),
-            Self::Failures => requests(facts, &|request| match request.outcome {
+            Self::Failures => harmed_requests(facts, &|request| match request.outcome {
                 Some(_) => !request.is_success(),
                 None => !facts
                     .get::<Grace>()
                     .covers(facts.recording.end - request.arrived),
             }),
             Self::Fallbacks => {
-                requests(facts, &|request| request.outcome == Some(Outcome::Fallback))
+                harmed_requests(facts, &|request| request.outcome == Some(Outcome::Fallback))
             }
             Self::Leaderless => vacancies::parts(facts),
             Self::Compensations => parts::compensations(facts),
@@ -61,7 +61,7 @@ impl Harm {
     }
 }
 
-fn requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool) -> Vec<Part> {
+fn harmed_requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool) -> Vec<Part> {
     let ((from, to), nodes) = (facts.window(), &facts.plan.shape.topology.nodes);
     let requests = (0..).zip(&facts.recording.operations);
     let harmed =

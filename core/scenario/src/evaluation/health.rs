@@ -103,13 +103,13 @@ fn ready_replicas(facts: &Facts<'_>) -> Vec<Line> {
     }))
 }
 
-fn log_line(facts: &Facts<'_>, seen: &Observation) -> Option<(String, bool)> {
-    let Observed::Health { of, change } = seen.what else {
+fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+    let Observed::Health { of, change } = observation.what else {
         return None;
     };
     let instance = facts.plan.process_label(of);
     let text = match change {
-        HealthChange::Ready if seen.at == Instant::ZERO => return None,
+        HealthChange::Ready if observation.at == Instant::ZERO => return None,
         HealthChange::MarkedDown => format!("marks {instance} down after failed health checks"),
         HealthChange::MissedPoll => {
             format!("removes {instance} from its consumer group after a missed poll interval")

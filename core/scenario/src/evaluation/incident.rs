@@ -93,10 +93,10 @@ impl Incident {
     }
 
     fn of(facts: &Facts<'_>) -> Option<Self> {
-        let usual = facts.get::<FaultFree>().0?;
+        let baseline = facts.get::<FaultFree>().0?;
         let ratios = [
-            usual.steady,
-            facts.get::<Counts>().failed()? - usual.measured + usual.steady,
+            baseline.steady,
+            facts.get::<Counts>().failed()? - baseline.measured + baseline.steady,
             allowed_failures(facts.plan)?,
         ];
         Some(Self::new(ratios, facts.seconds(), may_cost_more(facts)))
@@ -132,12 +132,12 @@ pub fn may_cost_more(facts: &Facts<'_>) -> bool {
         facts.get::<Ends>(),
         facts.window().1.0.saturating_sub(SECOND),
     );
-    let first = Course::of(facts.recording).bin_of(Instant(last_second));
+    let first_bin = Course::of(facts.recording).bin_of(Instant(last_second));
     let overdue = facts.get::<Counts>().overdue.len() as u64;
-    let failures = ends.failures().skip(first).sum::<u64>() + overdue;
-    let before = facts.get::<Totals>().0.before_faults;
-    let expected = share(before.failures, before.requests).unwrap_or(0.0)
-        * ends.all[first..].iter().sum::<u64>() as f64;
+    let failures = ends.failures().skip(first_bin).sum::<u64>() + overdue;
+    let before_faults = facts.get::<Totals>().0.before_faults;
+    let expected = share(before_faults.failures, before_faults.requests).unwrap_or(0.0)
+        * ends.all[first_bin..].iter().sum::<u64>() as f64;
     failures as f64 > expected + 3.0 * expected.sqrt()
         || facts.recording.truncated.is_some()
         || loads.any(|workload| matches!(workload.load, Load::Closed { .. }))

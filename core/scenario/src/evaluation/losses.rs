@@ -75,8 +75,8 @@ impl Derived for AllLosses {
 /// The number of acknowledged writes to unreplicated stores that are down at the end of the run.
 fn on_lost_hosts(facts: &Facts<'_>) -> usize {
     let stores = unreplicated(facts.plan);
-    let down = stores.filter(|(_, node)| facts.recording.unfinished.is_unready(node.first));
-    let calls = down.flat_map(|(index, _)| facts.calls_of(index));
+    let down_stores = stores.filter(|(_, node)| facts.recording.unfinished.is_unready(node.first));
+    let calls = down_stores.flat_map(|(index, _)| facts.calls_of(index));
     calls.filter(|call| is_acknowledged_write(call)).count()
 }
 
@@ -97,7 +97,7 @@ fn confirmed_writes(facts: &Facts<'_>) -> usize {
 
 fn check(facts: &Facts<'_>) -> Judgement {
     let losses = facts.get::<AllLosses>();
-    let Some(first) = losses.0.first() else {
+    let Some(first_loss) = losses.0.first() else {
         let stranded = stranded(facts);
         if stranded > 0 {
             return Judgement::inconclusive(format!(
@@ -113,24 +113,24 @@ fn check(facts: &Facts<'_>) -> Judgement {
         )
         .unless_unfinished(unconfirmed_flushes(facts), "write-behind flushes");
     };
-    let name = facts.plan.process_label(first.process);
-    let write = match (first.request(), ordinal_of(first.value)) {
+    let name = facts.plan.process_label(first_loss.process);
+    let write = match (first_loss.request(), ordinal_of(first_loss.value)) {
         (Some(request), ordinal @ 1..) => format!("Write {} of request #{request}", ordinal + 1),
-        _ => format!("The write of value {}", first.value),
+        _ => format!("The write of value {}", first_loss.value),
     };
     let says = format!(
         "{write} to key {} was acknowledged, but was lost at {:.3} s: the write is missing from {name}.",
-        first.key,
-        first.at.as_secs()
+        first_loss.key,
+        first_loss.at.as_secs()
     );
     let summary = match losses.0.len() {
         1 => says.clone(),
         count => format!("{count} writes were lost. {says}"),
     };
     let evidence = Evidence {
-        at: first.at.as_secs(),
+        at: first_loss.at.as_secs(),
         requests: losses.0.iter().filter_map(Loss::request).take(20).collect(),
-        processes: vec![first.process],
+        processes: vec![first_loss.process],
         says,
     };
     Judgement::failed(summary, evidence)
@@ -141,7 +141,7 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
     let (plan, shape) = (facts.plan, &facts.plan.shape);
     let part = |loss: &Loss| {
         let node = usize::from(shape.processes[loss.process as usize].node);
-        let first = shape.topology.nodes[node].first;
+        let first_process = shape.topology.nodes[node].first;
         let mechanism = if plan.settings[0].nodes[node]
             .machine_as::<QuorumSettings>()
             .is_some()
@@ -149,17 +149,20 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
             inversion(facts, node)
         } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {
             Mechanism::Unflushed
-        } else if plan.led_stores().any(|(store, _)| store.first == first) {
+        } else if plan
+            .led_stores()
+            .any(|(store, _)| store.first == first_process)
+        {
             Mechanism::UnreplicatedTail
         } else if facts.get::<OutrankedWrites>().0.contains(&loss.value) {
             inversion(facts, node)
-        } else if facts.get::<Discarded>().0.contains(&loss.value) {
+        } else if facts.get::<DiscardedValues>().0.contains(&loss.value) {
             Mechanism::Overwritten
         } else {
             Mechanism::Unknown
         };
         mechanism
-            .at(first)
+            .at(first_process)
             .hits(loss.request().unwrap_or(NO_REQUEST), loss.at)
     };
     let mut parts: Vec<_> = facts.get::<AllLosses>().0.iter().map(part).collect();
@@ -175,12 +178,12 @@ pub(super) fn parts(facts: &Facts<'_>) -> Vec<Part> {
 /// The mechanism by which a later write to a store gets the older timestamp. Without clock skew, a delayed retry can do that too.
 pub(super) fn inversion(facts: &Facts<'_>, store: usize) -> Mechanism {
     let processes = facts.plan.shape.topology.nodes[store].processes();
-    let mut clocks = facts.plan.faults.iter().filter(|fault| {
+    let mut clock_faults = facts.plan.faults.iter().filter(|fault| {
         matches!(fault.effect, Some(Effect::Clock { .. }))
             && fault.does_something()
             && fault.from < facts.recording.end
     });
-    if clocks.any(|fault| {
+    if clock_faults.any(|fault| {
         fault
             .processes
             .iter()
@@ -193,9 +196,9 @@ pub(super) fn inversion(facts: &Facts<'_>, store: usize) -> Mechanism {
 }
 
 /// The values that conflict resolution has discarded at any replica.
-struct Discarded(SortedSet<u32>);
+struct DiscardedValues(SortedSet<u32>);
 
-impl Derived for Discarded {
+impl Derived for DiscardedValues {
     fn of(facts: &Facts<'_>) -> Self {
         let observations = facts.recording.observations.iter();
         let values = observations.filter_map(|seen| match seen.what {

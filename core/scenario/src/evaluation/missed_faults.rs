@@ -41,20 +41,20 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     missed.map(notice).collect()
 }
 
-/// By process: the periods in which it did not exist, in order.
+/// The periods in which each process did not exist, in time order.
 fn absences(plan: &Plan, recording: &Recording) -> SortedMap<u32, Vec<(Instant, Instant)>> {
     let from_start = |process| (process, vec![(Instant::ZERO, Instant::NEVER)]);
     let mut absences: SortedMap<_, _> = plan.absent_processes().map(from_start).collect();
-    for seen in &recording.observations {
-        match seen.what {
+    for observation in &recording.observations {
+        match observation.what {
             Observed::Deployment(DeploymentChange::Created { .. }) => {
-                if let Some((_, to)) = absences.entry(seen.process).or_default().last_mut() {
-                    *to = seen.at;
+                if let Some((_, to)) = absences.entry(observation.process).or_default().last_mut() {
+                    *to = observation.at;
                 }
             }
             Observed::Deployment(DeploymentChange::Removed { .. }) => {
-                let periods = absences.entry(seen.process).or_default();
-                periods.push((seen.at, Instant::NEVER));
+                let periods = absences.entry(observation.process).or_default();
+                periods.push((observation.at, Instant::NEVER));
             }
             _ => {}
         }

@@ -96,10 +96,10 @@ fn of(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone 
 pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
     let metrics = metrics().map(|metric| (metric.id, metric.applies));
     let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
-    let mut counted = REQUESTS.iter().flat_map(|observer| observer.metrics);
+    let mut exact_metrics = REQUESTS.iter().flat_map(|observer| observer.metrics);
     facts.recording.sampled > 0
         && definitions.any(|(known_id, applies)| known_id == id && applies(facts.plan))
-        && !counted.any(|metric| metric.id == id)
+        && !exact_metrics.any(|metric| metric.id == id)
 }
 
 /// True if any request succeeded, measured or not.
@@ -117,11 +117,11 @@ pub(crate) fn has_successes(facts: &Facts<'_>) -> bool {
 fn metrics_of(
     observers: impl Iterator<Item = &'static Observer> + Clone,
 ) -> impl Iterator<Item = &'static MetricDefinition> {
-    let shown = move |place| {
+    let shown_at = move |place| {
         let metrics = observers.clone().flat_map(|observer| observer.metrics);
         metrics.filter(move |metric| metric.shown == place)
     };
-    shown(Shown::First).chain(shown(Shown::Later))
+    shown_at(Shown::First).chain(shown_at(Shown::Later))
 }
 
 /// Every metric definition, in display order.
@@ -144,12 +144,12 @@ pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
 #[doc(hidden)]
 pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
-    let asked = metrics_of(of(facts.recording)).filter(|metric| is_asked(metric.id));
-    let mut measured: Vec<_> = asked.filter_map(|metric| metric.of(facts)).collect();
+    let selected = metrics_of(of(facts.recording)).filter(|metric| is_asked(metric.id));
+    let mut measured: Vec<_> = selected.filter_map(|metric| metric.of(facts)).collect();
     let is_missing = |id: &&str| measured.iter().all(|metric| metric.id != *id);
     if ids.is_none_or(|ids| ids.iter().any(is_missing)) {
-        let of_types = requests::metrics_of_types(facts).into_iter();
-        measured.extend(of_types.filter(|metric| is_asked(&metric.id)));
+        let per_type = requests::metrics_of_types(facts).into_iter();
+        measured.extend(per_type.filter(|metric| is_asked(&metric.id)));
     }
     let (mut metrics, others): (Vec<_>, Vec<_>) = measured
         .into_iter()
@@ -169,8 +169,8 @@ pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
 #[doc(hidden)]
 pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
     let verdicts = of(facts.recording).flat_map(|observer| observer.verdicts);
-    let asked = verdicts.filter(|verdict| is_asked(verdict.id));
-    asked.filter_map(|verdict| verdict.of(facts)).collect()
+    let selected = verdicts.filter(|verdict| is_asked(verdict.id));
+    selected.filter_map(|verdict| verdict.of(facts)).collect()
 }
 
 /// Computes the time series charts of a run.

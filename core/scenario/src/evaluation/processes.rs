@@ -8,22 +8,22 @@ use netsplit_engine::vocabulary::{ReportName, Status};
 /// Conditions and reports of processes.
 pub(super) const PROCESSES: Observer = Observer {
     rows: &[conditions, reports],
-    marks: &[auxiliary],
+    marks: &[auxiliary_badge],
     ..Observer::NONE
 };
 
 /// The badge of a process that stores no data.
-fn auxiliary(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+fn auxiliary_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
     let instance = &moment.plan.shape.processes[process as usize];
     let node = &moment.plan.shape.topology.nodes[instance.node as usize];
-    let is_one = instance.replica >= node.members();
+    let is_auxiliary = instance.replica >= node.members();
     let monitors = &moment.plan.shape.multi_zone_monitors;
     let says = if monitors.binary_search(&process).is_ok() {
         "spans the replicas' zones and fails only if a majority of those zones fail"
     } else {
         "stores no data"
     };
-    (is_one && moment.status(process) == Status::Up).then(|| Mark {
+    (is_auxiliary && moment.status(process) == Status::Up).then(|| Mark {
         letter: node.auxiliaries.letter().to_ascii_uppercase(),
         says: format!("{}: {says}", node.auxiliaries.role),
         tone: Tone::Plain,
@@ -59,10 +59,10 @@ fn conditions(moment: &Moment<'_>, process: u32) -> Vec<Row> {
 fn reports(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     let names = ReportName::ALL.into_iter();
     let reported = names.filter_map(|name| Some((name, moment.report(process, name)?)));
-    let first = process - moment.plan.shape.processes[process as usize].replica;
+    let first_process = process - moment.plan.shape.processes[process as usize].replica;
     let print = |name: ReportName, value: u64| match name {
         ReportName::Vote | ReportName::Leader if value > 0 => {
-            moment.name(first + value as u32 - 1).to_owned()
+            moment.name(first_process + value as u32 - 1).to_owned()
         }
         _ => name.print(value),
     };

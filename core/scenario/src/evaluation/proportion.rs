@@ -59,15 +59,15 @@ impl Proportion {
             .pending
             .iter()
             .filter(|age| **age > limit || !is_usual());
-        let open = counts.overdue.iter().chain(pending);
+        let unfinished = counts.overdue.iter().chain(pending);
         // An unfinished request is among the latencies with its age, but not among those of the successes.
         let (requests, misses) = if of_successes.is_some() {
-            let open = open.count() as u64;
+            let unfinished = unfinished.count() as u64;
             let slow = counts.success_latencies.above(limit).0;
-            (counts.successes + open, slow + open)
+            (counts.successes + unfinished, slow + unfinished)
         } else {
-            let young = open.filter(|age| **age <= limit).count() as u64;
-            (counts.all, counts.latencies.above(limit).0 + young)
+            let within_limit = unfinished.filter(|age| **age <= limit).count() as u64;
+            (counts.all, counts.latencies.above(limit).0 + within_limit)
         };
         Some(Self {
             requests,
@@ -110,8 +110,8 @@ impl Proportion {
             .map(|(_, scale)| scale)
             .next()
             .unwrap_or(1e3);
-        let shown = Unit::Share.print(1.0 - (bound * scale).ceil() / scale);
-        let meet = self.limit.map_or_else(
+        let confirmed_ratio = Unit::Share.print(1.0 - (bound * scale).ceil() / scale);
+        let criterion = self.limit.map_or_else(
             || "meet it".to_owned(),
             |limit| format!("take {} or less", Unit::Seconds.print(limit)),
         );
@@ -127,7 +127,7 @@ impl Proportion {
         );
         let [requests, misses] = [requests, misses].map(|count| Unit::Count.print(count as f64));
         Some(format!(
-            "The sample is too small to confirm this SLO. {misses} of {requests} requests missed it, which shows only that at least {shown} {meet} (95 % confidence). {remedy}"
+            "The sample is too small to confirm this SLO. {misses} of {requests} requests missed it, which shows only that at least {confirmed_ratio} {criterion} (95 % confidence). {remedy}"
         ))
     }
 }
@@ -167,13 +167,13 @@ impl InFlight {
             return Self::Irrelevant;
         };
         let is_young = |age: &&Span| **age < facts.get::<Grace>().possible;
-        let young = counts.overdue.iter().filter(is_young).count();
+        let may_succeed = counts.overdue.iter().filter(is_young).count();
         let counts_failures = matches!(metric, "availability" | "error_budget");
         match (Proportion::of(facts, goal), has_passed) {
             (Some(sample), true) if sample.limit.is_some() && !sample.is_met_without(0) => {
                 Self::Decisive
             }
-            (Some(sample), false) if counts_failures && sample.is_met_without(young) => {
+            (Some(sample), false) if counts_failures && sample.is_met_without(may_succeed) => {
                 Self::Decisive
             }
             (Some(sample), false)
@@ -195,13 +195,13 @@ impl InFlight {
 /// The mean latency if pending requests take as long as the slowest usual one, and overdue requests never end; 0 for other metrics.
 fn worst_mean(facts: &Facts<'_>, metric: &str, counts: &Counts) -> f64 {
     let (mean, usual) = (counts.latencies.mean(), facts.get::<UsualLatency>().0);
-    let rest = counts
+    let remaining_times = counts
         .pending
         .iter()
         .map(|age| usual.as_secs() - age.as_secs());
     match metric {
         "mean" | "mean_success" if !counts.overdue.is_empty() => f64::INFINITY,
-        "mean" => mean.unwrap_or(0.0) + rest.sum::<f64>().max(0.0) / counts.all as f64,
+        "mean" => mean.unwrap_or(0.0) + remaining_times.sum::<f64>().max(0.0) / counts.all as f64,
         _ => 0.0,
     }
 }

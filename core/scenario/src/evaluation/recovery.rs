@@ -11,7 +11,7 @@ use netsplit_engine::vocabulary::Outcome;
 const MIN_OBSERVED: Span = Span::from_millis(2_000);
 
 /// Fraction of the earlier availability that counts as recovered.
-const RECOVERED: f64 = 0.95;
+const RECOVERY_RATIO: f64 = 0.95;
 
 /// Smallest sample from which availability is computed.
 const MIN_REQUESTS: usize = 20;
@@ -19,8 +19,8 @@ const MIN_REQUESTS: usize = 20;
 /// The log-likelihood ratio above which a sample adds to the evidence of an outage: two standard errors.
 const DRIFT: f64 = 2.0;
 
-/// The evidence at which background errors look like a new outage in less than one run in a thousand, before correcting for its length.
-const ALARM: f64 = 6.0;
+/// The CUSUM alarm threshold, before correcting for run length. Background errors reach it in fewer than one run in a thousand.
+const ALARM_THRESHOLD: f64 = 6.0;
 
 /// The faults of a run, taken together.
 struct Disruption {
@@ -70,17 +70,17 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
         return Recovery::Unknown("Nothing to check: this run has no faults to recover from.");
     };
     let measured = facts.measured();
-    let from = |moment| measured.partition_point(|request| request.arrived < moment);
-    let baseline = Sample::of(&measured[..from(faults.start)]);
-    let mut after = measured[from(faults.last_change)..].to_vec();
+    let index_at = |moment| measured.partition_point(|request| request.arrived < moment);
+    let baseline = Sample::of(&measured[..index_at(faults.start)]);
+    let mut after_faults = measured[index_at(faults.last_change)..].to_vec();
     // A request in flight at the end has failed only if it is much slower than any before the faults.
-    let slowest = measured[..from(faults.start)]
+    let slowest = measured[..index_at(faults.start)]
         .iter()
         .filter(|request| request.is_success());
     let slowest = slowest.filter_map(ClientRequest::latency).max();
-    let allowed = slowest.map_or(MIN_OBSERVED, |slowest| slowest * 2);
-    after.retain(|request| {
-        request.outcome.is_some() || request.arrived + allowed < facts.recording.end
+    let max_age = slowest.map_or(MIN_OBSERVED, |slowest| slowest * 2);
+    after_faults.retain(|request| {
+        request.outcome.is_some() || request.arrived + max_age < facts.recording.end
     });
     if baseline.availability() == 0.0 {
         return Recovery::Unknown(
@@ -88,13 +88,13 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
         );
     }
     // The users of a closed loop send nothing more while their requests hang.
-    if after.is_empty() && measured.iter().all(|request| request.outcome.is_some()) {
+    if after_faults.is_empty() && measured.iter().all(|request| request.outcome.is_some()) {
         return Recovery::Unknown(
             "No request was measured after the last fault, so recovery cannot be checked. Raise `duration`.",
         );
     }
     let is_observed = faults.last_change + MIN_OBSERVED <= facts.window().1;
-    match recovered_at(&after, faults.last_change, baseline) {
+    match recovered_at(&after_faults, faults.last_change, baseline) {
         _ if !is_observed => Recovery::Unknown(
             "The measurement window ends less than 2 s after the last fault, too soon to check recovery. Raise `duration`.",
         ),
@@ -115,13 +115,13 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
 /// evidence to continue, and much to begin again.
 fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: Sample) -> Option<Instant> {
     // A short baseline says little about rare errors, so a healthy end of the run adds to it.
-    let end = Sample::of(&requests[requests.len() / 2..]);
-    let background = if end.is_worse_than(baseline) {
+    let second_half = Sample::of(&requests[requests.len() / 2..]);
+    let background = if second_half.is_worse_than(baseline) {
         baseline
     } else {
-        baseline.with(end)
+        baseline.with(second_half)
     };
-    let alarm = ALARM + libm::log((1 + requests.len() / MIN_REQUESTS) as f64);
+    let alarm = ALARM_THRESHOLD + libm::log((1 + requests.len() / MIN_REQUESTS) as f64);
     let (mut healthy, mut rest, mut evidence) = (requests, requests, alarm);
     while let Some(next) = rest.first() {
         let second = next.arrived + Span::from_millis(1_000);
@@ -135,13 +135,13 @@ fn recovered_at(requests: &[ClientRequest], from: Instant, baseline: Sample) -> 
         }
         (rest, evidence) = (later, evidence.clamp(0.0, alarm));
     }
-    let first = healthy
+    let first_healthy = healthy
         .first()
         .filter(|_| !Sample::of(healthy).is_worse_than(baseline))?;
     Some(if healthy.len() == requests.len() {
         from
     } else {
-        first.arrived
+        first_healthy.arrived
     })
 }
 
@@ -181,7 +181,7 @@ impl Sample {
     fn is_below(self, baseline: Self) -> bool {
         let error = (baseline.variance() / self.requests.max(1.0)).sqrt();
         self.availability() == 0.0
-            || self.availability() < RECOVERED * baseline.availability() - 3.0 * error
+            || self.availability() < RECOVERY_RATIO * baseline.availability() - 3.0 * error
     }
 
     /// As [`Self::is_below`], and a lucky baseline does not explain the difference either (two-proportion z-test).
@@ -193,7 +193,7 @@ impl Sample {
         let variance =
             self.with(baseline).variance() * (1.0 / self.requests + 1.0 / baseline.requests);
         self.is_below(baseline)
-            && RECOVERED * baseline.availability() - self.availability() > Z * variance.sqrt()
+            && RECOVERY_RATIO * baseline.availability() - self.availability() > Z * variance.sqrt()
     }
 
     /// The log-likelihood ratio of the sample's failure rate to the background rate; 0 if the sample's is not higher.
@@ -224,7 +224,7 @@ pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
     load_note(facts).or_else(|| fallback_note(facts))
 }
 
-/// A rise of the load after a fault looks like a slow recovery.
+/// A note if the load rose after the fault, which can look like a slow recovery.
 fn load_note(facts: &Facts<'_>) -> Option<String> {
     const MIN_RISE: f64 = 1.5;
     let (faults, measured) = (Disruption::of(facts.plan)?, facts.measured());
@@ -240,13 +240,13 @@ fn load_note(facts: &Facts<'_>) -> Option<String> {
     })
 }
 
-/// A fallback can hide an outage that goes on behind it.
+/// A note if fallbacks continue after the recovery, since they can hide an ongoing outage.
 fn fallback_note(facts: &Facts<'_>) -> Option<String> {
     let since = Disruption::of(facts.plan)?.last_change;
     let is_fallback = |request: &&ClientRequest| request.outcome == Some(Outcome::Fallback);
-    let last = facts.measured().iter().rfind(is_fallback)?.arrived;
-    (last.since(since).as_secs() > time(facts)? + 1.0).then(|| {
-        let seconds = last.since(since).as_secs();
+    let last_fallback = facts.measured().iter().rfind(is_fallback)?.arrived;
+    (last_fallback.since(since).as_secs() > time(facts)? + 1.0).then(|| {
+        let seconds = last_fallback.since(since).as_secs();
         format!("Fallbacks count as successes; the last one comes {seconds:.1} s after the fault.")
     })
 }
@@ -267,14 +267,17 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
 }
 
 fn still_down(facts: &Facts<'_>) -> Judgement {
-    let last = Disruption::of(facts.plan).map_or(Instant::ZERO, |faults| faults.last_change);
+    let last_change = Disruption::of(facts.plan).map_or(Instant::ZERO, |faults| faults.last_change);
     let measured = facts.measured();
     let tail = &measured[measured.len().saturating_sub(MIN_REQUESTS)..];
     let hanging = measured
         .iter()
         .filter(|request| request.outcome.is_none())
         .count();
-    let symptom = if tail.last().is_some_and(|request| request.arrived < last) {
+    let symptom = if tail
+        .last()
+        .is_some_and(|request| request.arrived < last_change)
+    {
         format!(
             "no request has been sent since, and earlier requests are stuck ({hanging} in flight)"
         )
@@ -285,7 +288,8 @@ fn still_down(facts: &Facts<'_>) -> Judgement {
             tail.len()
         )
     };
-    let says = format!("The system is still down after the last fault at {last}: {symptom}.");
+    let says =
+        format!("The system is still down after the last fault at {last_change}: {symptom}.");
     let evidence = Evidence {
         at: facts.window().1.as_secs(),
         requests: Vec::new(),

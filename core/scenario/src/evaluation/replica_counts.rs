@@ -54,7 +54,7 @@ impl Steps {
     }
 }
 
-/// The replicas of one deployment. Starting and terminating ones count.
+/// The replica counts of one deployment, including starting and terminating replicas.
 pub(super) struct Counts {
     pub(super) all: Steps,
     /// The replicas that run any version but the initial one.
@@ -66,18 +66,18 @@ pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, Counts>);
 
 impl Derived for ReplicaCounts {
     fn of(facts: &Facts<'_>) -> Self {
-        let of_plan = facts.plan.deployments.iter().map(|deployment| {
+        let initial_counts = facts.plan.deployments.iter().map(|deployment| {
             let (all, updated) = (Steps::new(deployment.replicas), Steps::new(0));
             (deployment.node, Counts { all, updated })
         });
-        let mut nodes: SortedMap<_, _> = of_plan.collect();
+        let mut nodes: SortedMap<_, _> = initial_counts.collect();
         if nodes.is_empty() {
             return Self(nodes);
         }
         let mut is_updated = vec![false; facts.plan.shape.processes.len()];
-        for seen in &facts.recording.observations {
-            let process = seen.process as usize;
-            let change = match seen.what {
+        for observation in &facts.recording.observations {
+            let process = observation.process as usize;
+            let change = match observation.what {
                 Observed::Deployment(DeploymentChange::Created { version }) => {
                     is_updated[process] = version > 0;
                     1
@@ -86,9 +86,9 @@ impl Derived for ReplicaCounts {
                 _ => continue,
             };
             if let Some(counts) = nodes.get_mut(&facts.plan.shape.processes[process].node) {
-                counts.all.add(seen.at, change);
+                counts.all.add(observation.at, change);
                 if is_updated[process] {
-                    counts.updated.add(seen.at, change);
+                    counts.updated.add(observation.at, change);
                 }
             }
         }
@@ -96,7 +96,7 @@ impl Derived for ReplicaCounts {
     }
 }
 
-/// The utilisation of a node's existing replicas in a time range, given their slots in use times nanoseconds.
+/// The utilisation of a node's existing replicas in a time range. `slot_area` is their busy time in thread-nanoseconds.
 pub(super) fn utilisation(
     facts: &Facts<'_>,
     (node, capacity): (usize, &Capacity),

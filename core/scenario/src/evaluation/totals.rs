@@ -97,8 +97,8 @@ pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
         let bins = series.attempts.iter().zip(&series.refused);
         bins.map(|(attempts, refused)| attempts - refused)
     });
-    let most = f64::from(sent.max()?);
-    Some(most / facts.recording.bin.as_secs())
+    let max_attempts = f64::from(sent.max()?);
+    Some(max_attempts / facts.recording.bin.as_secs())
 }
 
 /// The fraction of work that finished after its caller had given up.

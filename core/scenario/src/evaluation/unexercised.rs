@@ -13,11 +13,11 @@ use crate::assumptions::document_of;
 use crate::node_kinds::transaction_counts;
 use crate::scenario::{Document, FaultKind};
 
-/// The read ratios at an orchestrator above which a caveat is raised: if the reads come from a default, and otherwise.
-const MIN_READS: (f64, f64) = (0.2, 0.6);
+/// The read ratios at an orchestrator above which a caveat is raised: `.0` if a default causes the reads, `.1` otherwise.
+const MIN_READ_RATIOS: (f64, f64) = (0.2, 0.6);
 
 /// Random outages with less than this ratio of their expected downtime are reported.
-const MIN_DOWNTIME: f64 = 0.25;
+const MIN_DOWNTIME_RATIO: f64 = 0.25;
 
 /// The findings that depend on the seed.
 pub(super) fn of_run(facts: &Facts<'_>) -> Vec<Caveat> {
@@ -47,9 +47,10 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
         |fault: &PlannedFault| (to..end).contains(&fault.from) && fault.replaced != fault.from;
     let is_early = |fault: &PlannedFault| fault.from < from && fault.to <= from;
     let describe = |parts: &[PlannedFault]| {
-        let first = parts.iter().find(|fault| fault.does_something())?;
+        let first_fault = parts.iter().find(|fault| fault.does_something())?;
         let is_miss = |target: &ResolvedTarget| {
-            plan.faults[target.fault as usize].origin == first.origin && !target.hits_something()
+            plan.faults[target.fault as usize].origin == first_fault.origin
+                && !target.hits_something()
         };
         if targets.iter().any(is_miss) {
             return None;
@@ -71,7 +72,7 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
         };
         Some(CaveatCode::NotExercised.with(format!(
             "`{}` {when} at {}, so no measured request starts during it. Start it {advice}.",
-            first.path.as_str(),
+            first_fault.path.as_str(),
             edge - Instant::ZERO
         )))
     };
@@ -90,7 +91,7 @@ fn rare_outages(facts: &Facts<'_>, index: usize) -> Option<String> {
         fault.to.min(to).since(fault.from.max(from)).as_secs() * fault.processes.len() as f64;
     let downtime = measured_downtime(facts.plan, facts.recording.seed()?, index as u32, outages);
     let expected = outages.mttr.as_secs() / (outages.mttf + outages.mttr).as_secs();
-    (downtime < MIN_DOWNTIME * expected * exposure).then(|| {
+    (downtime < MIN_DOWNTIME_RATIO * expected * exposure).then(|| {
         let drawn = if downtime > 0.0 {
             format!("outages for only {} of", Unit::Share.print(downtime / exposure))
         } else {
@@ -116,7 +117,7 @@ fn idle_chaos(plan: &Plan, document: &Document) -> Option<String> {
     Some(format!("`{}` drew no fault.", fault.path(index).as_str()))
 }
 
-/// An orchestrator responds to a read without running its steps.
+/// Warns if many calls to an orchestrator were reads, which skip its steps.
 fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     transaction_counts(facts)
@@ -130,7 +131,7 @@ fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
                 }
             }
             // A read succeeds without a commit, and begins no transaction.
-            let reads = share(
+            let read_ratio = share(
                 successes
                     .saturating_sub(committed)
                     .min(calls.saturating_sub(begun)),
@@ -138,16 +139,16 @@ fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
             )?;
             let advice = unset_operations(shape, document, node)
                 .or_else(|| unset_mix(shape, document, node));
-            (reads
+            (read_ratio
                 > if advice.is_some() {
-                    MIN_READS.0
+                    MIN_READ_RATIOS.0
                 } else {
-                    MIN_READS.1
+                    MIN_READ_RATIOS.1
                 })
             .then(|| {
                 format!(
                     "At least {} of the calls to {} were reads, which skip its steps. {}",
-                    Unit::Share.print(reads),
+                    Unit::Share.print(read_ratio),
                     shape.topology.nodes[usize::from(node)].name,
                     advice
                         .as_deref()
@@ -157,7 +158,7 @@ fn skipped_steps(facts: &Facts<'_>, document: &Document) -> Option<String> {
         })
 }
 
-/// A fault at a replicated store that only reads have tested.
+/// Warns if a run with faults sent only reads to a replicated store.
 fn no_writes(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     facts
@@ -193,11 +194,11 @@ fn clients(shape: &Shape, node: u16) -> impl Iterator<Item = &str> {
 }
 
 fn unset_operations(shape: &Shape, document: &Document, node: u16) -> Option<String> {
-    let written = document.value();
+    let config = document.value();
     clients(shape, node).find_map(|client| {
-        let sent = written["workload"][client]["mix"]["requests"].as_array()?;
-        let mut names: Vec<_> = sent.iter().filter_map(|name| name.as_str()).collect();
-        names.retain(|name| written["requests"][name]["does"].is_null());
+        let request_types = config["workload"][client]["mix"]["requests"].as_array()?;
+        let mut names: Vec<_> = request_types.iter().filter_map(|name| name.as_str()).collect();
+        names.retain(|name| config["requests"][name]["does"].is_null());
         (!names.is_empty()).then(|| format!(
             "A request type without `operation` is a read ({}). In `requests`, add `operation: write` to each type that writes.", listed(names)
         ))

@@ -15,8 +15,8 @@ use super::requests::{Counts, Totals, UsualLatency};
 use super::{backlog, unexercised};
 use crate::assumptions::is_cost;
 
-/// Users who are blocked for less of their time than this omit too few requests to matter.
-const MIN_BLOCKED: f64 = 0.01;
+/// The fraction of time that closed-loop users must be blocked for coordinated omission to matter.
+const MIN_BLOCKED_RATIO: f64 = 0.01;
 
 /// The metrics that coordinated omission makes look better, besides those that limit a [`Proportion`].
 const BIASED_METRICS: [&str; 4] = ["mean", "mean_success", "worst_second", "burn_rate"];
@@ -100,7 +100,7 @@ impl RunCaveats {
         let sample = Proportion::of(facts, goal);
         let allowed = sample.map(|sample| sample.allowed);
         let allowed = allowed.or(BIASED_METRICS.contains(&id.as_str()).then_some(0.0));
-        let is_blocked = allowed.is_some_and(|ratio| self.blocked > ratio.max(MIN_BLOCKED));
+        let is_blocked = allowed.is_some_and(|ratio| self.blocked > ratio.max(MIN_BLOCKED_RATIO));
         let (window, duration) = (facts.seconds(), facts.plan.duration.as_secs());
         let mut found = Vec::from_iter(bare_threshold(want, goal));
         if is_blocked {
@@ -145,23 +145,26 @@ pub(crate) fn bare_threshold(want: &str, goal: &Goal) -> Option<Caveat> {
 
 /// The ratio of their time that closed-loop users spent on requests that took more than two of their slowest usual cycles.
 fn blocked(facts: &Facts<'_>) -> f64 {
-    let (mut total, mut think) = (0.0, 0.0_f64);
+    let (mut total_users, mut max_think_time) = (0.0, 0.0_f64);
     let nodes = facts.plan.settings[0].nodes.iter();
     for workload in nodes.filter_map(|node| node.workload.as_ref()) {
         if let Load::Closed {
             users, think_mean, ..
         } = workload.load
         {
-            (total, think) = (total + f64::from(users), think.max(think_mean));
+            (total_users, max_think_time) = (
+                total_users + f64::from(users),
+                max_think_time.max(think_mean),
+            );
         }
     }
-    if total == 0.0 || facts.get::<Counts>().successes == 0 {
+    if total_users == 0.0 || facts.get::<Counts>().successes == 0 {
         return 0.0;
     }
-    let cycle = facts.get::<UsualLatency>().0 + Span::from_secs(think);
+    let cycle = facts.get::<UsualLatency>().0 + Span::from_secs(max_think_time);
     let (_, stalled) = facts.get::<Totals>().0.closed_loop.above(cycle * 2);
     let seconds = facts.recording.end.since(facts.window().0).as_secs();
-    (stalled / (total * seconds)).min(1.0)
+    (stalled / (total_users * seconds)).min(1.0)
 }
 
 /// The warnings on an SLO that passed, from the runs of one or more seeds.
@@ -177,11 +180,11 @@ pub fn pooled_warnings(runs: &[&Caveats]) -> Vec<Caveat> {
     };
     let mut warnings: Vec<Caveat> = Vec::new();
     for run in runs {
-        let known = warnings.len();
+        let earlier_count = warnings.len();
         for caveat in &run.found {
             let has_code =
                 |caveats: &[Caveat]| caveats.iter().any(|other| other.code == caveat.code);
-            if !has_code(&warnings[..known])
+            if !has_code(&warnings[..earlier_count])
                 && 2 * runs.iter().filter(|run| has_code(&run.found)).count() > runs.len()
             {
                 warnings.push(caveat.clone());

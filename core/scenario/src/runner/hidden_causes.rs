@@ -7,21 +7,21 @@ use netsplit_engine::vocabulary::Outcome;
 
 use crate::node_kinds::routed_keys;
 
-/// The ratio of a call's attempts from which unretried conflicts are reported.
-const MIN_CONFLICTS: f64 = 0.01;
+/// The fraction of a call's attempts above which unretried conflicts are reported.
+const MIN_CONFLICT_RATIO: f64 = 0.01;
 
 /// The notices of a run.
 pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let routes = 0..recording.routes.len();
     let calls = routes.filter(|route| !plan.shape.is_between_peers(*route as u16));
-    let of_call = |route: usize| {
+    let call_notices = |route: usize| {
         let causes = [saturated_link, unretried_conflicts, unknown_keys]
             .map(|find| find(plan, recording, route));
         let name = &plan.shape.topology.routes[route].name;
         let causes = causes.into_iter().flatten();
         causes.map(move |problem| format!("calls.{name}: {problem}"))
     };
-    calls.flat_map(of_call).collect()
+    calls.flat_map(call_notices).collect()
 }
 
 /// Reports a call whose messages exceed the bandwidth of all its links together, on average over the run.
@@ -37,9 +37,9 @@ fn saturated_link(plan: &Plan, recording: &Recording, route: usize) -> Option<St
             bandwidth += settings.profiles[profile as usize].bandwidth? as f64;
         }
     }
-    let sent = series.outcomes.iter().sum::<u64>() as f64 / recording.end.as_secs();
+    let attempt_rate = series.outcomes.iter().sum::<u64>() as f64 / recording.end.as_secs();
     let call = &settings.routes[route];
-    let load = sent * call.request_size.max(call.response_size) as f64 / bandwidth;
+    let load = attempt_rate * call.request_size.max(call.response_size) as f64 / bandwidth;
     (load > 1.0).then(|| {
         format!(
             "its attempts need {} of the `bandwidth` of its links, so messages queue in the network",
@@ -54,7 +54,7 @@ fn unretried_conflicts(plan: &Plan, recording: &Recording, route: usize) -> Opti
         &recording.routes[route].outcomes,
     );
     let conflicts = outcomes[Outcome::Conflict as usize];
-    let is_common = conflicts as f64 > MIN_CONFLICTS * outcomes.iter().sum::<u64>() as f64;
+    let is_common = conflicts as f64 > MIN_CONFLICT_RATIO * outcomes.iter().sum::<u64>() as f64;
     (is_common && call.retry.attempts > 1 && !call.retried.contain(Outcome::Conflict)).then(|| {
         format!("{conflicts} attempts ended in a conflict, which this call does not retry; to retry them, add `conflict` to `retry.on`")
     })

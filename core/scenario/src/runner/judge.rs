@@ -28,7 +28,7 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
     let verdicts = evaluation::check(facts);
     let (mut objectives, mut caveats) = (Vec::new(), caveats::of_run(plan, recording));
     for (want, goal) in &plan.goals {
-        let (result, caveat) = qualified(
+        let (result, caveat) = qualify_result(
             facts,
             goal,
             &metrics,
@@ -76,24 +76,24 @@ fn rollout_ends(plan: &Plan, recording: &Recording) -> SortedMap<u32, Instant> {
     {
         return ends;
     }
-    for seen in &recording.observations {
-        let ended = match seen.what {
+    for observation in &recording.observations {
+        let ended_fault = match observation.what {
             Observed::Deployment(DeploymentChange::Released { version }) => {
-                let node = plan.shape.processes[seen.process as usize].node;
+                let node = plan.shape.processes[observation.process as usize].node;
                 let deployment = plan
                     .deployments
                     .iter()
                     .find(|deployment| deployment.node == node);
                 let release =
                     deployment.map(|deployment| &deployment.releases[version as usize - 1]);
-                release.and_then(|release| running.insert(seen.process, release.fault))
+                release.and_then(|release| running.insert(observation.process, release.fault))
             }
             Observed::Deployment(DeploymentChange::Completed { .. }) => {
-                running.remove(&seen.process)
+                running.remove(&observation.process)
             }
             _ => None,
         };
-        ends.extend(ended.map(|fault| (fault, seen.at)));
+        ends.extend(ended_fault.map(|fault| (fault, observation.at)));
     }
     ends
 }
@@ -142,7 +142,7 @@ pub fn objective_of(
     metrics: &[Metric],
     verdicts: &[Verdict],
 ) -> ObjectiveResult {
-    qualified(
+    qualify_result(
         facts,
         goal,
         metrics,
@@ -151,8 +151,8 @@ pub fn objective_of(
     .0
 }
 
-/// A result in the light of the run's evidence and assumptions, with the caveat that withholds its pass.
-fn qualified(
+/// Adjusts a result for the run's evidence and assumptions, and returns any caveat that makes a pass inconclusive.
+fn qualify_result(
     facts: &Facts<'_>,
     goal: &Goal,
     metrics: &[Metric],

@@ -41,13 +41,13 @@ impl TracedRun<'_> {
             let Some((request, journey)) =
                 request.and_then(|request| Some((request, self.journey(request)?)))
             else {
-                attributed.push((self.in_context(part), origin));
+                attributed.push((self.refine_by_network(part), origin));
                 continue;
             };
             let cause = match (harm, origin) {
                 (Harm::SagaDuration | Harm::InDoubt, Place::Process(process)) => {
                     attributed.extend(
-                        self.split(harm, part, journey, process)
+                        self.split_duration(harm, part, journey, process)
                             .into_iter()
                             .map(|part| (part, origin)),
                     );
@@ -56,7 +56,7 @@ impl TracedRun<'_> {
                 (Harm::Backlog, Place::Call(route)) => {
                     let limit = *limits
                         .entry(route)
-                        .or_insert_with(|| self.delivery_limit(route, at, latest));
+                        .or_insert_with(|| self.delivery_bottleneck(route, at, latest));
                     let broker = self.first_caller(route);
                     let outage = self.circumstances.unreachable(
                         route,
@@ -68,7 +68,7 @@ impl TracedRun<'_> {
                         place,
                     })
                 }
-                _ => self.of_request(harm, part, request, journey),
+                _ => self.request_cause(harm, part, request, journey),
             };
             attributed.push((
                 Part {
@@ -82,7 +82,7 @@ impl TracedRun<'_> {
     }
 
     /// Refines a known mechanism by the state of the network.
-    fn in_context(&self, part: &Part) -> Part {
+    fn refine_by_network(&self, part: &Part) -> Part {
         let cause = match (part.cause.mechanism, part.cause.place) {
             (Mechanism::ConcurrentWrite, Place::Process(process))
                 if self
@@ -99,7 +99,7 @@ impl TracedRun<'_> {
     }
 
     /// The cause of a harm that one trace shows.
-    fn of_request(
+    fn request_cause(
         &self,
         harm: Harm,
         part: &Part,
@@ -116,9 +116,9 @@ impl TracedRun<'_> {
             Harm::StaleReads | Harm::StaleResponses | Harm::StaleCost => {
                 self.stale_source(journey, process)
             }
-            Harm::Duplicates => self.repetition(request, journey, process),
+            Harm::Duplicates => self.duplicate_cause(request, journey, process),
             Harm::UnpublishedRows | Harm::PhantomEvents => {
-                self.missing_half(harm, request, journey)
+                self.dual_write_failure(harm, request, journey)
             }
             Harm::AbandonedSagas => self.failed_compensation(request, journey, process, at),
             Harm::ExpiredLeases => self.stalled_holder(journey, process, at),
@@ -126,8 +126,8 @@ impl TracedRun<'_> {
         }
     }
 
-    /// The failure that kept a dual write from its second half.
-    fn missing_half(&self, harm: Harm, request: u32, journey: &Journey) -> Option<Cause> {
+    /// The failure that prevented the second write of a dual write.
+    fn dual_write_failure(&self, harm: Harm, request: u32, journey: &Journey) -> Option<Cause> {
         let shape = &self.plan.shape;
         let is_delivery = |call: &Call| {
             shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later
@@ -171,11 +171,11 @@ impl TracedRun<'_> {
     }
 
     /// The state of the task that holds a lock when its lease expires.
-    fn stalled_holder(&self, journey: &Journey, locks: u32, at: Instant) -> Option<Cause> {
+    fn stalled_holder(&self, journey: &Journey, lock_service: u32, at: Instant) -> Option<Cause> {
         let shape = &self.plan.shape;
         let is_lock = |call: &usize| {
             shape.routes[usize::from(journey.calls[*call].route)].to
-                == shape.processes[locks as usize].node
+                == shape.processes[lock_service as usize].node
         };
         let holder = journey.tasks.iter().find(|task| {
             (task.entered..=task.left).contains(&at) && task.calls.iter().any(is_lock)
@@ -185,9 +185,11 @@ impl TracedRun<'_> {
             (holder.entered..=at).contains(&outage.from)
                 && (at <= outage.to || outage_delay(outage) == Delay::Downtime)
         });
-        Some(stall.map_or(Mechanism::SlowHolder.at(locks), |outage| {
-            Mechanism::Spent(outage_delay(outage)).at(holder.process)
-        }))
+        Some(
+            stall.map_or(Mechanism::SlowHolder.at(lock_service), |outage| {
+                Mechanism::Spent(outage_delay(outage)).at(holder.process)
+            }),
+        )
     }
 
     /// The cause of the first failed call of a request.
@@ -197,14 +199,20 @@ impl TracedRun<'_> {
     }
 
     /// Splits a duration at a coordinator along its critical path.
-    fn split(&self, harm: Harm, part: &Part, journey: &Journey, coordinator: u32) -> Vec<Part> {
+    fn split_duration(
+        &self,
+        harm: Harm,
+        part: &Part,
+        journey: &Journey,
+        coordinator: u32,
+    ) -> Vec<Part> {
         let (from, mut path) = (part.witness.at, self.path(journey));
         let to = from + Span::from_secs(part.amount);
         let progress = part
             .witness
             .request
             .and_then(|request| self.index.progress.get(&request));
-        let last = progress.into_iter().flatten().find(|seen| seen.at == to);
+        let final_event = progress.into_iter().flatten().find(|seen| seen.at == to);
         let mut since = from;
         for outage in self.circumstances.outages[coordinator as usize]
             .iter()
@@ -221,9 +229,9 @@ impl TracedRun<'_> {
             }
         }
         path.inside(
-            last.map_or(coordinator, |seen| seen.process),
+            final_event.map_or(coordinator, |seen| seen.process),
             (since, to),
-            last.map_or(Instant::NEVER, |_| to),
+            final_event.map_or(Instant::NEVER, |_| to),
         );
         let parts = path.segments.iter().map(|segment| Part {
             cause: Cause {
@@ -246,8 +254,8 @@ impl TracedRun<'_> {
         let (plan, progress) = (self.plan, self.index.progress.get(&request)?);
         let node = plan.shape.processes[coordinator as usize].node;
         let mut awaited = None;
-        for seen in progress {
-            match seen.what {
+        for event in progress {
+            match event.what {
                 Observed::Saga {
                     change:
                         SagaChange::Step {
@@ -255,13 +263,16 @@ impl TracedRun<'_> {
                             ..
                         },
                     ..
-                } => return Some(Mechanism::Vetoed.at(seen.process)),
+                } => return Some(Mechanism::Vetoed.at(event.process)),
                 Observed::Saga {
                     change: SagaChange::Phase(Phase::Acting { step }),
                     ..
                 } => {
-                    let in_turn = plan.orchestrator(seen.process).filter(|saga| !saga.at_once);
-                    awaited = in_turn.and_then(|saga| Some(saga.steps.get(step as usize)?.route));
+                    let sequential_saga = plan
+                        .orchestrator(event.process)
+                        .filter(|saga| !saga.at_once);
+                    awaited =
+                        sequential_saga.and_then(|saga| Some(saga.steps.get(step as usize)?.route));
                 }
                 Observed::Saga {
                     change: SagaChange::Phase(_),
@@ -273,17 +284,17 @@ impl TracedRun<'_> {
                 } => {
                     let steps = journey.background().filter(|call| {
                         plan.shape.routes[usize::from(call.route)].from == node
-                            && call.from < seen.at
+                            && call.from < event.at
                     });
                     let failed = steps
-                        .filter(|call| call.has_failed() && call.to <= seen.at)
+                        .filter(|call| call.has_failed() && call.to <= event.at)
                         .last();
                     let cause = failed.map(|call| self.root_of_call(request, journey, call).cause);
                     return cause.or_else(|| {
                         let awaited = awaited
                             .map(|route| vec![route])
-                            .or_else(|| self.missing_votes(progress, seen));
-                        self.decision(request, seen, &awaited.unwrap_or_default())
+                            .or_else(|| self.missing_votes(progress, event));
+                        self.decision_cause(request, event, &awaited.unwrap_or_default())
                     });
                 }
                 _ => {}
@@ -301,8 +312,8 @@ impl TracedRun<'_> {
             .iter()
             .map(|part| Some(part.route))
             .collect();
-        for seen in progress.iter().filter(|seen| seen.at < decided.at) {
-            match seen.what {
+        for event in progress.iter().filter(|seen| seen.at < decided.at) {
+            match event.what {
                 Observed::Commitment {
                     change: CommitmentChange::Routed { part, route },
                     ..
@@ -330,14 +341,14 @@ impl TracedRun<'_> {
                 && key(holder) == key(request)
                 && shape.processes[process as usize].node == shape.routes[usize::from(route)].to
         });
-        let held: u64 = holders
+        let locked_time: u64 = holders
             .map(|(_, &(since, until))| until.min(to).since(since.max(from)).0)
             .sum();
-        2 * held > (to - from).0
+        2 * locked_time > (to - from).0
     }
 
     /// The reason why a coordinator heard nothing on the awaited routes in a time range.
-    fn silence(
+    fn silence_cause(
         &self,
         request: u32,
         coordinator: u32,
@@ -364,7 +375,12 @@ impl TracedRun<'_> {
     }
 
     /// The message or timer that triggered a decision to roll back. `awaited` has the routes of the missing replies, if they are known.
-    fn decision(&self, request: u32, decided: &Observation, awaited: &[u16]) -> Option<Cause> {
+    fn decision_cause(
+        &self,
+        request: u32,
+        decided: &Observation,
+        awaited: &[u16],
+    ) -> Option<Cause> {
         let shape = &self.plan.shape;
         for activity in self.lineage.chain(decided.process, decided.at) {
             match activity.trigger {
@@ -375,7 +391,7 @@ impl TracedRun<'_> {
                     }
                 }
                 Trigger::Timer => {
-                    let (delay, place) = self.silence(
+                    let (delay, place) = self.silence_cause(
                         request,
                         decided.process,
                         awaited,
@@ -436,27 +452,29 @@ impl TracedRun<'_> {
     }
 
     /// The reason why a write that had reached a node, or an event that led to it, was sent again.
-    fn repetition(&self, request: u32, journey: &Journey, executor: u32) -> Option<Cause> {
+    fn duplicate_cause(&self, request: u32, journey: &Journey, executor: u32) -> Option<Cause> {
         let processes = node_of(self.plan, executor).processes();
-        let direct = journey.calls.iter().enumerate().find_map(|(index, call)| {
+        let direct_cause = journey.calls.iter().enumerate().find_map(|(index, call)| {
             let mut arrived = call
                 .attempts
                 .iter()
                 .filter(|attempt| reaches(journey, attempt, &processes));
             match (arrived.next()?, arrived.next()) {
                 (first, Some(second)) => {
-                    Some(self.repeated(request, journey, call, [first, second]))
+                    Some(self.retry_cause(request, journey, call, [first, second]))
                 }
-                (_, None) => self.resent(journey, index),
+                (_, None) => self.resend_cause(journey, index),
             }
         });
-        direct.or_else(|| (1..journey.calls.len()).find_map(|index| self.resent(journey, index)))
+        direct_cause.or_else(|| {
+            (1..journey.calls.len()).find_map(|index| self.resend_cause(journey, index))
+        })
     }
 
     /// The reason why a background call that reached its callee was made again.
-    fn resent(&self, journey: &Journey, index: usize) -> Option<Cause> {
+    fn resend_cause(&self, journey: &Journey, index: usize) -> Option<Cause> {
         let (shape, call) = (&self.plan.shape, &journey.calls[index]);
-        let first = call
+        let first_delivered = call
             .attempts
             .iter()
             .find(|attempt| attempt.task.is_some() && !call.is_awaited)?;
@@ -473,12 +491,12 @@ impl TracedRun<'_> {
         }) {
             return Some(Mechanism::Resent.at(sender));
         }
-        (is_delivery && first.outcome != Some(Outcome::Success))
+        (is_delivery && first_delivered.outcome != Some(Outcome::Success))
             .then(|| Mechanism::Redelivered.on(call.route))
     }
 
     /// The reason why an attempt was followed by another.
-    fn repeated(
+    fn retry_cause(
         &self,
         request: u32,
         journey: &Journey,
@@ -502,8 +520,8 @@ impl TracedRun<'_> {
     ) {
         let mut previous = None;
         for attempt in &call.attempts {
-            let cause =
-                outer.or_else(|| Some(self.repeated(request, journey, call, [previous?, attempt])));
+            let cause = outer
+                .or_else(|| Some(self.retry_cause(request, journey, call, [previous?, attempt])));
             previous = Some(attempt);
             if attempt.to.is_some() {
                 visit(call.route, cause);
@@ -519,7 +537,12 @@ impl TracedRun<'_> {
     }
 
     /// The activity that takes most of the time of the traced deliveries to a subscriber in a time range.
-    fn delivery_limit(&self, route: u16, from: Instant, to: Instant) -> Option<(Delay, Place)> {
+    fn delivery_bottleneck(
+        &self,
+        route: u16,
+        from: Instant,
+        to: Instant,
+    ) -> Option<(Delay, Place)> {
         let mut segments = Vec::new();
         for journey in self.journeys.values() {
             let mut path = self.path(journey);

@@ -1,4 +1,4 @@
-//! Hands the measured causes of a run to its figures.
+//! Annotates the figures of a replay with the causes measured in its run.
 
 use netsplit_engine::observer::Facts;
 use netsplit_model::internal::cause::Harm;
@@ -12,7 +12,7 @@ use crate::experiment::Run;
 const HARMS: [Harm; 3] = [Harm::Failures, Harm::Fallbacks, Harm::StaleReads];
 
 impl Profile {
-    /// Lets the figures of this run's replay name its causes.
+    /// Adds this run's causes to the figures of its replay.
     pub fn annotate(&self, replay: &Replay) {
         set_causes(replay, &|| self.request_causes());
     }

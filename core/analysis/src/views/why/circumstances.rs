@@ -102,7 +102,7 @@ impl<'a> Circumstances<'a> {
             usize::from(self.plan.shape.link_profiles[link as usize]),
         );
         let profile = &settings.profiles[index];
-        let (mut loss, mut allowed) = (
+        let (mut loss, mut tolerance) = (
             profile.loss + profile.added_loss,
             profile.retransmit.scaled(0.25),
         );
@@ -110,11 +110,11 @@ impl<'a> Circumstances<'a> {
             match effect {
                 Effect::Cut => return Delay::Partition,
                 Effect::Loss { share, .. } => loss += share,
-                Effect::Latency(extra) => allowed = allowed + extra,
+                Effect::Latency(extra) => tolerance = tolerance + extra,
                 _ => {}
             }
         }
-        if loss == 0.0 || profile.bandwidth.is_some() || to - from <= allowed {
+        if loss == 0.0 || profile.bandwidth.is_some() || to - from <= tolerance {
             return Delay::Network;
         }
         let version = self
@@ -122,7 +122,7 @@ impl<'a> Circumstances<'a> {
             .settings
             .iter()
             .position(|other| std::ptr::eq(&raw const **other, settings));
-        let max = self.max_latencies[version.unwrap_or(0)][index].get_or_init(|| {
+        let max_latency = self.max_latencies[version.unwrap_or(0)][index].get_or_init(|| {
             let draw = |index| {
                 Luck::new(Seed(0)).draw(
                     Entity::named(""),
@@ -135,7 +135,7 @@ impl<'a> Circumstances<'a> {
                 .max()
                 .unwrap_or_default()
         });
-        if to - from > allowed + *max {
+        if to - from > tolerance + *max_latency {
             Delay::Retransmission
         } else {
             Delay::Network
@@ -253,13 +253,13 @@ impl<'a> Circumstances<'a> {
     ) -> Option<(Delay, Place)> {
         let shape = &self.plan.shape;
         let node = usize::from(shape.processes[process as usize].node);
-        let coordinates = self.plan.orchestrator(process).is_some()
+        let is_coordinator = self.plan.orchestrator(process).is_some()
             || self.plan.settings[0].nodes[node]
                 .machine_as::<CoordinatorSettings>()
                 .is_some();
         let routes = shape.routes_of[node]
             .iter()
-            .filter(|route| coordinates && !shape.is_between_peers(**route));
+            .filter(|route| is_coordinator && !shape.is_between_peers(**route));
         let participant = routes
             .copied()
             .find_map(|route| self.unreachable(route, process, at));
@@ -321,25 +321,25 @@ pub(super) fn outage_delay(outage: &Outage) -> Delay {
     }
 }
 
-/// By process: from each of its ballots that lost to another proposer's, until its next ballot.
+/// The periods in which each process was preempted: from the start of a losing ballot until its next ballot.
 fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
     let processes = &plan.shape.processes;
-    let (mut periods, mut open) = (
+    let (mut periods, mut open_ballots) = (
         vec![Vec::new(); processes.len()],
         vec![None; processes.len()],
     );
     // Both maps are keyed by node and Paxos decree.
     let (mut promised, mut chosen) = (SortedMap::new(), SortedMap::new());
-    for seen in &recording.observations {
+    for observation in &recording.observations {
         let Observed::Decree {
             decree,
             ballot,
             change,
-        } = seen.what
+        } = observation.what
         else {
             continue;
         };
-        let process = seen.process as usize;
+        let process = observation.process as usize;
         let slot = (processes[process].node, decree);
         match change {
             DecreeChange::Promised | DecreeChange::Accepted(_) => {
@@ -348,18 +348,19 @@ fn preemptions(plan: &Plan, recording: &Recording) -> Vec<Vec<Period>> {
             }
             DecreeChange::Learned(value) => chosen.extend([(slot, value.proposed.proposer())]),
             DecreeChange::Begun => {
-                let Some((since, earlier_slot, earlier)) =
-                    open[process].replace((seen.at, slot, ballot))
+                let Some((since, earlier_slot, earlier_ballot)) =
+                    open_ballots[process].replace((observation.at, slot, ballot))
                 else {
                     continue;
                 };
-                let is_outbid = earlier_slot == slot && promised.get(&slot) > Some(&earlier.0);
+                let is_outbid =
+                    earlier_slot == slot && promised.get(&slot) > Some(&earlier_ballot.0);
                 if is_outbid
                     || chosen
                         .get(&earlier_slot)
-                        .is_some_and(|winner| *winner != earlier.proposer())
+                        .is_some_and(|winner| *winner != earlier_ballot.proposer())
                 {
-                    periods[process].push((since, seen.at, Delay::Preempted));
+                    periods[process].push((since, observation.at, Delay::Preempted));
                 }
             }
         }

@@ -208,19 +208,19 @@ impl Path<'_> {
             &self.run.plan.shape.topology.links[link as usize],
         );
         let mut outages = circumstances.outages[ends.to as usize].iter();
-        let kept = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
-        let (held, arrives) = match (kept, self.throttles(ends.to, from, to).last()) {
+        let pause = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
+        let (receiver_delay, arrival) = match (pause, self.throttles(ends.to, from, to).last()) {
             (Some(outage), _) => (Delay::Pause, outage.from.clamp(from, to)),
             (None, Some(&(start, end))) if end == to => (Delay::Throttled, start),
             (None, _) => (Delay::Pause, to),
         };
         self.add(
-            circumstances.transit(link, from, arrives),
+            circumstances.transit(link, from, arrival),
             Place::Call(ends.route as u16),
             from,
-            arrives,
+            arrival,
         );
-        self.add(held, Place::Process(ends.to), arrives, to);
+        self.add(receiver_delay, Place::Process(ends.to), arrival, to);
     }
 
     /// Classifies an attempt that has not reached its callee by `to`.
@@ -248,9 +248,9 @@ impl Path<'_> {
 
     /// Adds a call up to `to`: the awaited attempt, and the attempts and waits before it.
     pub(super) fn call(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
-        let last = call.awaited(to);
-        let sent = last.map_or(to, |attempt| attempt.sent.max(from));
-        if let Some(attempt) = last {
+        let awaited_attempt = call.awaited(to);
+        let sent = awaited_attempt.map_or(to, |attempt| attempt.sent.max(from));
+        if let Some(attempt) = awaited_attempt {
             self.attempt(call, attempt, caller, (sent, to));
         }
         self.unsuccessful_attempts(call, caller, from, sent);
@@ -261,7 +261,7 @@ impl Path<'_> {
         let (shape, circumstances) = (&self.run.plan.shape, &self.run.circumstances);
         let store =
             shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)].first;
-        let (by_call, mut until) = (Place::Call(call.route), to);
+        let (call_place, mut until) = (Place::Call(call.route), to);
         while from < until {
             let (wait, attempt) = (call.wait_before(until), call.attempt_before(until));
             debug_assert!(
@@ -270,11 +270,11 @@ impl Path<'_> {
             );
             let (delay, place, since) = match (wait, attempt) {
                 (Some(wait), _) if wait.spent == Spent::Backoff => {
-                    (Delay::Backoff, by_call, wait.from)
+                    (Delay::Backoff, call_place, wait.from)
                 }
                 (Some(wait), _) => (
                     circumstances.admission(call.route, from),
-                    by_call,
+                    call_place,
                     wait.from,
                 ),
                 (
@@ -290,7 +290,7 @@ impl Path<'_> {
                     sent,
                 ) =>
                 {
-                    (Delay::Partition, by_call, sent)
+                    (Delay::Partition, call_place, sent)
                 }
                 (None, Some(Attempt { sent, to, over, .. })) => (
                     if until < *over && call.attempts.iter().any(|hedge| hedge.sent == until) {
@@ -298,10 +298,10 @@ impl Path<'_> {
                     } else {
                         Delay::FailedAttempt
                     },
-                    to.map_or(by_call, Place::Process),
+                    to.map_or(call_place, Place::Process),
                     *sent,
                 ),
-                (None, None) => (circumstances.admission(call.route, from), by_call, from),
+                (None, None) => (circumstances.admission(call.route, from), call_place, from),
             };
             self.unless_stalled(store, (delay, place), since.max(from), until);
             until = since;
@@ -323,21 +323,21 @@ impl Path<'_> {
         let is_answered = attempt.over <= to && attempt.outcome != Some(Outcome::Timeout);
         match task.filter(|task| task.entered <= to) {
             Some(task) => {
-                let left = task.left.min(to);
+                let task_end = task.left.min(to);
                 self.travel(link, from, task.entered);
-                if let Some(crash) = self.crash(task, left) {
+                if let Some(crash) = self.crash(task, task_end) {
                     self.task(task, crash);
                     self.add(Delay::Downtime, Place::Process(callee), crash, to);
                 } else {
-                    self.task(task, left);
-                    self.travel(link ^ 1, left, to);
+                    self.task(task, task_end);
+                    self.travel(link ^ 1, task_end, to);
                 }
             }
             // The callee refused the attempt without starting a task.
             None if is_answered => {
-                let turn = from + (to - from).scaled(0.5);
-                self.travel(link, from, turn);
-                self.travel(link ^ 1, turn, to);
+                let midpoint = from + (to - from).scaled(0.5);
+                self.travel(link, from, midpoint);
+                self.travel(link ^ 1, midpoint, to);
             }
             None => {
                 let (delay, place) = self.undelivered(call.route, [caller, callee], attempt, to);
@@ -362,16 +362,16 @@ impl Path<'_> {
         while begun < until {
             let work = task.last_work(until);
             let call = task.last_call(self.journey, until);
-            let worked = work.map_or(begun, |(_, ended)| ended.min(until));
-            let called = call.map_or(begun, |call| call.to.min(until));
-            let ended = worked.max(called).max(begun);
+            let work_end = work.map_or(begun, |(_, ended)| ended.min(until));
+            let call_end = call.map_or(begun, |call| call.to.min(until));
+            let ended = work_end.max(call_end).max(begun);
             self.blocked(task, ended, until);
             until = match (work, call) {
-                (Some((began, _)), _) if worked == ended => {
+                (Some((began, _)), _) if work_end == ended => {
                     self.work(process, began.max(begun), ended);
                     began
                 }
-                (_, Some(call)) if called == ended => {
+                (_, Some(call)) if call_end == ended => {
                     let began = call.from.max(begun);
                     // The task moved on without this response, unless the path ends while the task is still waiting.
                     if call.to > ended && (ended < to || task.left <= to) {

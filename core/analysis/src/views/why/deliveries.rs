@@ -18,9 +18,9 @@ pub(super) struct Delivery {
     pub(super) published: Instant,
     /// The times of the first delivery attempt, and of the last attempt before the event was handled.
     pub(super) sent: Option<(Instant, Instant)>,
-    /// When a handler first completed it.
+    /// When a handler first completed the event.
     pub(super) handled: Option<Instant>,
-    /// True if the broker no longer has it for this subscriber.
+    /// True if the broker no longer holds the event for this subscriber.
     pub(super) is_closed: bool,
 }
 

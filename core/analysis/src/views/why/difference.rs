@@ -65,20 +65,20 @@ impl Viewer {
         lineage: Lineage,
         annotations: &[(Instant, Annotation)],
     ) -> Explanation {
-        let followed =
+        let traced_run =
             TracedRun::new(&self.plan, &self.recording, steps).with(lineage, annotations);
         Explanation {
-            latency: self.latency(&followed, groups),
-            failures: groups.failed.explain(&followed),
-            events: groups.events.explain(&followed),
+            latency: self.latency(&traced_run, groups),
+            failures: groups.failed.explain(&traced_run),
+            events: groups.events.explain(&traced_run),
         }
     }
 
-    fn latency(&self, followed: &TracedRun<'_>, groups: &Groups) -> Why {
-        let by_place = parts(followed, groups);
-        let by_node = of_nodes(&by_place, &self.plan.shape);
+    fn latency(&self, traced_run: &TracedRun<'_>, groups: &Groups) -> Why {
+        let by_place = parts(traced_run, groups);
+        let by_node = sum_by_node(&by_place, &self.plan.shape);
         let [slow, usual] =
-            [&groups.slow, &groups.usual].map(|group| summarise_group(followed, group));
+            [&groups.slow, &groups.usual].map(|group| summarise_group(traced_run, group));
         let says = if slow.mean - usual.mean > usual.mean * NEGLIGIBLE {
             self.difference(&by_place, &by_node, slow.mean - usual.mean)
         } else {
@@ -93,7 +93,7 @@ impl Viewer {
             shown: groups
                 .shown
                 .iter()
-                .filter_map(|request| self.waterfall(followed, *request))
+                .filter_map(|request| self.waterfall(traced_run, *request))
                 .collect(),
         }
     }
@@ -129,7 +129,7 @@ impl Viewer {
     }
 
     /// Describes the largest difference, and names the process if one process causes most of it.
-    fn difference(&self, by_place: &Parts, by_node: &Parts, longer: f64) -> String {
+    fn difference(&self, by_place: &Parts, by_node: &Parts, extra_latency: f64) -> String {
         let Some((&(delay, node), means)) = largest(by_node.iter()) else {
             return String::new();
         };
@@ -149,8 +149,9 @@ impl Viewer {
             _ => None,
         };
         let culprit = culprit.unwrap_or_default();
-        let [total, part] = [longer, means.excess()].map(|seconds| Unit::Seconds.print(seconds));
-        if means.excess() > longer * NEARLY_ALL {
+        let [total, part] =
+            [extra_latency, means.excess()].map(|seconds| Unit::Seconds.print(seconds));
+        if means.excess() > extra_latency * NEARLY_ALL {
             return format!(
                 "Slow requests take {total} longer than typical requests. Nearly all of the extra latency is {label}{culprit}."
             );
@@ -169,16 +170,19 @@ fn largest<'a>(
 }
 
 /// Mean time of both groups, by process and by call.
-fn parts(followed: &TracedRun<'_>, groups: &Groups) -> Parts {
+fn parts(traced_run: &TracedRun<'_>, groups: &Groups) -> Parts {
     let mut parts = Parts::new();
-    let slow = |means: &mut Means, seconds| means.slow = seconds;
-    let usual = |means: &mut Means, seconds| means.usual = seconds;
+    let set_slow = |means: &mut Means, seconds| means.slow = seconds;
+    let set_usual = |means: &mut Means, seconds| means.usual = seconds;
     for (group, set) in [
-        (&groups.slow, slow as fn(&mut Means, f64)),
-        (&groups.usual, usual),
+        (&groups.slow, set_slow as fn(&mut Means, f64)),
+        (&groups.usual, set_usual),
     ] {
         let mut sums: SortedMap<(Delay, Place), u128> = SortedMap::new();
-        for segment in group.iter().flat_map(|request| followed.segments(*request)) {
+        for segment in group
+            .iter()
+            .flat_map(|request| traced_run.segments(*request))
+        {
             *sums.entry((segment.delay, segment.place)).or_default() += u128::from(segment.time.0);
         }
         for (component, sum) in sums {
@@ -189,7 +193,7 @@ fn parts(followed: &TracedRun<'_>, groups: &Groups) -> Parts {
 }
 
 /// Sums the components of each node's processes.
-fn of_nodes(by_place: &Parts, shape: &Shape) -> Parts {
+fn sum_by_node(by_place: &Parts, shape: &Shape) -> Parts {
     let mut by_node = Parts::new();
     for ((delay, place), at_place) in by_place {
         let means = by_node.entry((*delay, place.of_node(shape))).or_default();
@@ -199,9 +203,9 @@ fn of_nodes(by_place: &Parts, shape: &Shape) -> Parts {
     by_node
 }
 
-fn summarise_group(followed: &TracedRun<'_>, requests: &[u32]) -> Group {
+fn summarise_group(traced_run: &TracedRun<'_>, requests: &[u32]) -> Group {
     let latency = |request: &u32| {
-        let (from, to) = followed.span(*request);
+        let (from, to) = traced_run.span(*request);
         to - from
     };
     let sum = requests

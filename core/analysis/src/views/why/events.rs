@@ -139,10 +139,13 @@ impl EventSample {
             .count();
         let mut ranked = stratified(&published, MAX_RANKED);
         let count = ranked.len();
-        let (slow, around) = ((count / 100 + 1).min(count), count.div_ceil(10));
+        let (slow, typical_count) = ((count / 100 + 1).min(count), count.div_ceil(10));
         let end = |delivery: &Delivery| delivery.handled.unwrap_or(recording.end);
         sort::by_key(&mut ranked, |delivery| end(delivery) - delivery.published);
-        let usual = stratified(&ranked[(count - around) / 2..][..around], MAX_TYPICAL);
+        let usual = stratified(
+            &ranked[(count - typical_count) / 2..][..typical_count],
+            MAX_TYPICAL,
+        );
         let mut candidates = ranked.split_off(count - slow);
         // The age of its request bounds the time that an event took to publish.
         let arrived = |delivery: &Delivery| {
@@ -173,14 +176,14 @@ impl EventSample {
     }
 
     /// Breaks down the delays of the sampled events; `None` if there are no events.
-    pub(super) fn explain(&self, followed: &TracedRun<'_>) -> Option<EventDelays> {
+    pub(super) fn explain(&self, traced_run: &TracedRun<'_>) -> Option<EventDelays> {
         if self.handled + self.pending + self.dropped == 0 {
             return None;
         }
         let [mut slow, usual] = [&self.candidates, &self.usual].map(|group| {
             group
                 .iter()
-                .map(|delivery| followed.delays(delivery))
+                .map(|delivery| traced_run.delays(delivery))
                 .collect::<Vec<_>>()
         });
         sort::by_key(&mut slow, |delays| {
@@ -198,7 +201,7 @@ impl EventSample {
             }
         }
         let part = |(delay, [slow, usual]): (Delay, [f64; 2])| {
-            let (stage, says) = delay.describe(&followed.plan.shape);
+            let (stage, says) = delay.describe(&traced_run.plan.shape);
             EventPart {
                 stage,
                 says,
@@ -257,7 +260,7 @@ impl TracedRun<'_> {
             delivery.published,
             delivery.handled.unwrap_or(self.recording.end),
         );
-        let (first, last) = delivery.sent.unwrap_or((end, end));
+        let (first_sent, last_sent) = delivery.sent.unwrap_or((end, end));
         let journey = self.journey(delivery.request);
         let began =
             journey.and_then(|journey| publish_began(shape, journey, route.from, published));
@@ -280,24 +283,24 @@ impl TracedRun<'_> {
         } else if delivery.handled.is_some() {
             delays.push((
                 Delay::Handler(cause::Delay::Unknown, at_subscriber),
-                end - last,
+                end - last_sent,
             ));
-            last
+            last_sent
         } else {
             end
         };
         for (delay, from, to) in [
-            (Delay::Backlog(at_subscriber), published, first),
-            (Delay::Redelivery(at_subscriber), first, handler_began),
+            (Delay::Backlog(at_subscriber), published, first_sent),
+            (Delay::Redelivery(at_subscriber), first_sent, handler_began),
         ] {
-            let down = if broker.replicas == 1 {
+            let downtime = if broker.replicas == 1 {
                 self.downtime(broker.first, from, to)
             } else {
                 Span::ZERO
             };
             delays.extend([
-                (Delay::BrokerDown(at_broker), down),
-                (delay, to - from - down),
+                (Delay::BrokerDown(at_broker), downtime),
+                (delay, to - from - downtime),
             ]);
         }
         delays
@@ -322,8 +325,8 @@ fn handling<'a>(journey: &'a Journey, delivery: &Delivery) -> Option<(&'a Call, 
 
 /// When a request began to publish the event that a broker stored at a moment.
 ///
-/// That is the call which the broker answered at that moment. If there is none, the event was acknowledged early or came with the
-/// acknowledgement of another event: then it is the last call to the broker, or the last end of a handler, whichever is later.
+/// Publishing starts with the call that the broker answered at `stored`. No such call exists if the event was acknowledged early or came with another
+/// event's acknowledgement. The start is then the last call to the broker or the last handler completion, whichever is later.
 fn publish_began(
     shape: &Shape,
     journey: &Journey,

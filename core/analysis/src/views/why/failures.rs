@@ -91,15 +91,15 @@ impl FailureSample {
     }
 
     /// Groups the failures by root cause.
-    pub(super) fn explain(&self, followed: &TracedRun<'_>) -> Failures {
-        let shape = &followed.plan.shape;
+    pub(super) fn explain(&self, traced_run: &TracedRun<'_>) -> Failures {
+        let shape = &traced_run.plan.shape;
         let mut by_cause: SortedMap<Root, Vec<(u32, Place)>> = SortedMap::new();
         for request in &self.followed {
-            let root = followed.root(*request);
+            let root = traced_run.root(*request);
             let place = root.place.of_node(shape);
             let cause = Cause {
                 place: root.cause.place.of_node(shape),
-                // The start of an outage shares a row with its remainder.
+                // Requests that a crash aborts share a row with those refused during the outage.
                 mechanism: match root.cause.mechanism {
                     Mechanism::Down | Mechanism::Crashed if root.cause.place == root.place => {
                         Mechanism::Failed(Outcome::Refused)
@@ -307,7 +307,7 @@ impl TracedRun<'_> {
             return self.root_of_call(request, journey, inner);
         }
         let key = |process| self.circumstances.ring_key(journey, process, attempt.sent);
-        let deeper = attempt.to.and_then(|process| match outcome {
+        let underlying_cause = attempt.to.and_then(|process| match outcome {
             Outcome::Compensated | Outcome::Aborted => self.rollback(request, journey, process),
             Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable
                 if self
@@ -330,11 +330,12 @@ impl TracedRun<'_> {
             }
             _ => None,
         });
-        let deeper = deeper.or_else(|| self.callee_state(request, journey, attempt));
+        let underlying_cause =
+            underlying_cause.or_else(|| self.callee_state(request, journey, attempt));
         Root {
             place,
             outcome: Some(outcome),
-            cause: deeper.unwrap_or(Cause {
+            cause: underlying_cause.unwrap_or(Cause {
                 mechanism: Mechanism::Failed(outcome),
                 place,
             }),

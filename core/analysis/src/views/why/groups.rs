@@ -41,15 +41,16 @@ impl Groups {
     pub fn of(plan: &Plan, recording: &Recording, wanted: WantedRequests) -> Self {
         let (from, to) = Facts::new(plan, recording).window();
         let operations = &recording.operations;
-        let before = |moment| operations.partition_point(|request| request.arrived < moment) as u32;
+        let count_before =
+            |moment| operations.partition_point(|request| request.arrived < moment) as u32;
         let latency = |number: &u32| operations[*number as usize].latency_until(recording.end);
-        let mut requests: Vec<u32> = (before(from)..before(to)).collect();
+        let mut requests: Vec<u32> = (count_before(from)..count_before(to)).collect();
         sort::by_key(&mut requests, |number| (latency(number), *number));
         let count = requests.len();
         // The slow group starts at the nearest rank of p99.
         let slow = (count / 100 + 1).min(count);
-        let around = count.div_ceil(10);
-        let first = (count - around) / 2;
+        let typical_count = count.div_ceil(10);
+        let typical_start = (count - typical_count) / 2;
         let slow = downsample(requests[count - slow..].iter().rev(), MAX_PER_GROUP);
         let shown = match wanted {
             WantedRequests::Slowest => slow.iter().take(MAX_WATERFALLS).copied().collect(),
@@ -64,16 +65,19 @@ impl Groups {
             }
             WantedRequests::At(at) => slowest_at(recording, Instant::from_secs(at)),
             WantedRequests::One(number) => {
-                let known = (number as usize) < operations.len();
-                known.then_some(number).into_iter().collect()
+                let exists = (number as usize) < operations.len();
+                exists.then_some(number).into_iter().collect()
             }
         };
         Self {
             slow,
-            usual: downsample(requests[first..first + around].iter(), MAX_PER_GROUP),
+            usual: downsample(
+                requests[typical_start..typical_start + typical_count].iter(),
+                MAX_PER_GROUP,
+            ),
             wanted,
             shown,
-            failed: FailureSample::of(recording, before(from)..before(to)),
+            failed: FailureSample::of(recording, count_before(from)..count_before(to)),
             events: EventSample::of(plan, recording, (from, to)),
         }
     }
@@ -95,17 +99,17 @@ impl Groups {
 /// The slowest requests in flight at an instant, slowest first.
 fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
     let operations = recording.operations.iter().zip(0..);
-    let mut here: Vec<(Span, u32)> = operations
+    let mut in_flight: Vec<(Span, u32)> = operations
         .take_while(|(request, _)| request.arrived <= at)
         .filter(|(request, _)| request.completed >= at)
         .map(|(request, number)| (request.latency_until(recording.end), number))
         .collect();
-    sort::by(&mut here, |left, right| right.cmp(left));
-    here.truncate(MAX_WATERFALLS);
-    here.into_iter().map(|(_, number)| number).collect()
+    sort::by(&mut in_flight, |left, right| right.cmp(left));
+    in_flight.truncate(MAX_WATERFALLS);
+    in_flight.into_iter().map(|(_, number)| number).collect()
 }
 
-/// At most `max` items, one at random from each of as many equal ranges. A fixed stride would resonate with round robin.
+/// A stratified random sample of at most `max` items. A fixed stride would correlate with round robin.
 pub(super) fn stratified<T: Copy>(population: &[T], max: usize) -> Vec<T> {
     let (count, random) = (population.len().min(max) as u64, Luck::new(Seed(0)));
     let pick = |range: u64| {

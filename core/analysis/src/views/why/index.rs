@@ -12,9 +12,9 @@ use netsplit_machines::transactions::two_phase::Turn;
 pub(super) struct Index<'a> {
     /// The progress of sagas and distributed transactions, by request.
     pub(super) progress: SortedMap<u32, Vec<&'a Observation>>,
-    /// By process: its changes of role.
+    /// The role changes of each process.
     roles: SortedMap<u32, Vec<(Instant, ReplicaRole, u32)>>,
-    /// By request and participant: its period in doubt.
+    /// The in-doubt period of each transaction, keyed by request and participant.
     pub(super) doubts: SortedMap<(u32, u32), (Instant, Instant)>,
     pub(super) projections: SortedSet<u32>,
     pub(super) databases: SortedSet<u32>,
@@ -29,41 +29,47 @@ pub(super) struct Index<'a> {
 impl<'a> Index<'a> {
     pub(super) fn of(recording: &'a Recording) -> Self {
         let (mut index, mut released) = (Self::default(), SortedMap::new());
-        for seen in &recording.observations {
+        for observation in &recording.observations {
             if let Observed::Commitment {
                 transaction,
                 change: CommitmentChange::Part { turn, .. },
-            } = seen.what
+            } = observation.what
             {
                 let doubt = index
                     .doubts
-                    .entry((transaction as u32, seen.process))
-                    .or_insert((seen.at, Instant::NEVER));
+                    .entry((transaction as u32, observation.process))
+                    .or_insert((observation.at, Instant::NEVER));
                 let request = recording.operations.get(transaction as u32 as usize);
-                let lock = (seen.process, request.map(|request| request.key));
+                let lock = (observation.process, request.map(|request| request.key));
                 if matches!(turn, Turn::Committed | Turn::Aborted) {
-                    doubt.1 = doubt.1.min(seen.at);
-                    released.insert(lock, seen.at);
-                } else if doubt.0 == seen.at {
-                    index
-                        .releases
-                        .extend(released.get(&lock).map(|at| ((seen.process, seen.at), *at)));
+                    doubt.1 = doubt.1.min(observation.at);
+                    released.insert(lock, observation.at);
+                } else if doubt.0 == observation.at {
+                    index.releases.extend(
+                        released
+                            .get(&lock)
+                            .map(|at| ((observation.process, observation.at), *at)),
+                    );
                 }
             }
-            match seen.what {
+            match observation.what {
                 Observed::Saga { saga: id, .. }
                 | Observed::Commitment {
                     transaction: id, ..
-                } => index.progress.entry(id as u32).or_default().push(seen),
+                } => index
+                    .progress
+                    .entry(id as u32)
+                    .or_default()
+                    .push(observation),
                 Observed::Became { role, term } => index
                     .roles
-                    .entry(seen.process)
+                    .entry(observation.process)
                     .or_default()
-                    .push((seen.at, role, term)),
+                    .push((observation.at, role, term)),
                 Observed::Source(SourceChange::Shown { .. }) => {
-                    index.projections.extend([seen.process]);
+                    index.projections.extend([observation.process]);
                 }
-                Observed::Transaction { .. } => index.databases.extend([seen.process]),
+                Observed::Transaction { .. } => index.databases.extend([observation.process]),
                 Observed::Outdated {
                     request,
                     refused: true,
@@ -73,9 +79,9 @@ impl<'a> Index<'a> {
                     SourceChange::Replayed { took, .. } | SourceChange::Rebuilt { took },
                 ) => index
                     .replays
-                    .entry(seen.process)
+                    .entry(observation.process)
                     .or_default()
-                    .push((seen.at, took.into())),
+                    .push((observation.at, took.into())),
                 _ => {}
             }
         }

@@ -12,7 +12,7 @@ use netsplit_engine::vocabulary::Observed;
 use super::critical::TracedRun;
 
 /// A follower lags if it lacks an entry that is older than this many round trips.
-const ROUND_TRIPS: f64 = 4.0;
+const MAX_LAG_ROUND_TRIPS: f64 = 4.0;
 
 /// By process: the times at which its log reached a new highest index.
 pub(super) struct LogGrowth(Vec<Vec<(Instant, u32)>>);
@@ -20,12 +20,13 @@ pub(super) struct LogGrowth(Vec<Vec<(Instant, u32)>>);
 impl LogGrowth {
     pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
         let mut logs = vec![Vec::<(Instant, u32)>::new(); plan.shape.processes.len()];
-        for seen in &recording.observations {
+        for observation in &recording.observations {
             // A snapshot applies entries that were never appended.
-            if let Observed::Appended { index, .. } | Observed::Applied { index } = seen.what {
-                let log = &mut logs[seen.process as usize];
+            if let Observed::Appended { index, .. } | Observed::Applied { index } = observation.what
+            {
+                let log = &mut logs[observation.process as usize];
                 if log.last().is_none_or(|(_, last)| *last < index) {
-                    log.push((seen.at, index));
+                    log.push((observation.at, index));
                 }
             }
         }
@@ -77,8 +78,9 @@ impl TracedRun<'_> {
         let round_trip = sync
             + circumstances.mean_latency(link(follower), at)
             + circumstances.mean_latency(circumstances.link(route, follower, leader), at);
-        // A replica with an empty log may be no member yet.
-        (index > 0 && (at - self.logs.passed(leader, index)?).as_secs() > ROUND_TRIPS * round_trip)
+        // A replica with an empty log may not be a member yet.
+        (index > 0
+            && (at - self.logs.passed(leader, index)?).as_secs() > MAX_LAG_ROUND_TRIPS * round_trip)
             .then_some(follower)
     }
 }

@@ -29,10 +29,10 @@ fn trace_all(run: &Run) -> Recording {
 /// The total time of all requests, by activity.
 fn time_by_activity(run: &Run) -> BTreeMap<Spent, f64> {
     let steps = trace_all(run).steps;
-    let followed = TracedRun::new(&run.plan, &run.recording, &steps);
+    let traced_run = TracedRun::new(&run.plan, &run.recording, &steps);
     let mut spent = BTreeMap::new();
     for request in 0..run.recording.operations.len() as u32 {
-        for segment in followed.segments(request) {
+        for segment in traced_run.segments(request) {
             *spent
                 .entry(super::breakdown::category(segment.delay))
                 .or_default() += segment.time.as_secs();
@@ -52,10 +52,10 @@ fn critical_path_segments_sum_to_latency_in_every_lab() {
             "{}",
             preset.id
         );
-        let followed = TracedRun::new(&run.plan, &run.recording, &rerun.steps);
+        let traced_run = TracedRun::new(&run.plan, &run.recording, &rerun.steps);
         for request in 0..rerun.operations.len() as u32 {
-            let (from, to) = followed.span(request);
-            let sum = followed
+            let (from, to) = traced_run.span(request);
+            let sum = traced_run
                 .segments(request)
                 .iter()
                 .map(|segment| segment.time.0)
@@ -66,7 +66,7 @@ fn critical_path_segments_sum_to_latency_in_every_lab() {
 }
 
 /// An M/M/1 queue at this utilisation.
-fn queue(load: f64) -> Value {
+fn mm1_scenario(load: f64) -> Value {
     json!({
         "v": 1, "duration": "2000s", "warm_up": "0s", "cool_down": "0s",
         "nodes": {
@@ -82,8 +82,8 @@ fn queue(load: f64) -> Value {
 #[ignore = "slow: cargo xtask test"]
 fn mm1_queueing_fraction_equals_utilisation() {
     for load in [0.3, 0.6] {
-        let spent = time_by_activity(&run(queue(load)));
-        let [waiting, work] = [Spent::Queue, Spent::Work].map(|way| spent[&way]);
+        let spent = time_by_activity(&run(mm1_scenario(load)));
+        let [waiting, work] = [Spent::Queue, Spent::Work].map(|activity| spent[&activity]);
         let share = waiting / (waiting + work);
         assert!((share - load).abs() < 0.03, "{load}: {share}");
         assert_eq!(spent.len(), 3, "there are links beside: {spent:?}");
@@ -91,7 +91,7 @@ fn mm1_queueing_fraction_equals_utilisation() {
 }
 
 /// The latency breakdown of an application that calls three database replicas, after `change`.
-fn replicas(change: impl Fn(&mut Value)) -> Why {
+fn replica_breakdown(change: impl Fn(&mut Value)) -> Why {
     let mut scenario = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",
         "nodes": {
@@ -109,7 +109,7 @@ fn replicas(change: impl Fn(&mut Value)) -> Why {
 
 #[test]
 fn components_sum_to_the_mean_latency_of_each_group() {
-    let breakdown = replicas(|_| {});
+    let breakdown = replica_breakdown(|_| {});
     let sum = |time: fn(&Part) -> f64| breakdown.parts.iter().map(time).sum::<f64>();
     assert!((sum(|part| part.slow) - breakdown.slow.mean).abs() < 1e-9);
     assert!((sum(|part| part.usual) - breakdown.usual.mean).abs() < 1e-9);
@@ -129,7 +129,7 @@ fn components_sum_to_the_mean_latency_of_each_group() {
 
 #[test]
 fn one_slow_replica_is_named() {
-    let breakdown = replicas(|scenario| {
+    let breakdown = replica_breakdown(|scenario| {
         scenario["faults"] =
             json!([{ "fault": "slow", "at": "0s", "target": "db/2", "factor": 8 }]);
     });
@@ -142,7 +142,7 @@ fn one_slow_replica_is_named() {
 
 #[test]
 fn a_paused_replica_is_named() {
-    let breakdown = replicas(|scenario| {
+    let breakdown = replica_breakdown(|scenario| {
         scenario["faults"] =
             json!([{ "fault": "pause", "at": "5s", "lasts": "900ms", "target": "db/3" }]);
     });
@@ -157,7 +157,7 @@ fn a_paused_replica_is_named() {
 
 #[test]
 fn retry_latency_is_failed_attempts_plus_backoff() {
-    let breakdown = replicas(|scenario| {
+    let breakdown = replica_breakdown(|scenario| {
         scenario["calls"] = json!({ "app->db": { "timeout": "30ms",
             "retry": { "attempts": 3, "backoff": "exponential", "base": "40ms", "jitter": "none" } } });
         scenario["faults"] =
@@ -184,19 +184,19 @@ fn retry_latency_is_failed_attempts_plus_backoff() {
 
 #[test]
 fn waterfall_rows_nest_within_their_parents() {
-    let breakdown = replicas(|_| {});
+    let breakdown = replica_breakdown(|_| {});
     for request in &breakdown.shown {
-        let mut around: Vec<&Row> = Vec::new();
+        let mut ancestors: Vec<&Row> = Vec::new();
         for row in &request.rows {
-            around.truncate(row.depth as usize);
-            let outer = around
+            ancestors.truncate(row.depth as usize);
+            let outer = ancestors
                 .last()
                 .map_or((request.from, Some(request.to)), |row| (row.from, row.to));
             assert!(
                 row.from >= outer.0 && row.to <= outer.1,
                 "{row:?} in {outer:?}"
             );
-            around.push(row);
+            ancestors.push(row);
         }
         assert_eq!(request.rows[0].outcome, "success");
     }
@@ -221,18 +221,18 @@ fn waterfalls_match_the_request_query() {
         took.iter()
             .all(|request| (0.01..0.02).contains(&latency(*request)))
     );
-    let none = WantedRequests::Took {
+    let empty_range = WantedRequests::Took {
         from: 0.02,
         to: 0.01,
     };
-    assert!(shown(none).is_empty());
-    let at = shown(WantedRequests::At(12.0));
-    assert!(!at.is_empty());
-    assert!(at.iter().all(|request| {
+    assert!(shown(empty_range).is_empty());
+    let in_flight = shown(WantedRequests::At(12.0));
+    assert!(!in_flight.is_empty());
+    assert!(in_flight.iter().all(|request| {
         let request = &operations[*request as usize];
         request.arrived.as_secs() <= 12.0 && request.completed.as_secs() >= 12.0
     }));
-    assert!(at.is_sorted_by(|request, next| latency(*request) >= latency(*next)));
+    assert!(in_flight.is_sorted_by(|request, next| latency(*request) >= latency(*next)));
     assert_eq!(shown(WantedRequests::One(7)), [7]);
     assert!(shown(WantedRequests::One(u32::MAX)).is_empty());
 }

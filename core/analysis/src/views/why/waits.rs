@@ -28,14 +28,14 @@ impl Path<'_> {
                 })
                 .max_by_key(|call| call.to.min(to))
         {
-            self.follow(process, (step.to.min(to), to), end);
+            self.trace_lineage(process, (step.to.min(to), to), end);
             self.call(step, process, step.from, step.to.min(to));
             (to, end) = (step.from, step.from);
         }
-        self.follow(process, (from, to), end);
+        self.trace_lineage(process, (from, to), end);
     }
 
-    fn follow(&mut self, process: u32, (from, mut to): (Instant, Instant), end: Instant) {
+    fn trace_lineage(&mut self, process: u32, (from, mut to): (Instant, Instant), end: Instant) {
         if from >= to {
             return;
         }
@@ -48,7 +48,7 @@ impl Path<'_> {
         let lag = run
             .lagging_follower(process, from)
             .map(|follower| (Delay::FollowerLag, Place::Process(follower)));
-        let (mut next, mut release) = (Delay::Unknown, None);
+        let (mut next_delay, mut release) = (Delay::Unknown, None);
         for activity in run.lineage.chain(process, end) {
             let mut cause = self.classify(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
@@ -62,7 +62,7 @@ impl Path<'_> {
                 self.wait(process, cause, from, arrived);
                 return self.wait(process, (Delay::Lock, Place::Process(handler)), arrived, to);
             }
-            let is_shipped = matches!(next, Delay::Replication | Delay::FollowerLag);
+            let is_shipped = matches!(next_delay, Delay::Replication | Delay::FollowerLag);
             // A transaction resumes when the holder of its lock finishes a statement.
             let is_lock = cause == (Delay::Timer, here)
                 && run.is_transactional(process)
@@ -76,10 +76,14 @@ impl Path<'_> {
             if is_lock {
                 cause.0 = Delay::Lock;
             } else if cause.0 == Delay::Timer {
-                cause.0 = self.timer(process, is_shipped || cause.1 != here, activity.to == end);
+                cause.0 =
+                    self.classify_timer(process, is_shipped || cause.1 != here, activity.to == end);
             }
-            next = cause.0;
-            if matches!(next, Delay::Replication | Delay::Timer | Delay::Unknown) {
+            next_delay = cause.0;
+            if matches!(
+                next_delay,
+                Delay::Replication | Delay::Timer | Delay::Unknown
+            ) {
                 cause = lag.unwrap_or(cause);
             }
             self.wait(process, cause, since, to);
@@ -100,14 +104,14 @@ impl Path<'_> {
     }
 
     /// Classifies a timer that a process waits for. It may precede a message to a peer, or end the wait.
-    fn timer(&self, process: u32, is_for_peer: bool, is_last: bool) -> Delay {
+    fn classify_timer(&self, process: u32, is_for_peer: bool, is_last: bool) -> Delay {
         let plan = self.run.plan;
         let traits = &plan.shape.traits[usize::from(plan.shape.processes[process as usize].node)];
         let is_replicated = traits.keeps_writes && node_of(plan, process).members() > 1;
-        let is_led = plan
+        let has_leader = plan
             .led_stores()
             .any(|(store, _)| store.processes().contains(&process));
-        match (is_replicated, is_led) {
+        match (is_replicated, has_leader) {
             (true, true) if is_for_peer => Delay::FollowerLag,
             // A coordinator has given up on its quorum.
             (true, false) if is_last => Delay::Replica,
@@ -118,7 +122,7 @@ impl Path<'_> {
     fn classify(&self, waiter: u32, activity: &Activity, since: Instant) -> (Delay, Place) {
         let (plan, circumstances) = (self.run.plan, &self.run.circumstances);
         let process = activity.process.unwrap_or(waiter);
-        let (there, middle) = (
+        let (place, middle) = (
             Place::Process(process),
             since + (activity.to - since).scaled(0.5),
         );
@@ -139,25 +143,25 @@ impl Path<'_> {
                 };
                 (delay, Place::Call(route))
             }
-            Trigger::Sync => (Delay::Disk, there),
+            Trigger::Sync => (Delay::Disk, place),
             Trigger::Work
                 if node_of(plan, waiter).members() > 1
                     && node_of(plan, waiter).processes().contains(&process) =>
             {
-                (Delay::Replica, there)
+                (Delay::Replica, place)
             }
-            Trigger::Work => (Delay::Work, there),
+            Trigger::Work => (Delay::Work, place),
             Trigger::Timer if self.run.is_projection(waiter) => {
                 (Delay::ProjectionLag, Place::Process(waiter))
             }
             Trigger::Timer
                 if process != waiter && !node_of(plan, waiter).processes().contains(&process) =>
             {
-                (Delay::Unknown, there)
+                (Delay::Unknown, place)
             }
             Trigger::Timer => self
                 .obstacle(process, middle)
-                .unwrap_or((Delay::Timer, there)),
+                .unwrap_or((Delay::Timer, place)),
             Trigger::Other => self
                 .obstacle(waiter, middle)
                 .unwrap_or((Delay::Unknown, Place::Process(waiter))),

@@ -18,8 +18,8 @@ const MAX_ROWS: usize = 80;
 impl Viewer {
     /// Builds a request's waterfall from traced `steps`; `None` if the request was not traced.
     pub fn request(&self, request: u32, steps: &[Step]) -> Option<Waterfall> {
-        let followed = TracedRun::new(&self.plan, &self.recording, steps);
-        self.waterfall(&followed, request)
+        let traced_run = TracedRun::new(&self.plan, &self.recording, steps);
+        self.waterfall(&traced_run, request)
     }
 
     pub(super) fn waterfall(&self, followed: &TracedRun<'_>, request: u32) -> Option<Waterfall> {
@@ -71,7 +71,7 @@ impl RowBuilder<'_> {
         self.rows.push(Row {
             depth: 0,
             from: call.from.as_secs(),
-            to: ended(call.to),
+            to: end_seconds(call.to),
             says: format!("background: {}", Place::Call(call.route).name(self.shape)),
             spent: None,
             outcome: String::new(),
@@ -90,7 +90,7 @@ impl RowBuilder<'_> {
             .attempts
             .iter()
             .map(|attempt| (attempt.sent, Part::Attempt(attempt)));
-        self.all(
+        self.add_rows(
             waits.chain(attempts).collect(),
             depth,
             Place::Call(call.route),
@@ -108,10 +108,10 @@ impl RowBuilder<'_> {
             .collect();
         let calls = task.calls.iter().map(|place| &self.journey.calls[*place]);
         parts.extend(calls.map(|call| (call.from, Part::Call(call))));
-        self.all(parts, depth, Place::Process(task.process));
+        self.add_rows(parts, depth, Place::Process(task.process));
     }
 
-    fn all(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32, place: Place) {
+    fn add_rows(&mut self, mut parts: Vec<(Instant, Part<'_>)>, depth: u32, place: Place) {
         sort::by_key(&mut parts, |(from, _)| *from);
         for (from, part) in parts {
             match part {
@@ -119,7 +119,7 @@ impl RowBuilder<'_> {
                 Part::Time(spent, to) => self.rows.push(Row {
                     depth,
                     from: from.as_secs(),
-                    to: ended(to),
+                    to: end_seconds(to),
                     says: spent.does(place, self.shape),
                     spent: Some(spent),
                     outcome: String::new(),
@@ -138,7 +138,7 @@ impl RowBuilder<'_> {
                     self.rows.push(Row {
                         depth,
                         from: from.as_secs(),
-                        to: ended(to),
+                        to: end_seconds(to),
                         says: says.unwrap_or_else(|| Spent::Inside.does(place, self.shape)),
                         spent: Some(Spent::Inside),
                         outcome: String::new(),
@@ -163,7 +163,7 @@ impl RowBuilder<'_> {
         self.rows.push(Row {
             depth,
             from: attempt.sent.as_secs(),
-            to: ended(attempt.over),
+            to: end_seconds(attempt.over),
             says,
             spent: None,
             outcome: attempt
@@ -183,6 +183,6 @@ impl RowBuilder<'_> {
     }
 }
 
-fn ended(moment: Instant) -> Option<f64> {
+fn end_seconds(moment: Instant) -> Option<f64> {
     (moment != Instant::NEVER).then(|| moment.as_secs())
 }

@@ -11,20 +11,20 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
 
 pub fn judge(recording: &Recording) -> Judgement {
     let operations = &recording.operations;
-    let unended = operations
+    let unfinished = operations
         .iter()
         .filter(|operation| operation.outcome.is_none())
         .count() as u64;
-    let twice = first(operations, |operation| operation.endings > 1);
-    let vanished = unended != recording.in_flight;
-    let evidence = match twice {
+    let first_duplicate = find_request(operations, |operation| operation.endings > 1);
+    let counts_differ = unfinished != recording.in_flight;
+    let evidence = match first_duplicate {
         Some(request) => Some(evidence(recording, request, "completed more than once")),
-        None if vanished => first(operations, |operation| operation.outcome.is_none())
+        None if counts_differ => find_request(operations, |operation| operation.outcome.is_none())
             .map(|request| evidence(recording, request, "never completed and is not in flight")),
         None => None,
     };
-    let violated = twice.is_some() || vanished;
-    let ended = operations.len() as u64 - unended;
+    let violated = first_duplicate.is_some() || counts_differ;
+    let ended = operations.len() as u64 - unfinished;
     let says = if violated {
         format!(
             "The request counts are inconsistent: {} sent, {ended} completed, {} in flight at the end.",
@@ -33,7 +33,7 @@ pub fn judge(recording: &Recording) -> Judgement {
         )
     } else {
         format!(
-            "Every request completed exactly once or was still in flight at the end ({} sent, {unended} in flight).",
+            "Every request completed exactly once or was still in flight at the end ({} sent, {unfinished} in flight).",
             operations.len()
         )
     };
@@ -49,10 +49,13 @@ pub fn judge(recording: &Recording) -> Judgement {
     Judgement::checked(operations.len(), "requests", says, None)
 }
 
-fn first(operations: &[ClientRequest], wanted: impl Fn(&ClientRequest) -> bool) -> Option<u32> {
+fn find_request(
+    operations: &[ClientRequest],
+    predicate: impl Fn(&ClientRequest) -> bool,
+) -> Option<u32> {
     operations
         .iter()
-        .position(wanted)
+        .position(predicate)
         .map(|request| request as u32)
 }
 

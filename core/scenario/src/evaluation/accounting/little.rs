@@ -13,7 +13,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
         plan, recording, ..
     } = *facts;
     let nodes = &plan.shape.topology.nodes;
-    let wrong = recording
+    let violating_node = recording
         .nodes
         .iter()
         .position(|node| node.area != node.time_inside);
@@ -23,7 +23,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
         format!("{}: {}", nodes[index].label, sides(node, seconds))
     };
     let busiest = (0..nodes.len()).max_by_key(|index| recording.nodes[*index].area);
-    let evidence = wrong.map(|index| Evidence {
+    let evidence = violating_node.map(|index| Evidence {
         at: 0.0,
         requests: Vec::new(),
         processes: nodes[index].processes().collect(),
@@ -32,7 +32,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
             sides(index)
         ),
     });
-    let says = match (wrong, busiest) {
+    let says = match (violating_node, busiest) {
         (Some(index), _) => format!(
             "Little's law (concurrency = arrival rate x time per request) is violated in {}.",
             sides(index)
@@ -43,14 +43,14 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
         ),
         (None, None) => "The scenario has no nodes.".to_owned(),
     };
-    let used = recording.nodes.iter().filter(|node| node.arrived > 0);
-    Judgement::checked(used.count(), "requests", says, evidence)
+    let active_nodes = recording.nodes.iter().filter(|node| node.arrived > 0);
+    Judgement::checked(active_nodes.count(), "requests", says, evidence)
 }
 
 fn sides(node: &NodeTotals, seconds: f64) -> String {
     let seconds = seconds.max(1e-9);
     let rate = node.arrived as f64 / seconds;
     let time = node.time_inside as f64 / 1e9 / (node.arrived as f64).max(1.0);
-    let inside = node.area as f64 / 1e9 / seconds;
-    format!("{inside:.3} = {rate:.1}/s x {:.3} ms", time * 1e3)
+    let concurrency = node.area as f64 / 1e9 / seconds;
+    format!("{concurrency:.3} = {rate:.1}/s x {:.3} ms", time * 1e3)
 }

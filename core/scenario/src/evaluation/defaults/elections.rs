@@ -10,7 +10,8 @@ use super::{Context, Finding};
 use crate::cause::Vacancy;
 use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
 
-/// Repeated elections are reported from this ratio of the time without a leader. The timeout before the first always takes a large part.
+/// The fraction of leaderless time above which repeated elections are reported. It is low because the initial election timeout always takes a large
+/// part.
 const MIN_CONTESTED: f64 = 0.25;
 
 /// The periods without a leader, by the first process of each store.
@@ -39,7 +40,7 @@ pub(in crate::evaluation) fn start_up(facts: &Facts<'_>) -> Option<Instant> {
 }
 
 /// The leaderless time in the measurement window that has one of the given reasons, in seconds.
-fn seconds(
+fn leaderless_seconds(
     facts: &Facts<'_>,
     periods: &[VacantPeriod],
     has_reason: &dyn Fn(Vacancy) -> bool,
@@ -53,22 +54,22 @@ fn seconds(
 
 pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let facts = context.facts;
-    let (path, elected) = (context.unset("warm_up".to_owned())?, start_up(facts)?);
+    let (path, elected_at) = (context.unset("warm_up".to_owned())?, start_up(facts)?);
     if facts
         .plan
         .faults
         .iter()
-        .any(|fault| fault.does_something() && fault.from < elected)
+        .any(|fault| fault.does_something() && fault.from < elected_at)
     {
         return None;
     }
     let (ratio, harm) = match symptom.family {
         Family::Failures => (
-            symptom.majority_in(&[(Instant::ZERO, elected)])?,
+            symptom.majority_in(&[(Instant::ZERO, elected_at)])?,
             "failed requests",
         ),
         Family::Latency => (
-            symptom.majority_in(&[(Instant::ZERO, elected)])?,
+            symptom.majority_in(&[(Instant::ZERO, elected_at)])?,
             "slow requests",
         ),
         Family::Leaderless => {
@@ -76,10 +77,10 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
             let total = vacancies
                 .0
                 .iter()
-                .map(|(_, periods)| seconds(facts, periods, &|_| true))
+                .map(|(_, periods)| leaderless_seconds(facts, periods, &|_| true))
                 .fold(0.0, f64::max);
             (
-                Some(elected.since(facts.window().0).as_secs() / total)
+                Some(elected_at.since(facts.window().0).as_secs() / total)
                     .filter(|ratio| *ratio > 0.4)?,
                 "time without a leader",
             )
@@ -90,10 +91,10 @@ pub(super) fn first_election(context: &Context<'_>, symptom: &Symptom<'_>) -> Op
         evidence: format!(
             "{} of the {harm} came before the first election ended at {}",
             Unit::Share.print(ratio),
-            Unit::Seconds.print(elected.as_secs())
+            Unit::Seconds.print(elected_at.as_secs())
         ),
         path,
-        value: Some(format!("{}s", (1.5 * elected.as_secs()).ceil())),
+        value: Some(format!("{}s", (1.5 * elected_at.as_secs()).ceil())),
     })
 }
 
@@ -123,10 +124,12 @@ fn store_timers(
     let is_log = !context.document.value()["nodes"][name]["replicated"].is_null();
     let group = if is_log { "replicated" } else { "replication" };
     let path = |key: &str| format!("nodes.{name}.{group}.{key}");
-    let total = seconds(facts, periods, &|_| true);
-    let find = |reasons: &[Vacancy], min: f64, activity: &str, key: &str| {
-        let part = Some(seconds(facts, periods, &|reason| reasons.contains(&reason)))
-            .filter(|part| *part > min * total)?;
+    let total = leaderless_seconds(facts, periods, &|_| true);
+    let find = |reasons: &[Vacancy], min_ratio: f64, activity: &str, key: &str| {
+        let part = Some(leaderless_seconds(facts, periods, &|reason| {
+            reasons.contains(&reason)
+        }))
+        .filter(|part| *part > min_ratio * total)?;
         let [part, total] = [part, total].map(|time| Unit::Seconds.print(time));
         Some(Finding {
             evidence: format!(

@@ -74,7 +74,7 @@ fn crossings<'a>(context: &Context<'a>) -> impl Iterator<Item = Crossing<'a>> {
         })
 }
 
-/// The default of placement behind a symptom whose main cause is this mechanism.
+/// Finds the placement default behind a symptom whose main cause is `mechanism`.
 pub(super) fn of_cause(
     context: &Context<'_>,
     symptom: &Symptom<'_>,
@@ -121,12 +121,12 @@ fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Findin
     let zone =
         |node: u16| &topology.processes[topology.nodes[usize::from(node)].first as usize].zone;
     let is_unplaced = |node: u16| {
-        let written = &context.document.value()["nodes"][context.name(node)];
+        let node_config = &context.document.value()["nodes"][context.name(node)];
         zone(node) == DEFAULT_ZONE
             && [
-                &written["zone"],
-                &written["zones"],
-                &written["replicated"]["zones"],
+                &node_config["zone"],
+                &node_config["zones"],
+                &node_config["replicated"]["zones"],
             ]
             .iter()
             .all(|value| value.is_null())
@@ -144,12 +144,12 @@ fn unplaced_nodes(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Findin
     let saturates = |crossing: &Crossing<'_>| {
         let window = &context.facts.recording.windows[usize::from(crossing.route.from)];
         let mean = |area: u128| area as f64 / 1e9 / window.left.max(1) as f64;
-        let held: f64 = accidental
+        let hold_time: f64 = accidental
             .iter()
             .filter(|other| other.route.from == crossing.route.from)
             .map(|other| other.round_trip)
             .sum();
-        2.0 * held > mean(window.slot_area) && symptom.is_explained_by(mean(window.queue_area))
+        2.0 * hold_time > mean(window.slot_area) && symptom.is_explained_by(mean(window.queue_area))
     };
     let crossing = accidental.iter().find(|crossing| {
         crossing.delays(symptom) || symptom.is_explained_by(total) || saturates(crossing)

@@ -48,8 +48,8 @@ const FAMILIES: [(Family, &str, (f64, f64)); 4] = [
     (Family::Backlog, "event_p99 event_mean backlog drained partition_lag chain_p99 chain_mean", (0.0, 2.0)),
 ];
 
-/// A delay explains a latency if it is at least this ratio of it.
-const MIN_DELAY: f64 = 0.3;
+/// The minimum fraction of a latency that a delay must account for to explain it.
+const MIN_DELAY_RATIO: f64 = 0.3;
 
 pub(super) struct Symptom<'a> {
     /// The metric or verdict to explain.
@@ -120,10 +120,10 @@ impl<'a> Symptom<'a> {
             Family::Leaderless | Family::Backlog | Family::Other => false,
         };
         let requests: Vec<_> = facts.measured().iter().filter(is_harmed).collect();
-        let late = requests
+        let timeouts = requests
             .iter()
             .filter(|request| matches!(request.outcome, None | Some(Outcome::Timeout)));
-        let (count, sum) = late.fold((0, 0.0), |(count, sum), request| {
+        let (count, sum) = timeouts.fold((0, 0.0), |(count, sum), request| {
             (count + 1, sum + seconds(request))
         });
         let latency = match family {
@@ -142,17 +142,17 @@ impl<'a> Symptom<'a> {
     /// True if a delay of so many seconds is a large part of the latency. A delay far above it is off the requests' path, unless they time out.
     pub(super) fn is_explained_by(&self, delay: f64) -> bool {
         self.latency.is_some_and(|latency| {
-            delay >= MIN_DELAY * latency
+            delay >= MIN_DELAY_RATIO * latency
                 && (delay <= 2.0 * latency || self.family == Family::Failures)
         })
     }
 
-    /// The ratio of the harmed requests that were in flight in one of some ordered, disjoint periods, if they are the majority.
+    /// The fraction of harmed requests in flight during `periods`, if it exceeds one half. The periods must be sorted and disjoint.
     pub(super) fn majority_in(&self, periods: &[(Instant, Instant)]) -> Option<f64> {
-        let during = self.requests.iter().filter(|request| {
+        let overlapping = self.requests.iter().filter(|request| {
             let next = periods.get(periods.partition_point(|(_, to)| *to < request.arrived));
             next.is_some_and(|(from, _)| *from <= request.completed)
         });
-        Some(during.count() as f64 / self.requests.len() as f64).filter(|ratio| *ratio > 0.5)
+        Some(overlapping.count() as f64 / self.requests.len() as f64).filter(|ratio| *ratio > 0.5)
     }
 }

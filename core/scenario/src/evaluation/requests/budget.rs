@@ -28,7 +28,7 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
             line: Some(("burn_rate", "since the start")),
             text: "Error budget used: failed requests in the measurement window, as a percentage of the failures that the availability SLO allows. Using more than 100 % of the error budget means that the SLO is missed.",
             applies: has_budget,
-            measure: used,
+            measure: budget_used,
             note: no_note,
         },
         MetricDefinition {
@@ -73,7 +73,7 @@ fn has_budget(plan: &Plan) -> bool {
     allowed_failures(plan).is_some()
 }
 
-fn used(facts: &Facts<'_>) -> Option<f64> {
+fn budget_used(facts: &Facts<'_>) -> Option<f64> {
     Some(facts.get::<Counts>().failed()? / allowed_failures(facts.plan)?)
 }
 
@@ -84,18 +84,21 @@ fn lines(facts: &Facts<'_>) -> Vec<Line> {
     let ends = facts.get::<Ends>();
     let time_axis = Course::of(facts.recording);
     let failed: Vec<u64> = ends.failures().collect();
-    let now = time_axis.shares(&failed, &ends.all);
-    let now = now.into_iter().map(|share| share / allowed).collect();
+    let failure_ratios = time_axis.shares(&failed, &ends.all);
+    let burn_rates = failure_ratios
+        .into_iter()
+        .map(|share| share / allowed)
+        .collect();
     let bins = failed.iter().zip(&ends.all);
     let sums = bins.scan((0, 0), |sum, (failed, total)| {
         *sum = (sum.0 + failed, sum.1 + total);
         Some(*sum)
     });
-    let since = std::iter::once((0, 0))
+    let cumulative = std::iter::once((0, 0))
         .chain(sums)
         .map(|(failed, total)| ratio(failed as f64, total as f64) / allowed);
     vec![
-        Line::new("burn rate", now),
-        Line::new("since the start", since.collect()),
+        Line::new("burn rate", burn_rates),
+        Line::new("since the start", cumulative.collect()),
     ]
 }

@@ -78,15 +78,15 @@ pub(super) fn has_peers(plan: &Plan) -> bool {
 
 fn latency(facts: &Facts<'_>) -> Vec<Line> {
     let (time_axis, totals) = (Course::of(facts.recording), facts.get::<Totals>());
-    let (mut median, mut high) = (Vec::new(), Vec::new());
+    let (mut p50_values, mut p99_values) = (Vec::new(), Vec::new());
     for moment in time_axis.moments() {
         let mut window = LatencySet::merged(&totals.0.latencies[time_axis.bins_before(moment)]);
         let quantiles = window.quantiles([0.5, 0.99]);
         let [p50, p99] = quantiles.map(|quantile| quantile.map_or(f64::NAN, Span::as_secs));
-        median.push(p50);
-        high.push(p99);
+        p50_values.push(p50);
+        p99_values.push(p99);
     }
-    vec![Line::new("p50", median), Line::new("p99", high)]
+    vec![Line::new("p50", p50_values), Line::new("p99", p99_values)]
 }
 
 /// Counts by bin of the requests that ended, and of those that succeeded.
@@ -147,7 +147,7 @@ fn thread_pool_lines(
 ) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let nodes = facts.plan.shape.topology.nodes.iter().enumerate();
-    let limited =
+    let limited_nodes =
         nodes.filter_map(|(index, node)| Some((index, node, Capacity::of(facts.plan, index)?)));
     let line = |(index, node, capacity): (usize, &NodeShape, Capacity)| {
         let process_range = node.first as usize..(node.first + node.replicas) as usize;
@@ -158,7 +158,7 @@ fn thread_pool_lines(
                 *sum += area(bin);
             }
         }
-        let at = |moment| {
+        let value_at = |moment| {
             value(
                 index,
                 &capacity,
@@ -166,9 +166,9 @@ fn thread_pool_lines(
                 moment,
             )
         };
-        Line::new(&*node.label, time_axis.moments().map(at).collect())
+        Line::new(&*node.label, time_axis.moments().map(value_at).collect())
     };
-    limited.map(line).collect()
+    limited_nodes.map(line).collect()
 }
 
 fn utilisation(facts: &Facts<'_>) -> Vec<Line> {
@@ -194,7 +194,7 @@ fn routes(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let routes = facts.plan.shape.topology.routes.iter();
     let route_series = routes.zip(&facts.recording.routes).enumerate();
-    let wanted = route_series
+    let selected_routes = route_series
         .filter(|(index, _)| is_between_replicas(facts.plan, *index) == between_replicas);
     let line = |(_, (route, series)): (
         usize,
@@ -210,7 +210,7 @@ fn routes(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
             .collect();
         Line::new(&*route.label, time_axis.rates(&counts))
     };
-    wanted.map(line).collect()
+    selected_routes.map(line).collect()
 }
 
 /// True if a route carries messages between replicas rather than calls.

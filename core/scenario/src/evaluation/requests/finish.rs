@@ -9,11 +9,11 @@ use super::counts::Totals;
 /// True if any user sends a limited number of requests.
 pub(in crate::evaluation) fn is_known(plan: &Plan) -> bool {
     let mut nodes = plan.settings[0].nodes.iter();
-    nodes.any(|node| all_requests(node).is_some())
+    nodes.any(|node| total_requests(node).is_some())
 }
 
 /// The total number of requests of a client's users, if it is finite.
-fn all_requests(node: &NodeSettings) -> Option<u64> {
+fn total_requests(node: &NodeSettings) -> Option<u64> {
     match &node.workload.as_ref()?.load {
         Load::Closed {
             users,
@@ -28,7 +28,7 @@ fn all_requests(node: &NodeSettings) -> Option<u64> {
 pub(super) fn finished(facts: &Facts<'_>) -> Option<f64> {
     let (totals, mut last) = (facts.get::<Totals>(), Instant::ZERO);
     for (index, node) in facts.plan.settings[0].nodes.iter().enumerate() {
-        match all_requests(node) {
+        match total_requests(node) {
             Some(total) if facts.recording.nodes[index].left < total => return None,
             Some(_) => last = last.max(totals.0.last_completion[index]),
             None => {}

@@ -35,9 +35,9 @@ fn success_quantile(facts: &Facts<'_>, share: f64) -> Span {
 /// The ages up to which an unfinished request may just be slow. Both are zero if the system is falling behind.
 #[derive(Default)]
 pub(in crate::evaluation) struct Grace {
-    /// A younger request is pending. It is zero if a late fault may have hit such requests.
+    /// The age below which a request is pending; zero if a late fault may have affected such requests.
     pub(in crate::evaluation) pending: Span,
-    /// A younger request may yet succeed, because others have.
+    /// The age below which a request may still succeed, judging by the slowest success.
     pub(in crate::evaluation) possible: Span,
 }
 
@@ -47,16 +47,21 @@ impl Derived for Grace {
         if facts.recording.truncated.is_some() || !is_steady(facts) {
             return Self::default();
         }
-        let usual = facts.get::<UsualLatency>().0.scaled(MARGIN);
+        let usual_latency = facts.get::<UsualLatency>().0.scaled(MARGIN);
         let mut faults = facts
             .plan
             .faults
             .iter()
             .filter(|fault| fault.does_something());
-        let has_late_fault = faults.any(|fault| fault.from < end && end - fault.from <= usual);
+        let has_late_fault =
+            faults.any(|fault| fault.from < end && end - fault.from <= usual_latency);
         Self {
-            pending: if has_late_fault { Span::ZERO } else { usual },
-            possible: usual.max(success_quantile(facts, 1.0).scaled(MARGIN)),
+            pending: if has_late_fault {
+                Span::ZERO
+            } else {
+                usual_latency
+            },
+            possible: usual_latency.max(success_quantile(facts, 1.0).scaled(MARGIN)),
         }
     }
 }
@@ -76,6 +81,6 @@ fn is_steady(facts: &Facts<'_>) -> bool {
     let clients = processes.filter(|(process, _)| shape.traits[usize::from(process.node)].sends);
     let bins = clients.flat_map(|(_, series)| &series.bins[middle.clone()]);
     let area: f64 = bins.map(|bin| bin.busy_area as f64).sum();
-    let usual = area / (recording.bin.0 as f64 * middle.len() as f64);
-    recording.in_flight as f64 <= MARGIN * usual + 3.0 * usual.sqrt() + 1.0
+    let usual_concurrency = area / (recording.bin.0 as f64 * middle.len() as f64);
+    recording.in_flight as f64 <= MARGIN * usual_concurrency + 3.0 * usual_concurrency.sqrt() + 1.0
 }

@@ -72,7 +72,7 @@ impl Counts {
     }
 
     /// The failure ratio as text, if it exceeds 1 %.
-    fn many_failed(&self) -> Option<String> {
+    fn notable_failure_ratio(&self) -> Option<String> {
         const NOTABLE_RATIO: f64 = 0.01;
         let failed = self.failed().filter(|share| *share > NOTABLE_RATIO);
         failed.map(|share| Unit::Share.print(share))
@@ -80,7 +80,7 @@ impl Counts {
 
     /// The note that a latency metric includes failed requests.
     pub(super) fn with_failures(&self) -> Option<String> {
-        let share = self.many_failed()?;
+        let share = self.notable_failure_ratio()?;
         Some(format!(
             "This latency includes the {share} of requests that failed, using each request's time to failure."
         ))
@@ -93,7 +93,7 @@ pub(super) fn of_failures(facts: &Facts<'_>) -> Option<String> {
 
 /// The note that a latency metric excludes failed requests.
 pub(super) fn without_failures(facts: &Facts<'_>) -> Option<String> {
-    let share = facts.get::<Counts>().many_failed()?;
+    let share = facts.get::<Counts>().notable_failure_ratio()?;
     Some(format!(
         "This latency excludes the {share} of requests that failed."
     ))

@@ -113,26 +113,26 @@ fn store_call(store: u16, request: u32, record: &ClientRequest, has_values: bool
     }
 }
 
-/// For each request whose transaction read a version that was overwritten before the request ended: when the overwriting request
-/// began. That is the race in which a slow load puts an old value into the cache after its invalidation.
+/// Maps each request whose transaction read a version that was overwritten before the request ended to the start of the overwriting request. In this
+/// race, a slow load caches an old value after its invalidation.
 fn overwritten(recording: &Recording) -> SortedMap<u32, Instant> {
     let operation = |request: u32| recording.operations.get(request as usize);
-    // By database and item: the last commit; by version as well: the request that overwrote it, and when.
+    // `versions` holds the last commit of each item. `successors` holds the request that overwrote each version, and when.
     let (mut versions, mut successors) = (SortedMap::new(), SortedMap::new());
     let (mut reads, mut written) = (Vec::new(), Vec::new());
-    for seen in &recording.observations {
-        let Observed::Transaction { request, change } = seen.what else {
+    for observation in &recording.observations {
+        let Observed::Transaction { request, change } = observation.what else {
             continue;
         };
         match change {
             TransactionChange::Read { item, commit } => {
-                reads.push((request, ((seen.process, item), commit)));
+                reads.push((request, ((observation.process, item), commit)));
             }
-            TransactionChange::Wrote { item, .. } => written.push((seen.process, item)),
+            TransactionChange::Wrote { item, .. } => written.push((observation.process, item)),
             TransactionChange::Committed { commit } => {
                 for item in written.drain(..) {
-                    let before = versions.insert(item, commit).unwrap_or(0);
-                    successors.insert((item, before), (request, seen.at));
+                    let previous_commit = versions.insert(item, commit).unwrap_or(0);
+                    successors.insert((item, previous_commit), (request, observation.at));
                 }
             }
             TransactionChange::Aborted(_)
@@ -147,8 +147,8 @@ fn overwritten(recording: &Recording) -> SortedMap<u32, Instant> {
             && write.kind.mutates()
             && at < read.completed
         {
-            let first = overwritten.entry(request).or_insert(write.arrived);
-            *first = write.arrived.min(*first);
+            let earliest_write = overwritten.entry(request).or_insert(write.arrived);
+            *earliest_write = write.arrived.min(*earliest_write);
         }
     }
     overwritten
@@ -158,7 +158,7 @@ impl Derived for Answers {
     fn of(facts: &Facts<'_>) -> Self {
         let recording = facts.recording;
         let (calls, overwritten) = (as_store_calls(facts), overwritten(recording));
-        let loaded = |read: &StoreCall| {
+        let load_time = |read: &StoreCall| {
             let loader = writer_of(read.value)?;
             let load = recording.operations.get(loader as usize)?;
             if ordinal_of(read.value) > 0 {
@@ -172,7 +172,7 @@ impl Derived for Answers {
         let reads = calls.iter().filter(|call| is_read(call));
         let requests = reads.map(|read| read.request);
         Self(
-            dated_reads(&calls, loaded)
+            dated_reads(&calls, load_time)
                 .into_iter()
                 .zip(requests)
                 .collect(),
@@ -206,7 +206,7 @@ impl Answers {
     }
 }
 
-/// The stale responses. One that passes on a store's stale read has the cause of that read.
+/// The stale responses. A response that relays a store's stale read inherits the cause of that read.
 pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
     let (answers, reads) = (facts.get::<Answers>(), super::stale_causes::parts(facts));
     let causes: SortedMap<_, _> = reads

@@ -70,18 +70,21 @@ fn first_violation(
     versions: Option<u32>,
 ) -> Option<Evidence> {
     let calls = history::of_store(facts, store);
-    let judged = reads(&calls);
-    let asked = calls.iter().filter(|call| is_read(call));
-    let late = |(_, read): &(&StoreCall, &Read)| {
-        read.outdated > bound || versions.is_some_and(|most| read.behind > most)
+    let measured_reads = reads(&calls);
+    let read_calls = calls.iter().filter(|call| is_read(call));
+    let exceeds_bound = |(_, read): &(&StoreCall, &Read)| {
+        read.outdated > bound || versions.is_some_and(|max_lag| read.behind > max_lag)
     };
-    let late: Vec<_> = asked.zip(&judged).filter(late).collect();
-    let (call, read) = late.first()?;
-    let or = versions.map(|most| format!(" or a version lag of {most}"));
-    let or = or.unwrap_or_default();
+    let violations: Vec<_> = read_calls
+        .zip(&measured_reads)
+        .filter(exceeds_bound)
+        .collect();
+    let (call, read) = violations.first()?;
+    let version_clause = versions.map(|max_lag| format!(" or a version lag of {max_lag}"));
+    let version_clause = version_clause.unwrap_or_default();
     let says = format!(
-        "{} exceeded the staleness bound of {bound}{or}. At {:.3} s, a read of key {} returned a value that was {:.3} s out of date and missed {}.",
-        counted(late.len() as u32, "read", "reads"),
+        "{} exceeded the staleness bound of {bound}{version_clause}. At {:.3} s, a read of key {} returned a value that was {:.3} s out of date and missed {}.",
+        counted(violations.len() as u32, "read", "reads"),
         call.invoked.as_secs(),
         call.key,
         read.outdated.as_secs(),

@@ -31,33 +31,33 @@ impl Derived for Ages {
 
 impl Ages {
     pub fn new(reads: &[Read]) -> Self {
-        let aged = reads
+        let ages = reads
             .iter()
             .filter_map(|read| Some((read.age?, read.is_stale())));
-        let mut aged: Vec<_> = aged.collect();
-        aged.sort_unstable();
+        let mut ages: Vec<_> = ages.collect();
+        ages.sort_unstable();
         let stale = reads.iter().filter(|read| read.is_stale());
         let mut outdated: Vec<_> = stale.map(|read| read.outdated).collect();
         sort::ascending(&mut outdated);
-        let tolerated = (MAX_STALE_RATIO * aged.len() as f64) as usize;
+        let tolerated = (MAX_STALE_RATIO * ages.len() as f64) as usize;
         let staleness = outdated.into_iter().nth_back(tolerated);
-        Self(aged, staleness.unwrap_or_default())
+        Self(ages, staleness.unwrap_or_default())
     }
 
     /// The write age beyond which 99.9 % of reads are fresh, if there is one.
     pub fn visible_after(&self) -> Option<Span> {
-        let (mut stale, mut seen) = (0_u32, 0_u32);
+        let (mut stale, mut total) = (0_u32, 0_u32);
         let mut visible = None;
         // Scan from the highest age down, grouping reads of equal age.
-        for same in self
+        for age_group in self
             .0
             .chunk_by(|(age, _), (next_age, _)| age == next_age)
             .rev()
         {
-            seen += same.len() as u32;
-            stale += same.iter().filter(|(_, is_stale)| *is_stale).count() as u32;
-            if f64::from(stale) <= MAX_STALE_RATIO * f64::from(seen) {
-                visible = Some(same[0].0);
+            total += age_group.len() as u32;
+            stale += age_group.iter().filter(|(_, is_stale)| *is_stale).count() as u32;
+            if f64::from(stale) <= MAX_STALE_RATIO * f64::from(total) {
+                visible = Some(age_group[0].0);
             }
         }
         // If a key is written often, its latest write is always young, however long an older one has been invisible.

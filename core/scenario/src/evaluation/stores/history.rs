@@ -35,34 +35,36 @@ impl Derived for BackToBack {
         let mut last_writes: Vec<Option<&StoreCall>> = vec![None; facts.recording.operations.len()];
         let mut instants = SortedSet::new();
         for call in &facts.recording.store_calls {
-            let Some(last) = last_writes.get_mut(call.request as usize) else {
+            let Some(last_write) = last_writes.get_mut(call.request as usize) else {
                 continue;
             };
-            if last
+            if last_write
                 .is_some_and(|write| (write.store, write.completed) == (call.store, call.invoked))
             {
                 instants.insert((call.request, call.invoked));
             }
             // A write that ends earlier is nested, such as a router's call to its shard.
-            if call.kind.mutates() && last.is_none_or(|write| write.completed <= call.completed) {
-                *last = Some(call);
+            if call.kind.mutates()
+                && last_write.is_none_or(|write| write.completed <= call.completed)
+            {
+                *last_write = Some(call);
             }
         }
         Self(instants)
     }
 }
 
-/// Calls that touch count as concurrent. A handler's next call comes after its write, so it starts a nanosecond later.
+/// Delays a call by a nanosecond if it starts just as its request's write ends. Otherwise the two would count as concurrent.
 fn keep_program_order(facts: &Facts<'_>, calls: &mut [StoreCall]) {
-    let touching = facts.get::<BackToBack>();
-    if touching.0.is_empty() {
+    let back_to_back = facts.get::<BackToBack>();
+    if back_to_back.0.is_empty() {
         return;
     }
     for call in calls
         .iter_mut()
         .filter(|call| call.invoked < call.completed)
     {
-        call.invoked.0 += u64::from(touching.0.contains(&(call.request, call.invoked)));
+        call.invoked.0 += u64::from(back_to_back.0.contains(&(call.request, call.invoked)));
     }
     sort::by_key(calls, |call| call.invoked);
 }
@@ -82,13 +84,13 @@ fn may_replay(plan: &Plan, store: usize) -> bool {
 /// A replayed write took effect during the first call, so it starts with that call. The response to a replayed compare-and-set says
 /// nothing about the present value.
 fn backdate_replays(calls: &mut [StoreCall]) {
-    let (mut firsts, mut is_sorted) = (SortedMap::new(), true);
+    let (mut first_starts, mut is_sorted) = (SortedMap::new(), true);
     for call in calls.iter_mut().filter(|call| call.kind.mutates()) {
-        match firsts.get(&(call.key, call.value)) {
+        match first_starts.get(&(call.key, call.value)) {
             Some(_) if call.kind == Verb::CompareAndSet => call.outcome = None,
             Some(first) => (call.invoked, is_sorted) = (*first, false),
             None if call.is_untouched() => {}
-            None => firsts.extend([((call.key, call.value), call.invoked)]),
+            None => first_starts.extend([((call.key, call.value), call.invoked)]),
         }
     }
     if !is_sorted {
@@ -162,16 +164,16 @@ pub(super) fn of_clients(facts: &Facts<'_>) -> Vec<StoreCall> {
 /// appearance.
 #[doc(hidden)]
 pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
-    let mut numbers = SortedMap::new();
-    let number = |call: &StoreCall| {
+    let mut user_indices = SortedMap::new();
+    let user_index = |call: &StoreCall| {
         let request = recording.operations.get(call.request as usize);
         let user = request.map_or(u64::MAX, |request| {
             u64::from(request.client) << 32 | u64::from(request.user)
         });
-        let next = numbers.len() as u32;
-        *numbers.entry(user).or_insert(next)
+        let next = user_indices.len() as u32;
+        *user_indices.entry(user).or_insert(next)
     };
-    calls.iter().map(number).collect()
+    calls.iter().map(user_index).collect()
 }
 
 /// Converts store calls, each with its process, to a history for the checker.

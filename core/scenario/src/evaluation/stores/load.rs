@@ -21,7 +21,7 @@ pub(super) fn peak(facts: &Facts<'_>) -> Option<f64> {
     peaks.max().map(f64::from)
 }
 
-/// Behind a connection pool, the peak is not the load on the store.
+/// A note that the peak includes calls waiting in a connection pool, if there is a pool.
 pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
     let shape = &facts.plan.shape;
     let mut routes = shape.routes.iter().zip(&facts.plan.settings[0].routes);
@@ -33,13 +33,13 @@ pub(super) fn note(facts: &Facts<'_>) -> Option<String> {
 /// The peak concurrency of calls sorted by start. A call that ends as another starts does not overlap it.
 pub fn at_once<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> u32 {
     let mut ends: BinaryHeap<Reverse<Instant>> = BinaryHeap::new();
-    let mut most = 0;
+    let mut max_concurrency = 0;
     for call in calls.filter(|call| call.completed > call.invoked) {
         while ends.peek().is_some_and(|end| end.0 <= call.invoked) {
             ends.pop();
         }
         ends.push(Reverse(call.completed));
-        most = most.max(ends.len());
+        max_concurrency = max_concurrency.max(ends.len());
     }
-    most as u32
+    max_concurrency as u32
 }

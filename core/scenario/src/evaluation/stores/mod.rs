@@ -205,10 +205,10 @@ fn max_staleness(facts: &Facts<'_>) -> Option<f64> {
     let at_stores = staleness::longest(facts.get::<Reads>().measured(facts));
     // A store that is fed by events is out of date only as the clients see it.
     let plan = facts.plan;
-    let is_fed =
+    let is_event_fed =
         !plan.shape.topics.is_empty() && (plan.wants("outdated") || plan.wants("stale_answers"));
     let at_clients =
-        (has_caches(plan) || is_fed).then(|| facts.get::<Answers>().max_staleness(facts));
+        (has_caches(plan) || is_event_fed).then(|| facts.get::<Answers>().max_staleness(facts));
     at_stores.max(at_clients.flatten()).map(Span::as_secs)
 }
 
@@ -219,13 +219,13 @@ fn stale_reads(facts: &Facts<'_>) -> Option<f64> {
 /// The chart of the stale read ratio, by completion time.
 fn stale(facts: &Facts<'_>) -> Vec<Line> {
     let (time_axis, reads) = (Course::of(facts.recording), facts.get::<Reads>());
-    let ends = |stale_only: bool| {
+    let completions = |stale_only: bool| {
         let wanted = reads
             .0
             .iter()
             .filter(move |read| !stale_only || read.is_stale());
         time_axis.count(wanted.map(|read| read.completed))
     };
-    let values = time_axis.shares(&ends(true), &ends(false));
+    let values = time_axis.shares(&completions(true), &completions(false));
     vec![Line::new("stale", values)]
 }

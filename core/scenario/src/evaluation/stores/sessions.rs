@@ -95,8 +95,8 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
         name: CHECKS[INDEX].name,
         applies: |plan| CHECKS[INDEX].applies(plan),
         check: |facts| {
-            let known = facts.get::<Judgements>();
-            let cached = known.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
+            let judgements = facts.get::<Judgements>();
+            let cached = judgements.0.iter().find(|(id, _)| *id == CHECKS[INDEX].id);
             cached.map_or_else(
                 || check(facts, &[&CHECKS[INDEX]]).remove(0),
                 |(_, judgement)| judgement.clone(),
@@ -148,8 +148,8 @@ fn check(facts: &Facts<'_>, checks: &[&Check]) -> Vec<Judgement> {
             "no user sent a second request. In an open-loop workload, every request comes from a new user unless the workload sets `users`",
         );
     }
-    let asked: Vec<_> = checks.iter().map(|check| check.guarantee).collect();
-    match guarantees::decide(&history::for_checker(&calls, users), &asked) {
+    let requested: Vec<_> = checks.iter().map(|check| check.guarantee).collect();
+    match guarantees::decide(&history::for_checker(&calls, users), &requested) {
         Ok(decisions) => {
             let results = checks.iter().zip(&decisions);
             results

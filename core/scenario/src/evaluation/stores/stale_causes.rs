@@ -22,12 +22,12 @@ pub(in crate::evaluation) fn parts(facts: &Facts<'_>) -> Vec<Part> {
     for store in (0..facts.plan.shape.traits.len()).filter(|store| has_registers(facts, *store)) {
         let calls = history::of_store(facts, store);
         let writes = Writes::of(facts, store, &calls);
-        let first = facts.plan.shape.topology.nodes[store].first;
-        let judged = calls.iter().filter(|call| is_read(call)).zip(reads(&calls));
-        for (call, read) in judged.filter(|(call, _)| (from..to).contains(&call.invoked)) {
+        let first_process = facts.plan.shape.topology.nodes[store].first;
+        let measured_reads = calls.iter().filter(|call| is_read(call)).zip(reads(&calls));
+        for (call, read) in measured_reads.filter(|(call, _)| (from..to).contains(&call.invoked)) {
             total += 1;
             if let Some(missed) = writes.latest_before(call).filter(|_| read.is_stale()) {
-                let cause = writes.mechanism(call, missed).at(first);
+                let cause = writes.mechanism(call, missed).at(first_process);
                 let loss = lost.get(&(cause.place, Some(missed.request)));
                 let loss = loss.filter(|loss| loss.witness.at <= call.completed);
                 parts.push(
@@ -95,18 +95,18 @@ impl<'a> Writes<'a> {
         let quorums = facts.plan.settings[0].nodes[store].machine_as::<QuorumSettings>();
         let is_sloppy = quorums.is_some_and(|settings| settings.spares > 0);
         let (mut timestamps, mut hinted) = (SortedMap::new(), SortedSet::new());
-        for seen in facts.observations_of(&facts.plan.shape.topology.nodes[store]) {
+        for observation in facts.observations_of(&facts.plan.shape.topology.nodes[store]) {
             if let Observed::Stored {
                 value, timestamp, ..
             }
             | Observed::Hinted {
                 value, timestamp, ..
-            } = seen.what
+            } = observation.what
             {
                 let highest = timestamps.entry(value).or_insert(timestamp);
                 *highest = timestamp.max(*highest);
             }
-            if is_sloppy && let Observed::Hinted { value, .. } = seen.what {
+            if is_sloppy && let Observed::Hinted { value, .. } = observation.what {
                 hinted.insert(value);
             }
         }

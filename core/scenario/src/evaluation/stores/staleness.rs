@@ -64,13 +64,16 @@ impl AcknowledgedWrites {
 
     /// The earliest acknowledgement among the last `count` writes.
     fn earliest_ack_of_last(&self, count: usize) -> Option<Instant> {
-        let mut last = self.writes[self.writes.len() - count..].iter();
-        let (_, mut first) = *last.next()?;
+        let mut recent_writes = self.writes[self.writes.len() - count..].iter();
+        let (_, mut earliest_ack) = *recent_writes.next()?;
         // A write that began after the earliest acknowledgement so far cannot have an earlier one.
-        while let Some((_, confirmed)) = last.next().filter(|(began, _)| *began < first) {
-            first = first.min(*confirmed);
+        while let Some((_, confirmed)) = recent_writes
+            .next()
+            .filter(|(began, _)| *began < earliest_ack)
+        {
+            earliest_ack = earliest_ack.min(*confirmed);
         }
-        Some(first)
+        Some(earliest_ack)
     }
 
     /// Measures a read's staleness. `returned` is the acknowledgement time of its value; `None` if that is unknown.
@@ -134,7 +137,7 @@ pub(super) fn dated_reads(
     calls: &[StoreCall],
     loaded: impl Fn(&StoreCall) -> Option<Instant>,
 ) -> Vec<Read> {
-    let confirmed = ack_times(calls);
+    let acks = ack_times(calls);
     let mut writes: Vec<&StoreCall> = calls
         .iter()
         .filter(|call| writes(call) && succeeds(call))
@@ -143,21 +146,19 @@ pub(super) fn dated_reads(
     writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
     sort::by_key(&mut writes, |call| call.completed);
     let mut writes = writes.into_iter().peekable();
-    let mut known: SortedMap<u64, AcknowledgedWrites> = SortedMap::new();
+    let mut writes_by_key: SortedMap<u64, AcknowledgedWrites> = SortedMap::new();
     let unwritten = AcknowledgedWrites::default();
     let reads = calls.iter().filter(|call| is_read(call));
     let judged = reads.map(|read| {
         while let Some(write) = writes.next_if(|write| write.completed < read.invoked) {
-            let of_key = known
+            let key_writes = writes_by_key
                 .entry(store_scoped_id(write.store, write.key))
                 .or_default();
-            of_key.add(write);
+            key_writes.add(write);
         }
-        let returned = confirmed
-            .of(read.store, read.value)
-            .or_else(|| loaded(read));
-        let of_key = known.get(&store_scoped_id(read.store, read.key));
-        of_key.unwrap_or(&unwritten).judge(read, returned)
+        let returned = acks.of(read.store, read.value).or_else(|| loaded(read));
+        let key_writes = writes_by_key.get(&store_scoped_id(read.store, read.key));
+        key_writes.unwrap_or(&unwritten).judge(read, returned)
     });
     judged.collect()
 }
@@ -184,8 +185,7 @@ fn writes(call: &StoreCall) -> bool {
     }
 }
 
-/// Time at which the write of each value was acknowledged, by store and value: the last of them, where a request has written it more than
-/// once.
+/// The acknowledgement time of each written value, keyed by store and value. A value written more than once has its latest time.
 struct AckTimes(Vec<(u64, Instant)>);
 
 impl AckTimes {
@@ -198,7 +198,7 @@ impl AckTimes {
 }
 
 fn ack_times(calls: &[StoreCall]) -> AckTimes {
-    let until = |call: &StoreCall| {
+    let ack_time = |call: &StoreCall| {
         if succeeds(call) {
             call.completed
         } else {
@@ -206,15 +206,13 @@ fn ack_times(calls: &[StoreCall]) -> AckTimes {
         }
     };
     let written = calls.iter().filter(|call| writes(call));
-    let mut confirmed: Vec<_> = written
-        .map(|call| (store_scoped_id(call.store, call.value), until(call)))
+    let mut acks: Vec<_> = written
+        .map(|call| (store_scoped_id(call.store, call.value), ack_time(call)))
         .collect();
     // Sort the latest acknowledgement first, so that deduplication keeps it.
-    sort::by_key(&mut confirmed, |(id, until)| {
-        (*id, std::cmp::Reverse(*until))
-    });
-    confirmed.dedup_by_key(|(id, _)| *id);
-    AckTimes(confirmed)
+    sort::by_key(&mut acks, |(id, until)| (*id, std::cmp::Reverse(*until)));
+    acks.dedup_by_key(|(id, _)| *id);
+    AckTimes(acks)
 }
 
 /// The share of reads that were stale; `None` if there are none.

@@ -17,7 +17,7 @@ impl Derived for Superseded {
     fn of(facts: &Facts<'_>) -> Self {
         let (calls, requests) = (&facts.recording.store_calls, &facts.recording.operations);
         // By store and request, the start of the last write that the client waited for.
-        let (mut last, mut stand_ins) = (SortedMap::new(), SortedMap::new());
+        let (mut last_writes, mut stand_ins) = (SortedMap::new(), SortedMap::new());
         for call in calls.iter().filter(|call| ordinal_of(call.value) > 0) {
             let writer = &requests[call.request as usize];
             if is_acknowledged_write(call)
@@ -25,30 +25,31 @@ impl Derived for Superseded {
                 && writer.is_full()
                 && call.completed <= writer.completed
             {
-                last.insert((call.store, call.request), call.invoked);
+                last_writes.insert((call.store, call.request), call.invoked);
                 stand_ins.insert(call.request, call.value);
             }
         }
         let mut reads = SortedMap::new();
-        if last.is_empty() {
+        if last_writes.is_empty() {
             return Self(reads);
         }
         // The values that may be their request's final one.
-        let finals = calls.iter().filter(|call| {
-            let last = last
+        let final_writes = calls.iter().filter(|call| {
+            let last = last_writes
                 .get(&(call.store, call.request))
                 .unwrap_or(&Instant::ZERO);
             call.kind.mutates() && (!is_acknowledged_write(call) || call.completed > *last)
         });
-        let finals: SortedSet<_> = finals.map(|call| (call.store, call.value)).collect();
+        let final_values: SortedSet<_> =
+            final_writes.map(|call| (call.store, call.value)).collect();
         for call in calls.iter().filter(|call| is_read(call)) {
             let reader = &requests[call.request as usize];
             let is_returned = !reader.kind.mutates() && reader.value == first_value(call.value);
             let Some(writer) = writer_of(call.value).filter(|_| is_returned) else {
                 continue;
             };
-            if last.contains_key(&(call.store, writer))
-                && !finals.contains(&(call.store, call.value))
+            if last_writes.contains_key(&(call.store, writer))
+                && !final_values.contains(&(call.store, call.value))
                 && requests[writer as usize].completed < reader.arrived
             {
                 reads.insert(call.request, stand_ins[&writer]);

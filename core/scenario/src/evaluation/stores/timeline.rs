@@ -18,14 +18,14 @@ use super::{VERDICTS, has_guarantees};
 pub(super) const GUARANTEE_TIMELINE: TimelineDefinition = TimelineDefinition {
     applies: has_guarantees,
     find: |facts| {
-        let judged = VERDICTS
+        let verdicts = VERDICTS
             .iter()
             .filter(|verdict| (verdict.applies)(facts.plan));
         vec![StateTimeline {
             id: "guarantees".to_owned(),
             title: "Consistency guarantees".to_owned(),
             definition: "Each bar shows how long a consistency guarantee held, up to the first request that violated it. A guarantee whose check was inconclusive has no bar.".to_owned(),
-            rows: judged.map(|verdict| row(facts, verdict)).collect(),
+            rows: verdicts.map(|verdict| row(facts, verdict)).collect(),
         }]
     },
 };
@@ -40,7 +40,7 @@ fn row(facts: &Facts<'_>, verdict: &VerdictDefinition) -> StateTimelineRow {
 
 /// The time before the first violation, and the time after it.
 fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
-    let broken = match judgement.holds {
+    let violated_at = match judgement.holds {
         Holds::Yes => end,
         Holds::No => judgement
             .evidence
@@ -48,8 +48,13 @@ fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
             .map_or(0.0, |evidence| evidence.at),
         Holds::Undecided => return Vec::new(),
     };
-    let held = (0.0, broken, "held".to_owned(), Tone::Good);
-    let after = (broken, end, format!("violated at {broken:.3} s"), Tone::Bad);
+    let held = (0.0, violated_at, "held".to_owned(), Tone::Good);
+    let after = (
+        violated_at,
+        end,
+        format!("violated at {violated_at:.3} s"),
+        Tone::Bad,
+    );
     let spans = [held, after].into_iter().filter(|(from, to, ..)| from < to);
     let spans = spans.map(|(from, to, says, tone)| StateTimelineSpan {
         from,

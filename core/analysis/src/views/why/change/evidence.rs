@@ -1,4 +1,4 @@
-//! Ranks the differences between paired runs, and tells effects from chance.
+//! Ranks the differences between paired runs, and separates real effects from noise.
 
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Metric};
@@ -11,23 +11,23 @@ use crate::experiment::seeds::{Answers, Domain, Estimate};
 /// The number of paired seeds after which an unconfirmed difference counts as chance.
 pub(super) const MAX_SEEDS: usize = 8;
 
-/// A smaller relative change is not worth a sentence.
-const NOTICEABLE: f64 = 0.05;
+/// The smallest relative change that is reported.
+const MIN_CHANGE: f64 = 0.05;
 
 /// A harm that changes by this factor on every seed is beyond doubt.
-const OBVIOUS: f64 = 3.0;
+const OBVIOUS_FACTOR: f64 = 3.0;
 
 /// A change by less than this factor is small: reordered events often produce as much.
-const LARGE: f64 = 1.5;
+const LARGE_FACTOR: f64 = 1.5;
 
 /// With this many seeds, a major effect needs only the plain confidence interval.
 const MANY_SEEDS: usize = 20;
 
-/// The size from which an opposite effect is a trade-off.
+/// The minimum size at which an opposite effect counts as a trade-off.
 pub(super) const TRADE_OFF: f64 = 0.25;
 
 /// Metrics without a causal breakdown that are reported even when they are not displayed.
-const GENERAL: [&str; 6] = [
+const GENERAL_METRICS: [&str; 6] = [
     "mean",
     "mean_success",
     "p50_success",
@@ -90,7 +90,7 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// A failure is new even if the check was undecided before, but an undecided check is no cure.
+    /// The values before and after. An undecided check counts as passed before the change, and gives `None` after it.
     pub(super) fn values(self, runs: [&Answers; 2]) -> Option<[f64; 2]> {
         let [before, after] = runs.map(|run| self.value(run));
         Some([before.or(self.is_verdict().then_some(0.0))?, after?])
@@ -121,7 +121,7 @@ impl<'a> Subject<'a> {
             _ => (larger, 1e-6),
         };
         metric.unit.print(before) != metric.unit.print(after)
-            && (after - before).abs() > (scale * NOTICEABLE).max(floor)
+            && (after - before).abs() > (scale * MIN_CHANGE).max(floor)
     }
 
     /// The ratio of the larger harm to the smaller. An offset keeps a change from nothing to almost nothing small.
@@ -155,11 +155,11 @@ impl<'a> Subject<'a> {
     /// True for a metric that is reported only when it is displayed.
     pub(super) fn is_minor(self) -> bool {
         !self.is_verdict()
-            && !GENERAL.contains(&self.id())
+            && !GENERAL_METRICS.contains(&self.id())
             && Harm::of(self.id()).is_none_or(Harm::is_indirect)
     }
 
-    /// A verdict outweighs any metric, a wrong or failed request a slow one, and the typical request the slowest.
+    /// The ranking weight. Verdicts outrank metrics, errors outrank latency, and median latency outranks tail latency.
     fn weight(self, is_seen: bool) -> f64 {
         let (base, _) = split(self.id());
         let weight = match (base, Harm::of(base).filter(|harm| !harm.is_indirect())) {
@@ -205,11 +205,11 @@ impl Effect<'_> {
     /// Of the first `shown` seeds, the index of the one whose difference has the effect's direction and is closest to the mean.
     pub(super) fn typical_seed(&self, shown: usize) -> usize {
         let ratio = |[before, after]: [f64; 2]| (after - before) / (self.shown[1] - self.shown[0]);
-        let seen = self
+        let candidates = self
             .samples
             .iter()
             .filter(|(index, values)| *index < shown && ratio(*values) > 0.0);
-        let closest = seen.min_by(|left, right| {
+        let closest = candidates.min_by(|left, right| {
             (ratio(left.1) - 1.0)
                 .abs()
                 .total_cmp(&(ratio(right.1) - 1.0).abs())
@@ -231,7 +231,7 @@ impl Effect<'_> {
         })
     }
 
-    fn confirm(&self, is_last_look: bool) -> bool {
+    fn confirm(&self, is_final_round: bool) -> bool {
         let (subject, count) = (self.subject, self.samples.len());
         let values = || self.samples.iter().map(|(_, values)| *values);
         let sign = if self.has_risen() { 1.0 } else { -1.0 };
@@ -248,18 +248,18 @@ impl Effect<'_> {
         };
         let is_unanimous = differences.iter().all(|difference| *difference > 0.0);
         if subject.is_verdict() {
-            let is_lucky = !self.has_risen() && values().any(|[_, after]| after > 0.0);
-            return !is_lucky && (is_unanimous && count >= 3 || is_last_look && mean > margin);
+            let still_fails = !self.has_risen() && values().any(|[_, after]| after > 0.0);
+            return !still_fails && (is_unanimous && count >= 3 || is_final_round && mean > margin);
         }
         let Some(means) = means(&self.samples).filter(|means| subject.is_noticeable(*means)) else {
             return false;
         };
-        let is_large = subject.factor(means) >= LARGE && self.size >= TRADE_OFF;
+        let is_large = subject.factor(means) >= LARGE_FACTOR && self.size >= TRADE_OFF;
         let is_obvious = is_unanimous
             && (is_large && count >= MAX_SEEDS
-                || values().all(|values| subject.factor(values) >= OBVIOUS));
-        // Each of dozens of metrics, at each look, is another chance of a false positive.
-        let widening = match (is_large, is_last_look) {
+                || values().all(|values| subject.factor(values) >= OBVIOUS_FACTOR));
+        // Testing dozens of metrics in every round invites false positives, so the interval is widened.
+        let widening = match (is_large, is_final_round) {
             _ if count >= MANY_SEEDS && self.size >= TRADE_OFF => 1.0,
             (true, true) => 1.25,
             (true, false) | (false, true) => 1.75,

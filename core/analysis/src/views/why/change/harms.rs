@@ -9,7 +9,7 @@ use super::saturation::with_reason;
 use super::tally::{Growth, Tally};
 use super::{Clause, Pair};
 
-/// A mechanism with less than this ratio of a change does not explain it.
+/// The minimum fraction of a change that a mechanism must account for to explain it.
 const MIN_RATIO: f64 = 0.25;
 
 /// The cause that explains the growth of a total.
@@ -81,14 +81,14 @@ fn describe(
     let ((victims, consequence), shape) = (words::victims(harm), &pair.bad.plan.shape);
     let is_absolute = may_vanish && is_absent(pair.good, (harm, kind), growth);
     let (now, more) = (pair.pick("now", "no longer"), pair.pick("more", "fewer"));
-    let timed = words::duration(
+    let duration_phrase = words::duration(
         harm,
         growth.cause.mechanism,
         pair.pick("longer", "less time"),
         is_absolute.then_some(now),
     );
     let phrase = match (harm, growth.cause.mechanism) {
-        _ if timed.is_some() => timed?,
+        _ if duration_phrase.is_some() => duration_phrase?,
         (Harm::Backlog, mechanism) => {
             let (_, route) = pair
                 .bad
@@ -168,13 +168,13 @@ pub(super) fn retries(pair: Pair<'_>) -> Option<Clause> {
     })
 }
 
-/// The way in which the good run hides attempts that fail in both runs.
+/// Describes how the good run recovers from attempts that fail in both runs.
 fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
     let (good, bad) = (pair.good, pair.bad);
-    let hidden = good
+    let extra_fallbacks = good
         .tally(Harm::Fallbacks, None)
         .growth_since(&bad.tally(Harm::Fallbacks, None));
-    if hidden.is_some_and(|hidden| {
+    if extra_fallbacks.is_some_and(|hidden| {
         (hidden.cause.mechanism, &hidden.name) == (growth.cause.mechanism, &growth.name)
             && 2.0 * (hidden.high - hidden.low) > growth.high - growth.low
     }) {
@@ -188,7 +188,7 @@ fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
         Mechanism::TimedOut(_) => Outcome::Timeout,
         _ => return None,
     };
-    let failed = |run: &Profile| failed_attempts(run, &growth.name, outcome);
+    let failure_count = |run: &Profile| failed_attempts(run, &growth.name, outcome);
     let recovered = |run: &Profile| -> Vec<bool> {
         let routes = run.routes_to(&growth.name);
         let recoveries = run
@@ -199,7 +199,7 @@ fn remedy(pair: Pair<'_>, growth: &Growth) -> Option<&'static str> {
     };
     let retried = recovered(good);
     let is_hidden = 2.0 * growth.low < growth.high
-        && 2 * failed(good) >= failed(bad).max(1)
+        && 2 * failure_count(good) >= failure_count(bad).max(1)
         && retried.len() > 2 * recovered(bad).len();
     is_hidden.then_some(if retried.contains(&false) {
         "succeed in a retry"

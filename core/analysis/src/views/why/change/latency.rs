@@ -16,11 +16,11 @@ const TRACES_PER_PERCENTILE: usize = 24;
 /// The smallest factor by which the mean time of an activity must grow to explain a median.
 const MIN_FACTOR: f64 = 1.08;
 
-/// No route is named if all routes together grow by this many times as much.
-const SPREAD: f64 = 1.6;
+/// A route is not named if the growth over all routes exceeds its own by this factor.
+const SPREAD_FACTOR: f64 = 1.6;
 
 /// The smallest factor of the mean transit time that explains timeouts.
-const SLOWER_NETWORK: f64 = 2.0;
+const MIN_TRANSIT_FACTOR: f64 = 2.0;
 
 /// The requests that a latency metric describes.
 #[derive(Clone, Copy)]
@@ -86,11 +86,11 @@ impl<'a> Band<'a> {
                 distance(left).total_cmp(&distance(right))
             });
             // Requests with a different outcome can have a very different latency.
-            let similar = traces
+            let similar_count = traces
                 .iter()
                 .take_while(|trace| distance(trace) < latency / 4.0)
                 .count();
-            traces.truncate(similar.clamp(1, TRACES_PER_PERCENTILE));
+            traces.truncate(similar_count.clamp(1, TRACES_PER_PERCENTILE));
         }
         traces
     }
@@ -137,33 +137,34 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause>
     if band.statistic == "p50" && bad_time < good_time * MIN_FACTOR {
         return clause(pair, band.mean(), id);
     }
-    let is_spread = high.sum(mechanism) - low.sum(mechanism) > SPREAD * (growth.high - growth.low);
-    let [few, many] = [
+    let is_spread =
+        high.sum(mechanism) - low.sum(mechanism) > SPREAD_FACTOR * (growth.high - growth.low);
+    let [good_calls, bad_calls] = [
         calls(good, &fast, &growth.name),
         calls(bad, &slow, &growth.name),
     ];
     let activity = words::activity(delay);
     let activity = match delay {
-        Delay::Network if is_spread && many <= 2.0 => {
+        Delay::Network if is_spread && bad_calls <= 2.0 => {
             "on the network, over several hops".to_owned()
         }
         Delay::Retransmission if is_spread => "waiting for lost packets".to_owned(),
-        Delay::Network if many > few.max(1.0) => format!(
+        Delay::Network if bad_calls > good_calls.max(1.0) => format!(
             "{activity}, as the calls per request go from {} to {}",
-            pair.pick(few, many),
-            pair.pick(many, few)
+            pair.pick(good_calls, bad_calls),
+            pair.pick(bad_calls, good_calls)
         ),
-        Delay::Network if many > 1.0 && many == few => {
-            format!("{activity}, which each crosses in {many} calls")
+        Delay::Network if bad_calls > 1.0 && bad_calls == good_calls => {
+            format!("{activity}, which each crosses in {bad_calls} calls")
         }
         _ => activity,
     };
-    let reach =
+    let traffic_prefix =
         (delay == Delay::Work && band.statistic == "mean" && is_reached_more(pair, &growth))
             .then(|| pair.pick("more calls reach @, so ", "fewer calls reach @, so "));
     let phrase = format!(
         "{}{} spend {} {activity}",
-        reach.unwrap_or_default(),
+        traffic_prefix.unwrap_or_default(),
         band.victims(&[good, bad]),
         pair.pick("longer", "less time")
     );
@@ -175,7 +176,7 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>, id: &str) -> Option<Clause>
 
 /// True if the number of calls per request, more than their length, explains the growth of the time at a node.
 fn is_reached_more(pair: Pair<'_>, growth: &Growth) -> bool {
-    let [few, many] = [pair.good, pair.bad].map(|run| {
+    let [good_calls, bad_calls] = [pair.good, pair.bad].map(|run| {
         let calls: f64 = run
             .routes_to(&growth.name)
             .iter()
@@ -183,7 +184,7 @@ fn is_reached_more(pair: Pair<'_>, growth: &Growth) -> bool {
             .sum();
         calls / run.value("offered").unwrap_or(f64::NAN)
     });
-    many / few > (growth.high / growth.low).sqrt().max(MIN_FACTOR)
+    bad_calls / good_calls > (growth.high / growth.low).sqrt().max(MIN_FACTOR)
 }
 
 /// The reason for timeouts during processing that takes as long as before: the network has used up the rest of the time.
@@ -203,7 +204,7 @@ pub(super) fn slower_transit(pair: Pair<'_>, growth: &Growth) -> Option<String> 
     };
     let applies = pair.is_single
         && growth.cause.mechanism == Mechanism::TimedOut(Delay::Work)
-        && factor(Delay::Network) > SLOWER_NETWORK
+        && factor(Delay::Network) > MIN_TRANSIT_FACTOR
         && factor(Delay::Work) < MIN_FACTOR;
     applies.then(|| {
         format!(

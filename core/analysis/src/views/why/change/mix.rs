@@ -11,13 +11,13 @@ use super::profile::Profile;
 /// The mix explains a change if restoring it removes this ratio of the change.
 const MIN_RATIO: f64 = 0.75;
 
-/// The smallest change of a type's share. Less is chance, as when a percentile lies between two types.
+/// The smallest change in a request type's share that counts. Smaller shifts are noise, as when a percentile lies between two types.
 const MIN_SHIFT: f64 = 0.02;
 
 /// A measured request.
 #[derive(Debug)]
 pub(super) struct Latency {
-    /// Its id and arrival time, which identify it in another run with the same workload.
+    /// The request's id and arrival time, which identify it in another run with the same workload.
     pub(super) arrival: (u32, Instant),
     pub(super) seconds: f64,
     pub(super) kind: RequestKind,
@@ -28,10 +28,10 @@ fn requests<'a>(
     run: &'a Profile,
     band: Band<'_>,
 ) -> impl Iterator<Item = &'a Latency> + Clone + use<'a> {
-    let has_failures = !band.only_successes;
+    let includes_failures = !band.only_successes;
     run.latencies
         .iter()
-        .filter(move |request| request.is_success || has_failures)
+        .filter(move |request| request.is_success || includes_failures)
 }
 
 /// The share of each request type.
@@ -45,10 +45,10 @@ fn shares(run: &Profile, band: Band<'_>) -> Vec<f64> {
 }
 
 /// The band's statistic, if the request types had these shares.
-fn reweighted(run: &Profile, band: Band<'_>, wanted: &[f64]) -> Option<f64> {
+fn reweighted(run: &Profile, band: Band<'_>, target_shares: &[f64]) -> Option<f64> {
     let actual = shares(run, band);
     let weight = |request: &Latency| {
-        wanted[usize::from(request.kind.0)] / actual[usize::from(request.kind.0)]
+        target_shares[usize::from(request.kind.0)] / actual[usize::from(request.kind.0)]
     };
     statistic(run, band, &weight)
 }
@@ -64,10 +64,10 @@ fn statistic(run: &Profile, band: Band<'_>, weight: &dyn Fn(&Latency) -> f64) ->
                 / total,
         );
     };
-    let mut left = total * format!("0.{digits}").parse::<f64>().ok()?;
+    let mut remaining_weight = total * format!("0.{digits}").parse::<f64>().ok()?;
     let at_rank = latencies.find(|request| {
-        left -= weight(request);
-        left <= 0.0
+        remaining_weight -= weight(request);
+        remaining_weight <= 0.0
     });
     at_rank.map(|request| request.seconds)
 }
@@ -79,34 +79,35 @@ pub(super) fn is_survivorship(pair: Pair<'_>, band: Band<'_>) -> bool {
 
 /// The ratio of a change that disappears if the slower run counts only the survivors of the faster run.
 fn removed_by_survivors(Pair { good, bad, .. }: Pair<'_>, band: Band<'_>) -> Option<f64> {
-    let kept = good.value("availability")? / bad.value("availability")?;
-    let fates: SortedMap<_, _> = good
+    let survivor_ratio = good.value("availability")? / bad.value("availability")?;
+    let good_outcomes: SortedMap<_, _> = good
         .latencies
         .iter()
         .map(|request| (request.arrival, request.is_success))
         .collect();
-    let is_paired = fates.len() == bad.latencies.len()
+    let is_paired = good_outcomes.len() == bad.latencies.len()
         && bad
             .latencies
             .iter()
-            .all(|request| fates.contains_key(&request.arrival));
-    // A fault at another time fails other requests, and not more of them.
+            .all(|request| good_outcomes.contains_key(&request.arrival));
+    // Moving a fault in time changes which requests fail rather than how many.
     let flipped = |is_success: bool| {
         bad.latencies
             .iter()
             .filter(|request| {
                 request.is_success == is_success
-                    && fates.get(&request.arrival) == Some(&!is_success)
+                    && good_outcomes.get(&request.arrival) == Some(&!is_success)
             })
             .count()
     };
     if is_paired && 2 * flipped(false) > flipped(true) {
         return None;
     }
-    let slowest = requests(bad, band).nth((requests(bad, band).count() as f64 * kept) as usize)?;
+    let slowest =
+        requests(bad, band).nth((requests(bad, band).count() as f64 * survivor_ratio) as usize)?;
     // Without the same arrivals, the fastest requests stand for the survivors. That would explain away any tail.
     let survives = |request: &Latency| match band.statistic {
-        _ if is_paired => fates.get(&request.arrival) == Some(&true),
+        _ if is_paired => good_outcomes.get(&request.arrival) == Some(&true),
         "p50" => request.seconds <= slowest.seconds,
         _ => true,
     };

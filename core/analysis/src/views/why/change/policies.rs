@@ -1,4 +1,4 @@
-//! The policy that one of two designs has, where the runs show its effect on a cause.
+//! Names the policy that differs between two designs, if the runs show its effect on a cause.
 
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Jitter;
@@ -10,11 +10,11 @@ use super::Pair;
 use super::profile::Profile;
 use super::tally::Growth;
 
-/// Jitter has an effect if the retries without it are this many times as many, or peak this many times as high.
+/// Jitter has an effect if removing it raises the retry ratio or the peak load by this factor.
 const HERD_FACTOR: f64 = 1.2;
 
-/// A hedge budget is exhausted from this ratio of it.
-const EXHAUSTED: f64 = 0.9;
+/// A hedge budget counts as exhausted once this fraction is used.
+const EXHAUSTED_RATIO: f64 = 0.9;
 
 /// The clause that precedes a cause. With several changes, another setting may have the same effect, so there is none.
 pub(super) fn reason(pair: Pair<'_>, growth: &Growth) -> Option<String> {
@@ -59,12 +59,12 @@ fn extra_attempts(run: &Profile, route: usize) -> f64 {
 
 fn jitter(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
     let backoff = |run: &Profile, route: usize| run.plan.settings[0].routes[route].retry.backoff;
-    let (spread, fixed) = (backoff(pair.good, good), backoff(pair.bad, bad));
+    let (jittered, fixed) = (backoff(pair.good, good), backoff(pair.bad, bad));
     let is_herd = extra_attempts(pair.bad, bad) > HERD_FACTOR * extra_attempts(pair.good, good)
         || pair.bad.peaks[bad] > HERD_FACTOR * pair.good.peaks[good];
     (is_herd
-        && spread.growth == fixed.growth
-        && spread.jitter != Jitter::None
+        && jittered.growth == fixed.growth
+        && jittered.jitter != Jitter::None
         && fixed.jitter == Jitter::None)
         .then(|| {
             pair.pick(
@@ -80,7 +80,7 @@ fn hedge_budget(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str>
         let hedge = settings
             .hedge
             .filter(|hedge| settings.retry.attempts <= 1 && hedge.budget < 1000)?;
-        Some(extra_attempts(run, route) * 1000.0 >= EXHAUSTED * f64::from(hedge.budget))
+        Some(extra_attempts(run, route) * 1000.0 >= EXHAUSTED_RATIO * f64::from(hedge.budget))
     };
     (is_exhausted(pair.bad, bad)? && !is_exhausted(pair.good, good)?).then(|| {
         pair.pick(
@@ -90,7 +90,7 @@ fn hedge_budget(pair: Pair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str>
     })
 }
 
-/// A queue that requests wait in serves them in another order. Any change of load from retries follows from that.
+/// The clause for a changed queue discipline, if the cause is queueing. Any change in retry load is a consequence.
 fn queue_order(pair: Pair<'_>, growth: &Growth) -> Option<String> {
     let order = |run: &Profile| {
         Some(
@@ -107,9 +107,9 @@ fn queue_order(pair: Pair<'_>, growth: &Growth) -> Option<String> {
         Order::Priority => "@ lets requests of higher priority overtake",
         Order::Shares => "@ shares its threads between priorities",
     };
-    let waits = matches!(
+    let is_queueing = matches!(
         growth.cause.mechanism,
         Mechanism::Spent(Delay::Queue) | Mechanism::TimedOut(Delay::Queue)
     );
-    (waits && good != bad).then(|| growth.locate(phrase, &pair.bad.plan.shape))
+    (is_queueing && good != bad).then(|| growth.locate(phrase, &pair.bad.plan.shape))
 }

@@ -49,7 +49,7 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, Need> {
 fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result<Change, Need> {
     let (mut confirmed, mut doubtful): (Vec<_>, Vec<_>) =
         effects.iter().partition(|effect| effect.is_confirmed);
-    // Beside a table of several seeds, a verdict that fails about as often as before is no news.
+    // When several seeds are displayed, a verdict that fails about as often as before is not reported.
     doubtful.retain(|effect| {
         effect.subject.is_verdict()
             && (study.shown == 1 || effect.shown.contains(&0.0) || effect.is_significant())
@@ -60,24 +60,24 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
         .and_then(|effect| seed_dependent_verdict(study, effect));
     if confirmed.is_empty() {
         return Ok(Change::neutral(
-            &by_chance.unwrap_or_else(|| unconfirmed(effects, seeds)),
+            &by_chance.unwrap_or_else(|| inconclusive_sentence(effects, seeds)),
         ));
     }
-    let index = asked_side(study, &confirmed, leading(study, &confirmed)?);
+    let index = prefer_topic(study, &confirmed, lead_index(study, &confirmed)?);
     confirmed[..=index].rotate_right(1);
     let (lead, mut causes) = (confirmed[0], Vec::new());
-    let (settings, credit) = responsible(study, lead)?;
-    let mut first = lead_clause(study, &confirmed, &credit, &mut causes)?;
+    let (settings, credit) = responsible_settings(study, lead)?;
+    let mut lead_text = lead_clause(study, &confirmed, &credit, &mut causes)?;
     let is_steady = !effects
         .iter()
         .any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
     if causes.is_empty() && is_steady && lead.subject.is_minor() && !lead.is_seen {
-        first += ", while availability and median latency barely change";
+        lead_text += ", while availability and median latency barely change";
     }
     let trade_off = confirmed
         .iter()
         .find(|effect| is_trade_off(lead, effect, &confirmed));
-    let second = match (
+    let follow_up = match (
         by_chance.filter(|_| violation.is_some() || !lead.subject.is_verdict()),
         trade_off,
     ) {
@@ -91,7 +91,7 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
         (_, None) => headline(study, &confirmed, &mut causes)?,
     };
     Ok(Change {
-        says: format!("{}.{second}", capital(&first)),
+        says: format!("{}.{follow_up}", capital(&lead_text)),
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
         settings,
@@ -99,8 +99,8 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
     })
 }
 
-/// The sentence for differences of which none is confirmed. It names the largest whose plain confidence interval excludes zero.
-fn unconfirmed(effects: &[Effect<'_>], seeds: usize) -> String {
+/// The sentence used when no effect is confirmed. It names the largest effect whose unadjusted confidence interval excludes zero.
+fn inconclusive_sentence(effects: &[Effect<'_>], seeds: usize) -> String {
     match effects.iter().find(|effect| {
         (effect.is_seen || !effect.subject.is_minor())
             && !effect.subject.is_verdict()
@@ -117,18 +117,18 @@ fn unconfirmed(effects: &[Effect<'_>], seeds: usize) -> String {
 }
 
 /// The index of the largest effect that a step asks about, if it opposes the effect at `lead`; otherwise `lead`.
-fn asked_side(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> usize {
-    let asked = confirmed
+fn prefer_topic(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> usize {
+    let topic_index = confirmed
         .iter()
         .position(|effect| study.topics.iter().any(|id| id == effect.subject.id()));
-    asked
+    topic_index
         .filter(|index| is_trade_off(confirmed[*index], confirmed[lead], confirmed))
         .unwrap_or(lead)
 }
 
-/// The index of the effect to lead with. Of verdicts that change together, it is the verdict whose harm leads to the others.
-/// A latency that moves only because other requests succeed gives way to availability.
-fn leading(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, Need> {
+/// The index of the effect to report first. Among verdicts that change together, the verdict with the root harm wins. Availability wins over a latency
+/// change that is only survivorship bias.
+fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, Need> {
     let failures = confirmed
         .iter()
         .position(|effect| Harm::of(effect.subject.id()) == Some(Harm::Failures));
@@ -137,7 +137,7 @@ fn leading(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, Need
     {
         return Ok(index);
     }
-    // The failures of one request type give way to a larger change of all failures.
+    // A larger change in all failures takes precedence over the failures of one request type.
     let gain = |effect: &Effect<'_>| effect.shown[1] - effect.shown[0];
     if let Some(index) = failures
         && Harm::of(split(confirmed[0].subject.id()).0) == Some(Harm::Failures)
@@ -145,7 +145,7 @@ fn leading(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, Need
     {
         return Ok(index);
     }
-    if let Some(index) = beside_shared_cause(study, confirmed)? {
+    if let Some(index) = skip_shared_cause(study, confirmed)? {
         return Ok(index);
     }
     let mut harms = Vec::new();
@@ -164,7 +164,7 @@ fn leading(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, Need
 }
 
 /// If the largest harm and an opposite harm have one cause, that cause has not changed. Returns the next harm with another cause.
-fn beside_shared_cause(
+fn skip_shared_cause(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
 ) -> Result<Option<usize>, Need> {
@@ -179,13 +179,13 @@ fn beside_shared_cause(
     else {
         return Ok(None);
     };
-    let typed = |effect: &Effect<'_>| -> Result<_, Need> {
+    let cause_of = |effect: &Effect<'_>| -> Result<_, Need> {
         Ok(cause(study, effect)?.and_then(|clause| Some(clause.cause?.0)))
     };
-    let shared = typed(lead)?;
-    if shared.is_some() && shared == typed(opposite)? {
+    let shared = cause_of(lead)?;
+    if shared.is_some() && shared == cause_of(opposite)? {
         for (index, effect) in confirmed.iter().enumerate() {
-            if is_harm(effect) && typed(effect)?.is_some_and(|cause| Some(cause) != shared) {
+            if is_harm(effect) && cause_of(effect)?.is_some_and(|cause| Some(cause) != shared) {
                 return Ok(Some(index));
             }
         }
@@ -202,10 +202,10 @@ fn headline(
     let (lead, is_latency) = (confirmed[0], |effect: &Effect<'_>| {
         Band::of(split(effect.subject.id()).0, None).is_some()
     });
-    let seen = confirmed
+    let displayed_effect = confirmed
         .iter()
         .find(|effect| effect.is_seen && !(is_latency(effect) && is_latency(lead)));
-    let clause = match seen.filter(|_| !lead.is_seen && !lead.subject.is_verdict()) {
+    let clause = match displayed_effect.filter(|_| !lead.is_seen && !lead.subject.is_verdict()) {
         Some(effect) if cause(study, lead)?.is_some() => cite(study, effect, causes)?,
         _ => None,
     };
@@ -214,7 +214,7 @@ fn headline(
         .unwrap_or_default())
 }
 
-/// True for a sizeable effect against the largest one that is more than its flip side.
+/// True if a sizeable effect opposes `lead` and is not merely a by-product of it.
 fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>]) -> bool {
     let base = split(effect.subject.id()).0;
     let has_availability_moved = confirmed.iter().any(|other| {
@@ -244,7 +244,7 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
             .is_some_and(|is_better| lead.is_better() == Some(!is_better))
 }
 
-/// The clause for the largest effect. If that has no measured cause, the next effect in its direction that has one joins it.
+/// The clause for the largest effect. If its cause is unknown, the next explained effect in the same direction is appended.
 fn lead_clause(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
@@ -394,13 +394,13 @@ fn cause(study: &ChangeStudy, effect: &Effect<'_>) -> Result<Option<Clause>, Nee
             .get(id)
             .and_then(|harm| harm.metric());
         let good = if is_worse { BEFORE } else { AFTER };
-        let remains = (0..study.shown)
+        let harm_remains = (0..study.shown)
             .filter_map(|index| study.answers(good, index).ok()?.value(metric?))
             .any(|value| value > 0.0);
         return Ok(violation(
             pair()?,
             effect,
-            may_vanish && (study.shown == 1 || !remains),
+            may_vanish && (study.shown == 1 || !harm_remains),
         ));
     };
     let (base, kind) = split(id);
@@ -452,7 +452,10 @@ fn influences(
 }
 
 /// Undoes each of several settings. Returns the paths of those that produce an effect, and the words that name them.
-fn responsible(study: &ChangeStudy, effect: &Effect<'_>) -> Result<(Vec<String>, String), Need> {
+fn responsible_settings(
+    study: &ChangeStudy,
+    effect: &Effect<'_>,
+) -> Result<(Vec<String>, String), Need> {
     use Influence::{Dispensable, Needed, Unknown};
     let mut by_setting = influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
     // A harmless setting reshuffles events, and so may seem needed on a few seeds.
@@ -465,7 +468,7 @@ fn responsible(study: &ChangeStudy, effect: &Effect<'_>) -> Result<(Vec<String>,
         by_setting = influences(study, effect.subject, MAX_SEEDS)?;
     }
     // Undoing one of two settings leaves the other alone.
-    let named = match by_setting[..] {
+    let reported_influence = match by_setting[..] {
         [Dispensable, Dispensable] => Dispensable,
         [Dispensable, Unknown] | [Unknown, Dispensable] => Unknown,
         _ => Needed,
@@ -474,10 +477,10 @@ fn responsible(study: &ChangeStudy, effect: &Effect<'_>) -> Result<(Vec<String>,
         .undone
         .iter()
         .zip(&by_setting)
-        .filter(|(_, influence)| **influence == named);
+        .filter(|(_, influence)| **influence == reported_influence);
     let paths: Vec<_> = paths.map(|((path, _), _)| path.clone()).collect();
     let words = match paths.len() {
-        _ if named == Dispensable => ", with either of the two changes".to_owned(),
+        _ if reported_influence == Dispensable => ", with either of the two changes".to_owned(),
         1 | 2 => format!(", due to {}", paths.join(" and ")),
         _ => String::new(),
     };

@@ -7,14 +7,14 @@ use serde_json::Value;
 
 use crate::experiment::seeds::Estimate;
 
-/// With more differences, none is undone or named.
+/// The maximum number of differing settings. Above this limit, no setting is undone or named.
 const MAX_SETTINGS: usize = 4;
 
 /// A setting matters if undoing it removes more than this ratio of an effect.
 const MIN_RATIO: f64 = 0.3;
 
 /// The top-level keys that cannot change a metric.
-const PRESENTATION: [&str; 7] = [
+const PRESENTATION_KEYS: [&str; 7] = [
     "id",
     "title",
     "story",
@@ -24,8 +24,8 @@ const PRESENTATION: [&str; 7] = [
     POSITIONS,
 ];
 
-/// An object with another value for one of these keys has other settings, so it differs as a whole.
-const TAGS: [&str; 4] = ["kind", "mode", "fault", "loop"];
+/// The keys that select an object's variant. If the variant changes, the whole object counts as one difference.
+const VARIANT_KEYS: [&str; 4] = ["kind", "mode", "fault", "loop"];
 
 /// Each differing setting's path, with the later design in which it is undone. It is empty for a single setting, and `None` beyond [`MAX_SETTINGS`].
 pub(super) fn undone(
@@ -50,12 +50,12 @@ pub(super) fn undone(
     (changed.len() <= MAX_SETTINGS).then(|| changed.into_iter().map(undo).collect())
 }
 
-/// True if one control makes the whole change. To its reader, that is one setting.
+/// True if a single control accounts for the whole change, which the user then sees as one setting.
 fn is_one_control(before: &Document, after: &Document) -> bool {
-    let mut moved = controls(after, before)
+    let mut changed_controls = controls(after, before)
         .into_iter()
         .filter(|control| control.text != control.original);
-    moved.any(|control| {
+    changed_controls.any(|control| {
         let mut document = before.clone();
         apply(&mut document, &control.name, &control.text).is_ok()
             && document.scenario().ok() == after.scenario().ok()
@@ -71,7 +71,7 @@ fn differences(
 ) {
     let keys: Vec<_> = path.iter().map(String::as_str).collect();
     if old == new
-        || matches!(keys[..], [key] if PRESENTATION.contains(&key))
+        || matches!(keys[..], [key] if PRESENTATION_KEYS.contains(&key))
         || matches!(keys[..], ["nodes", _, "label"])
     {
         return;
@@ -93,7 +93,7 @@ fn differences(
             children.push((name.map_or(index.to_string(), str::to_owned), old, new));
         }
     } else if is_container
-        || old.is_object() && new.is_object() && TAGS.iter().all(|tag| old[tag] == new[tag])
+        || old.is_object() && new.is_object() && VARIANT_KEYS.iter().all(|tag| old[tag] == new[tag])
     {
         let [old_keys, new_keys] = [old, new].map(|value| {
             value
@@ -132,13 +132,15 @@ impl Influence {
             .map(|[before, after, _]| after - before)
             .sum::<f64>()
             / samples.len() as f64;
-        let removed: Vec<_> = samples
+        let removed_ratios: Vec<_> = samples
             .iter()
             .map(|[_, after, undone]| (after - undone) / effect)
             .collect();
-        match Estimate::of(&removed).filter(|_| effect != 0.0) {
+        match Estimate::of(&removed_ratios).filter(|_| effect != 0.0) {
             Some(ratio) if ratio.mean <= MIN_RATIO => Self::Dispensable,
-            Some(ratio) if ratio.is_clear() || removed.iter().all(|ratio| *ratio > MIN_RATIO) => {
+            Some(ratio)
+                if ratio.is_clear() || removed_ratios.iter().all(|ratio| *ratio > MIN_RATIO) =>
+            {
                 Self::Needed
             }
             _ => Self::Unknown,

@@ -1,7 +1,7 @@
 //! Runs the simulations that an explanation needs, in slices.
 //!
-//! The explanation is a pure function of the runs so far, which either concludes or names the next run. Runs outlast their question,
-//! because a drag compares with the same design again and again.
+//! The explanation is a pure function of the runs so far, which either concludes or names the next run. Runs are cached across comparisons, because
+//! dragging a control reuses the same baseline design.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ use crate::experiment::{
     seeds::{Answers, Design},
 };
 
-/// The number of designs of earlier questions whose runs are kept.
+/// The number of designs from earlier comparisons whose runs stay cached.
 const KEPT_DESIGNS: usize = 2;
 
 /// The displayed results that the explanation must match.
@@ -90,12 +90,12 @@ impl ChangeStudy {
         scope: Scope,
         focus: &[String],
     ) -> Result<(), Issues> {
-        let mut earlier = std::mem::take(self).designs;
-        let mut runs = |document: &Document| match earlier
+        let mut cached_designs = std::mem::take(self).designs;
+        let mut runs = |document: &Document| match cached_designs
             .iter()
             .position(|runs| runs.document == *document)
         {
-            Some(index) => Ok(earlier.remove(index)),
+            Some(index) => Ok(cached_designs.remove(index)),
             None => experiment::plan(document).map(|plan| Runs {
                 document: document.clone(),
                 plan: Arc::new(plan),
@@ -116,7 +116,7 @@ impl ChangeStudy {
             self.designs.extend(design);
         }
         self.designs.extend(
-            earlier
+            cached_designs
                 .into_iter()
                 .take(KEPT_DESIGNS)
                 .map(|runs| Runs { task: None, ..runs }),

@@ -11,7 +11,7 @@ use super::super::{Place, words};
 /// A process is named if it accounts for at least this fraction of its node's amount.
 const DOMINANT_SHARE: f64 = 0.95;
 
-/// By mechanism and the name of a node or route: the amount at each of its places.
+/// The amount at each place, keyed by mechanism and by node or route name.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Tally(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
 
@@ -26,7 +26,7 @@ pub(super) struct Growth {
 }
 
 impl Growth {
-    /// Stops naming a single replica if earlier attempts met the same fate at its peers: it is then only the last one tried.
+    /// Stops blaming a single replica if earlier attempts failed in the same way at its peers.
     pub(super) fn with_retries(mut self, retries: &[Part], shape: &Shape) -> Self {
         let Cause { mechanism, place } = self.cause;
         self.is_exact &= !retries.iter().any(|Part { cause, .. }| {
@@ -142,7 +142,7 @@ impl Tally {
     }
 }
 
-/// One representative of the failures that share an origin. A change may only turn one of them into another.
+/// Maps failures with a common origin to one representative, since a change may merely swap one symptom for another.
 fn origin(mechanism: Mechanism) -> Mechanism {
     match mechanism {
         Mechanism::Unfinished(delay) => origin(Mechanism::TimedOut(delay)),
