@@ -175,7 +175,7 @@ fn pass_count_row(name: &str, answers: &[Vec<Answers>]) -> Html {
         html! { <td class={(failures > 0).then_some("broken")}>{ text }</td> }
     };
     html! {
-        <tr key={name.to_owned()} data-pass_count_row={name.to_owned()}>
+        <tr key={name.to_owned()} data-judged={name.to_owned()}>
             <th scope="row">{ name }</th>
             { for answers.iter().map(pass_count_cell) }
             if answers.len() == 2 {
