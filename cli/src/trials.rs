@@ -20,7 +20,7 @@ pub(crate) fn run_experiment<E: Experiment + Send>(
     let has_panicked = AtomicBool::new(false);
     let worker = || {
         if let Err(cause) = panic::catch_unwind(AssertUnwindSafe(|| {
-            work(&shared_state, &has_panicked, &on_progress)
+            work(&shared_state, &has_panicked, &on_progress);
         })) {
             // Wake the other workers, which may be waiting for this worker's result.
             has_panicked.store(true, Ordering::Relaxed);

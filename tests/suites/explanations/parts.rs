@@ -166,7 +166,8 @@ fn a_quorum_write_takes_one_sync_and_one_round_trip() {
 /// Renders `figure` every 250 ms from 2 s to 5 s and returns the frames as debug text.
 fn render_frames(scenario: &Value, figure: &str) -> String {
     let run = labs::run(&document(scenario), 1);
-    let replay = Replay::new(run.plan, run.recording);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    netsplit_core::internal::measure_causes(&replay, &run);
     let query = netsplit_core::internal::Query {
         id: figure,
         is_playing: true,
@@ -187,8 +188,10 @@ fn a_figure_blames_the_policy_that_rejects_at_that_instant() {
     scenario["calls"] = json!({ "app->target": { "bulkhead": { "permits": 2 }, "breaker": {} } });
     scenario["faults"] = json!([{ "fault": "crash", "target": "target", "at": "8s" }]);
     let frames = render_frames(&scenario, "system");
-    assert!(frames.contains("The bulkhead rejects") && frames.contains("bulkhead full"));
-    assert!(!frames.contains("breaker"));
+    assert!(frames.contains("The bulkhead for target is full") && frames.contains("bulkhead full"));
+    // The gate itself is labelled.
+    assert!(!frames.replace("Circuit breaker", "").contains(" breaker"));
+    assert!(!frames.contains("breaker open"));
 }
 
 #[test]

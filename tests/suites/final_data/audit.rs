@@ -140,10 +140,10 @@ impl<'a> Audit<'a> {
             pending_commit.request = request;
             match change {
                 TransactionChange::Read { item, commit } => {
-                    pending_commit.reads.extend([(item, commit)])
+                    pending_commit.reads.extend([(item, commit)]);
                 }
                 TransactionChange::Wrote { item, value } => {
-                    pending_commit.writes.extend([(item, value)])
+                    pending_commit.writes.extend([(item, value)]);
                 }
                 TransactionChange::Committed { commit } => {
                     let duplicate = commits.insert(commit, std::mem::take(&mut pending_commit));

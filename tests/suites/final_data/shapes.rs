@@ -81,7 +81,7 @@ fn reshape(scenario: &mut Value, shape: SagaShape) {
         }
         SagaShape::UndoByEvent => move_to_consumer(scenario, "undo-c0"),
         SagaShape::UndoRepeatsStep => {
-            transaction_step(scenario, "undo-c0")["transaction"] = json!("do-c0")
+            transaction_step(scenario, "undo-c0")["transaction"] = json!("do-c0");
         }
         SagaShape::UndoAtOtherDatabase => {
             transaction_step(scenario, "undo-c0")["at"] = json!("archive");

@@ -197,7 +197,7 @@ fn corrupt_read(rng: &mut Dice, history: &mut History) {
         1 | 2 if len > 1 => version.swap(random_index(rng, len - 1), len - 1),
         3 if len > 0 => version[random_index(rng, len)] = value,
         4 | 5 if original.model == Model::ListAppend => {
-            version.insert(random_index(rng, len + 1), value)
+            version.insert(random_index(rng, len + 1), value);
         }
         _ => original.model.write(version, value),
     }

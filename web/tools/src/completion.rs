@@ -105,7 +105,7 @@ fn detail(schema: &'static Value) -> String {
 fn values(document: &Value, item: &Item<'_>) -> Vec<Value> {
     let mut completions = Vec::new();
     let mut offer = |label: &str, help: &str| {
-        add_completion(&mut completions, json!({ "label": label, "help": help }))
+        add_completion(&mut completions, json!({ "label": label, "help": help }));
     };
     let forms = item.forms();
     for form in &forms {

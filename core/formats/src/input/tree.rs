@@ -189,7 +189,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
         match &mut event {
             Event::StreamEnd => return Ok(builder.documents),
             Event::Scalar(text, ..) if is_padded => {
-                *text = text.replace(COLON_SPACE_TAB, COLON_TAB)
+                *text = text.replace(COLON_SPACE_TAB, COLON_TAB);
             }
             _ => {}
         }

@@ -85,9 +85,10 @@ impl SessionClient {
         });
         let mut state = self.0.borrow_mut();
         state.client = Some(client);
-        match state.checkpoint.take() {
-            Some(checkpoint) => state.send(&Input::Resume(&checkpoint)),
-            None => (state.moving, state.started, state.completed) = (None, None, None),
+        if let Some(checkpoint) = state.checkpoint.take() {
+            state.send(&Input::Resume(&checkpoint));
+        } else {
+            (state.moving, state.started, state.completed) = (None, None, None);
         }
     }
 
