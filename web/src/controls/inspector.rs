@@ -55,7 +55,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
     let scroll_dependencies = (node_ref.clone(), props.selection.clone());
     use_effect_with(scroll_dependencies, |(node_ref, ..)| {
-        scroll_to_top(node_ref)
+        scroll_to_top(node_ref);
     });
     use_scroll_into_view(props);
     let (presets, load_defaults) = use_product_defaults(props);

@@ -151,7 +151,7 @@ fn requests(
     };
     let reset_dispatch = dispatch.clone();
     let show_slowest = move |_: MouseEvent| {
-        reset_dispatch.dispatch(Action::TraceRequests(WantedRequests::Slowest))
+        reset_dispatch.dispatch(Action::TraceRequests(WantedRequests::Slowest));
     };
     html! {
         <>

@@ -53,8 +53,10 @@ pub(super) fn of_factor(
         // The other mechanisms break linearizability without a duplicate.
         Factor::DuplicateWrite(node)
             if symptom.is_violation
-                && (cause.mechanism == Mechanism::OlderTimestamp
-                    || cause.mechanism.delay().is_some()) =>
+                && (matches!(
+                    cause.mechanism,
+                    Mechanism::Overwritten | Mechanism::OlderTimestamp
+                ) || cause.mechanism.delay().is_some()) =>
         {
             let route = routes_to(node).find(|route| calls[*route].retry.attempts > 1)?;
             (unset(route, "retry.idempotent_only")?, "true".to_owned())
