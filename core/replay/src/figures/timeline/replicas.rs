@@ -68,30 +68,7 @@ impl Replicas {
         to: Instant,
     ) -> Drawing {
         let (x, mut drawing) = (|at| fraction(from, to, at), Drawing::default());
-        for (&process, rank) in self.processes.iter().zip(0..) {
-            let shape = &plan.shape.topology.processes[process as usize];
-            let mut lane = Lane {
-                rank,
-                ..Lane::new(&shape.name, &shape.label)
-            };
-            let process_states = &self.history.process_states[process as usize];
-            let ends = process_states
-                .iter()
-                .skip(1)
-                .map(|process_state| process_state.since)
-                .chain([recording.end]);
-            for (process_state, end) in process_states.iter().zip(ends) {
-                if process_state.status != Status::Absent
-                    && process_state.since < to
-                    && from < end
-                    && process_state.since < end
-                {
-                    lane.bars
-                        .push(state_label(process_state).during(x(process_state.since), x(end)));
-                }
-            }
-            drawing.lanes.push(lane);
-        }
+        self.add_lanes(plan, recording, &mut drawing, (from, to));
         self.add_verdicts(recording, &mut drawing, (from, to));
         let operations = &recording.operations;
         let [first, last] =
@@ -136,6 +113,41 @@ impl Replicas {
             drawing.callout = tally_outages(&mut drawing, &failures);
         }
         drawing
+    }
+
+    /// Adds a lane for each process, with its states in a time range.
+    fn add_lanes(
+        &self,
+        plan: &Plan,
+        recording: &Recording,
+        drawing: &mut Drawing,
+        (from, to): (Instant, Instant),
+    ) {
+        let x = |at| fraction(from, to, at);
+        for (&process, rank) in self.processes.iter().zip(0..) {
+            let shape = &plan.shape.topology.processes[process as usize];
+            let mut lane = Lane {
+                rank,
+                ..Lane::new(&shape.name, &shape.label)
+            };
+            let process_states = &self.history.process_states[process as usize];
+            let ends = process_states
+                .iter()
+                .skip(1)
+                .map(|process_state| process_state.since)
+                .chain([recording.end]);
+            for (process_state, end) in process_states.iter().zip(ends) {
+                if process_state.status != Status::Absent
+                    && process_state.since < to
+                    && from < end
+                    && process_state.since < end
+                {
+                    lane.bars
+                        .push(state_label(process_state).during(x(process_state.since), x(end)));
+                }
+            }
+            drawing.lanes.push(lane);
+        }
     }
 
     /// Marks what failure detectors and liveness probes concluded.
