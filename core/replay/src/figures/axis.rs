@@ -70,7 +70,7 @@ impl Axis {
     /// Adds the cursor to a drawing. If the cursor is off the axis, the callout states the time that is drawn.
     pub(super) fn place(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         drawing.now = self.now(cursor.at);
-        let is_off = cursor.focus.is_none() && (drawing.now <= 0.0 || drawing.now >= END_POSITION);
+        let is_off = cursor.focus.is_none() && !shows_cursor(drawing);
         if let Some((first, _)) = self.0.first().filter(|_| is_off) {
             drawing.callout.text =
                 format!("{} (at {:.2} s)", drawing.callout.text, first.as_secs());
@@ -104,6 +104,11 @@ impl Axis {
             (last.1, format!("+{length}")),
         ]
     }
+}
+
+/// True unless the lanes show a time range that lies before or after the cursor.
+pub(super) fn shows_cursor(drawing: &Drawing) -> bool {
+    drawing.now > 0.0 && drawing.now < END_POSITION
 }
 
 /// Round times on a linear axis, in seconds. With `is_relative`, all but the first count from the start.

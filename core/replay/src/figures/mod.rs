@@ -219,8 +219,11 @@ impl Figures {
         let mut drawing = source.draw(&cursor, &body);
         transmissions::complete(&cursor, &mut drawing);
         let processes = &moment.plan.shape.topology.processes;
+        let shows_cursor = axis::shows_cursor(&drawing);
         for lane in &mut drawing.lanes {
-            if let Some(process) = processes.iter().position(|process| process.name == lane.id) {
+            if shows_cursor
+                && let Some(process) = processes.iter().position(|process| process.name == lane.id)
+            {
                 lane.name.style = system::cards::status(moment, process as u32).0.style;
             }
         }

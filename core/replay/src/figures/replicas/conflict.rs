@@ -123,11 +123,20 @@ impl Index {
         };
         let is_inverted =
             later.write.update.is_none() && self.harm(&later, earlier.write).is_some();
-        let is_connected = self
-            .store
-            .partitions(plan, &self.axis(plan, pair), self.time_range(pair))
-            .is_empty();
+        let is_connected = self.partitions(plan, pair).is_empty();
         100 * u64::from(is_connected) + 150 * u64::from(!is_inverted)
+    }
+
+    /// The network partitions that separate the two replicas of a conflict.
+    fn partitions(&self, plan: &Plan, pair: [u32; 2]) -> Vec<Bar> {
+        let replicas = pair.map(|write| self.writes[write as usize].replica);
+        let is_drawn = |replica: u32| replicas.contains(&replica);
+        self.store.partitions(
+            plan,
+            &is_drawn,
+            &self.axis(plan, pair),
+            self.time_range(pair),
+        )
     }
 
     /// The result of a conflict that has harmed neither write at its own replica.
@@ -242,7 +251,7 @@ impl Index {
         if sides[0].write.replica > sides[1].write.replica {
             sides.reverse();
         }
-        let (axis, (start, end)) = (self.axis(plan, pair), self.time_range(pair));
+        let (axis, (_, end)) = (self.axis(plan, pair), self.time_range(pair));
         let requests = sides
             .each_ref()
             .map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
@@ -251,7 +260,7 @@ impl Index {
             .filter(|request| requests.contains(request));
         let mut drawing = Drawing {
             callout: self.resolution(),
-            bands: self.store.partitions(plan, &axis, (start, end)),
+            bands: self.partitions(plan, pair),
             ticks: axis.ticks(),
             focus: Focus::request(recording, request.unwrap_or(requests[0])),
             ..Drawing::default()

@@ -225,11 +225,18 @@ impl Store {
         drawing::Lane::new(&process.name, &process.label)
     }
 
-    /// The network partitions between the replicas in a time range.
-    fn partitions(self, plan: &Plan, axis: &Axis, (from, to): (Instant, Instant)) -> Vec<Bar> {
+    /// The network partitions in a time range, between the replicas that are drawn.
+    fn partitions(
+        self,
+        plan: &Plan,
+        is_drawn: &dyn Fn(u32) -> bool,
+        axis: &Axis,
+        (from, to): (Instant, Instant),
+    ) -> Vec<Bar> {
         let is_inside = |link: &u32| {
             let link = &plan.shape.topology.links[*link as usize];
-            self.replica(link.from).and(self.replica(link.to)).is_some()
+            self.replica(link.from).is_some_and(is_drawn)
+                && self.replica(link.to).is_some_and(is_drawn)
         };
         let cuts = plan.faults.iter().filter(|fault| {
             matches!(fault.effect, Some(Effect::Cut))

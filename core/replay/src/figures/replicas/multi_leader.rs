@@ -409,7 +409,13 @@ impl Source for Index {
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let focused = moment.focus.and_then(|focus| self.conflict_of(focus));
-        let example = focused.or_else(|| self.conflict_at(moment.example_time()));
+        // The example time lags the cursor, but must not hide the first conflict.
+        let first = self
+            .conflicts
+            .first()
+            .map_or(moment.at, |conflict| conflict.0);
+        let at = moment.example_time().max(first).min(moment.at);
+        let example = focused.or_else(|| self.conflict_at(at));
         example.map_or_else(
             || Drawing {
                 callout: Style::Good.says("No concurrent writes so far"),

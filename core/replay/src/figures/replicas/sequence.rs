@@ -218,7 +218,12 @@ impl<'a> Sequence<'a> {
                 drawing.callout = Style::Active.says("A later read waits for its quorum");
             }
         }
-        drawing.bands = store.partitions(cursor.plan, &axis, (write.received, self.last().replied));
+        drawing.bands = store.partitions(
+            cursor.plan,
+            &|_| true,
+            &axis,
+            (write.received, self.last().replied),
+        );
         drawing.ticks = axis.ticks();
         drawing.focus = Focus::request(cursor.recording, self.last().call.request);
         axis.place(cursor, drawing);

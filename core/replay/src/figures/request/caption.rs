@@ -23,9 +23,11 @@ const MIN_HEADLINE_CALLS: usize = 8;
 const MAX_DESCRIBED_ROWS: u32 = 9;
 
 /// What a caption is about. Only the topics that affect the drawing are distinguished.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Topic {
     Hedge,
+    /// An outbox event, with the time at which its relay publishes it.
+    Relay(Instant),
     /// A successful request without a notable mechanism.
     Latency,
     Other,
@@ -82,15 +84,12 @@ pub(super) fn of(traced: &[Traced<'_>], example: &Example) -> (Caption, Topic) {
         attempts: subject.awaited(),
         latency: subject.operation.latency_until(subject.horizon),
     };
-    let mechanisms = [
-        Request::failure,
-        Request::deduplication,
-        Request::outbox,
-        Request::throttling,
-    ];
-    let mechanism_caption = mechanisms.iter().find_map(|mechanism| mechanism(&request));
-    mechanism_caption
+    request
+        .failure()
+        .or_else(|| request.deduplication())
         .zip(Some(Topic::Other))
+        .or_else(|| request.outbox())
+        .or_else(|| Some((request.throttling()?, Topic::Other)))
         .or_else(|| Some((request.hedge()?, Topic::Hedge)))
         .or_else(|| Some((request.many_calls()?, Topic::Other)))
         .unwrap_or_else(|| (request.longest_part(), Topic::Latency))
@@ -263,7 +262,7 @@ impl Request<'_> {
         (!has_duplicate).then(|| caption("Retry deduplicated", reason, Tone::Good))
     }
 
-    fn outbox(&self) -> Option<Caption> {
+    fn outbox(&self) -> Option<(Caption, Topic)> {
         let (committed, published) = self.traced.outbox()?;
         let (store, delay) = (
             self.label(committed.process),
@@ -272,7 +271,10 @@ impl Request<'_> {
         let reason = format!(
             "{store} committed the row and its event together, and kept the event until its relay could publish it, {delay} later."
         );
-        Some(caption("Event relayed", reason, Tone::Good))
+        Some((
+            caption("Event relayed", reason, Tone::Good),
+            Topic::Relay(published.at),
+        ))
     }
 
     /// The CPU quota of a process when the request arrived, in words.

@@ -8,6 +8,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Level, Recording, Step, Stepped};
 use netsplit_engine::simulation::{Progress, Simulation};
 
+use super::caption::Topic;
 use super::examples::{Candidates, Example, Selection};
 use super::journey::{Journey, journeys, outages};
 use super::notes::{self, Note};
@@ -15,7 +16,7 @@ use super::traced::Traced;
 use super::{RequestTrace, caption, duration, lanes};
 use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::Drawing;
+use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
 use crate::figures::{Body, Source};
 
@@ -36,6 +37,7 @@ pub(super) struct Examples {
 struct Waterfall {
     example: Example,
     trace: RequestTrace,
+    topic: Topic,
     drawing: Drawing,
 }
 
@@ -73,6 +75,9 @@ impl Source for Examples {
             moment.recording,
             focused_request.unwrap_or(waterfall.example.request),
         );
+        if matches!(waterfall.topic, Topic::Relay(published) if moment.at < published) {
+            drawing.callout = Style::Waiting.says("Event not yet relayed");
+        }
         axis.place(moment, &mut drawing);
         drawing
     }
@@ -171,6 +176,7 @@ impl Examples {
         Waterfall {
             example: example.clone(),
             trace: figure,
+            topic,
             drawing,
         }
     }

@@ -95,12 +95,17 @@ impl System {
             let Label { style, text } = symptom.label();
             let text = words::locate(&text, place, true, shape);
             drawing.subject = Some(card);
-            if symptom > Symptom::PacketLoss && tally.count(ClientOutcome::Retried) > 0 {
+            // Overdue requests may yet exhaust their retries.
+            let retries_succeed =
+                tally.count(ClientOutcome::Retried) > 0 && tally.overdue().is_none();
+            if symptom > Symptom::PacketLoss && retries_succeed {
                 Style::Repeat.says(format!("{text}, but retries succeed"))
             } else {
                 Label { style, text }
             }
-        } else if tally.total() == 0 || tally.overdue().is_some() {
+        } else if tally.overdue().is_some() {
+            Style::Plain.says("Requests are overdue")
+        } else if tally.total() == 0 {
             Style::Plain.says("Waiting for responses")
         } else {
             self.witness_callout(cursor, drawing)

@@ -167,6 +167,10 @@ impl System {
         if cursor.at < request.arrived {
             return is_drawn.then(|| Style::Plain.says(format!("Follow request #{id}")));
         }
+        // A harm is no longer reported once it has left the picture and the clients' cards.
+        if style == Style::Bad && !is_drawn && request.completed < self.recent(cursor).0 {
+            return None;
+        }
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];
         Some(style.says(format!("Request #{id} {verb} {latency}")))
     }

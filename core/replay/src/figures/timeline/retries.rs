@@ -87,7 +87,7 @@ impl Retries {
         figure.drawing.ticks = ticks(range.0.as_secs() - 0.01 * length, length, false);
         figure.drawing.histogram_labels = [
             "Attempts".to_owned(),
-            format!("peak: {}", peak(&figure.drawing.histogram)),
+            format!("max {}/bar", peak(&figure.drawing.histogram)),
         ];
         figure.drawing.callout = if has_waves(&retries) {
             Style::Repeat.says("Retries arrive together, in waves")
