@@ -74,10 +74,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         .filter(|(_, index)| batch.contains(index) && sweep.shard.has(*index as usize))
         .take(if sweep.describe { 1 } else { usize::MAX });
     let shard_tasks: Vec<_> = shard_tasks.map(|(task, _)| task).collect();
-    let args: Vec<_> = match &sweep.metrics[..] {
-        [] => DEFAULT_METRICS.into(),
-        named => named.iter().map(String::as_str).collect(),
-    };
+    let args = metric_ids(&sweep.metrics);
     let progress = Progress::bar("sweeping", shard_tasks.len(), "runs");
     let runs = shard_tasks
         .into_par_iter()
@@ -116,6 +113,14 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         }))?;
     }
     Ok(conclude(runs.iter().map(|run| (run.design, &run.answers))))
+}
+
+/// The requested metrics, or else the defaults.
+fn metric_ids(requested_ids: &[String]) -> Vec<&str> {
+    match requested_ids {
+        [] => DEFAULT_METRICS.into(),
+        named => named.iter().map(String::as_str).collect(),
+    }
 }
 
 /// Selects the metrics to show from the first run. If the shard has no runs, simulates `design` to list its metrics.

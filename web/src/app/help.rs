@@ -62,15 +62,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             <p>{ "On the canvas, the arrow keys pan, + and \u{2212} zoom, and 0 fits the design. On a node, Shift and an arrow key move it, and F2 renames it." }</p>
             <h3>{ "Offline use" }</h3>
             <Offline />
-            <h3>{ "Keyboard shortcuts" }</h3>
-            <table class="keys">
-                <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Action" }</th></tr></thead>
-                <tbody>
-                    { for BINDINGS.iter().map(|binding| html! {
-                        <tr key={binding.keys}><td><kbd>{ binding.keys }</kbd></td><td>{ binding.description }</td></tr>
-                    }) }
-                </tbody>
-            </table>
+            { shortcuts_section() }
             <h3>{ "Diagram legend" }</h3>
             { scene::draw(&diagram::key(), Vec::new()) }
             <h3>{ "Sliders" }</h3>
@@ -96,6 +88,22 @@ fn changes_section() -> Html {
                    The curve behind a slider is the first number that it changes, at each position. The track is dashed where an SLO or check fails. \
                    Explore opens every control, chart and tool on the same run." }
             </p>
+        </>
+    }
+}
+
+fn shortcuts_section() -> Html {
+    html! {
+        <>
+            <h3>{ "Keyboard shortcuts" }</h3>
+            <table class="keys">
+                <thead class="unseen"><tr><th scope="col">{ "Keys" }</th><th scope="col">{ "Action" }</th></tr></thead>
+                <tbody>
+                    { for BINDINGS.iter().map(|binding| html! {
+                        <tr key={binding.keys}><td><kbd>{ binding.keys }</kbd></td><td>{ binding.description }</td></tr>
+                    }) }
+                </tbody>
+            </table>
         </>
     }
 }

@@ -65,9 +65,7 @@ pub(super) fn resolve(
     for (position, (index, fault)) in chaos::all(scenario, shape).iter().enumerate() {
         let path = scenario.faults[*index].path(*index);
         let from = Instant::ZERO + fault.at();
-        let to = fault
-            .lasts()
-            .map_or(Instant::NEVER, |duration| from + duration);
+        let to = end_time(fault, from);
         let notice_count = resolved.notices.len();
         let mut resolver = TargetResolver {
             scenario,
@@ -123,6 +121,13 @@ pub(super) fn resolve(
     add_sets(scenario, shape, (settings, tables), changes, &mut issues);
     resolved.sort_changes();
     issues.or(resolved)
+}
+
+/// The end of a fault that starts at `from`.
+fn end_time(fault: &Fault, from: Instant) -> Instant {
+    fault
+        .lasts()
+        .map_or(Instant::NEVER, |duration| from + duration)
 }
 
 /// False for a load balancer that only forwards requests.

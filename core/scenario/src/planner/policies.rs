@@ -27,10 +27,7 @@ pub(super) fn resolve(
     let instances = instances.map_or(0, |node| shape.replicas(node));
     let callee = callee.and_then(|callee| scenario.nodes.get(callee));
     let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
-    let caller = name.split_once("->").map(|(caller, _)| caller);
-    let caller = caller.and_then(|caller| scenario.nodes.get(caller));
-    let has_consumer_groups =
-        caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups);
+    let has_consumer_groups = caller_has_groups(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
     let limits_instances = call.keys.bulkhead.has_effect();
     let has_shared_pool = !limits_instances
@@ -86,6 +83,13 @@ pub(super) fn resolve(
         policies::connections::share_behind_dns(&mut route);
     }
     route
+}
+
+/// True if the caller of the call `name` delivers to consumer groups.
+fn caller_has_groups(scenario: &Scenario, name: &str) -> bool {
+    let caller = name.split_once("->").map(|(caller, _)| caller);
+    let caller = caller.and_then(|caller| scenario.nodes.get(caller));
+    caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups)
 }
 
 /// Reports extension keys that conflict with the call's other settings. A call that exists only under some option of a control has no route, and is

@@ -21,9 +21,12 @@ fn open_simple_view(query: &str) -> Rc<State> {
 
 #[test]
 fn only_a_plain_link_opens_the_introduction() {
-    assert_eq!(open_simple_view("lab=quorum").playback.page(), Some(0));
+    assert_eq!(
+        open_simple_view("lab=leader-follower").playback.page(),
+        Some(0)
+    );
     for extra_param in [
-        "r=3",
+        "acknowledge=semi-sync",
         "seed=2",
         "step=1",
         "t=9s",
@@ -32,7 +35,7 @@ fn only_a_plain_link_opens_the_introduction() {
         "tab=log",
     ] {
         assert_eq!(
-            open_simple_view(&format!("lab=quorum&{extra_param}"))
+            open_simple_view(&format!("lab=leader-follower&{extra_param}"))
                 .playback
                 .page(),
             None,
@@ -43,7 +46,7 @@ fn only_a_plain_link_opens_the_introduction() {
 
 #[test]
 fn the_page_follows_the_cursor_and_survives_a_link() {
-    let state = open_simple_view("lab=quorum");
+    let state = open_simple_view("lab=leader-follower");
     let still_time = state.introduction()[2].1.still;
     let state = state
         .after(Action::Play(false))
@@ -55,16 +58,17 @@ fn the_page_follows_the_cursor_and_survives_a_link() {
 #[test]
 fn another_run_or_time_ends_the_introduction() {
     let crash = json!({ "fault": "crash", "target": "db/1" }).to_string();
-    let skip_introduction = Action::Introduce(open_simple_view("lab=quorum").introduction().len());
+    let skip_introduction =
+        Action::Introduce(open_simple_view("lab=leader-follower").introduction().len());
     for action in [
         skip_introduction,
-        set("r", "3", true),
+        set("timeout", "500ms", true),
         Action::Seed(2),
         Action::Seek(9.0),
         Action::InjectFault(crash),
         Action::Explore(true),
     ] {
-        let state = open_simple_view("lab=quorum").after(action);
+        let state = open_simple_view("lab=leader-follower").after(action);
         assert_eq!(
             (state.playback.page(), state.settings.try_index()),
             (None, None)
@@ -72,14 +76,24 @@ fn another_run_or_time_ends_the_introduction() {
     }
 }
 
+/// True if a lab has an introduction, and its last step asks the reader to inject a fault.
+fn has_introduction_and_final_click(id: &str) -> bool {
+    let text = netsplit_model::presets::find(id).unwrap().text;
+    let lab: serde_json::Value = serde_json::from_str(text).unwrap();
+    let story = &lab["story"];
+    let last_step = story["tries"].as_array().and_then(|steps| steps.last());
+    let control = last_step.and_then(|step| step["control"].as_str());
+    lab["introduction"].is_object() && control.is_some_and(|name| name.starts_with("faults."))
+}
+
 #[test]
 fn a_click_step_waits_on_the_page_and_in_an_embed() {
-    for lab in [
-        "raft-election",
-        "quorum",
-        "saga-orchestration",
-        "two-phase-commit",
-    ] {
+    let ids = netsplit_model::presets::all().iter().map(|lab| lab.id);
+    let labs: Vec<_> = ids
+        .filter(|id| has_introduction_and_final_click(id))
+        .collect();
+    assert!(labs.len() >= 4, "{labs:?}");
+    for lab in labs {
         for view in ["", "&embed=1"] {
             let state = open_simple_view(&format!("lab={lab}{view}"));
             let (last_step, fault_count) = (

@@ -212,15 +212,6 @@ impl Profiler {
                 route.window.originals as f64 / seconds,
             )
         });
-        let threads = summary
-            .nodes
-            .iter()
-            .zip(&recording.windows)
-            .map(|(node, window)| {
-                let utilisation = node.utilisation.filter(|ratio| *ratio > 0.0)?;
-                Some(window.slot_area as f64 / 1e9 / seconds / utilisation)
-            });
-
         let [uniform, slowest @ ..] = &self.samples;
         let traced = uniform
             .iter()
@@ -267,13 +258,26 @@ impl Profiler {
                 .iter()
                 .map(|route| peak(route) / recording.bin.as_secs())
                 .collect(),
-            threads: threads.collect(),
+            threads: thread_counts(&summary, recording, seconds),
             recoveries: followed.recoveries(uniform),
             kinds: recording.kinds.clone(),
             plan: Arc::clone(plan),
             summary,
         }
     }
+}
+
+/// The mean number of threads of each node, over a measurement window of `seconds`.
+fn thread_counts(summary: &Summary, recording: &Recording, seconds: f64) -> Vec<Option<f64>> {
+    let threads = summary
+        .nodes
+        .iter()
+        .zip(&recording.windows)
+        .map(|(node, window)| {
+            let utilisation = node.utilisation.filter(|ratio| *ratio > 0.0)?;
+            Some(window.slot_area as f64 / 1e9 / seconds / utilisation)
+        });
+    threads.collect()
 }
 
 fn first_timeout(recording: &Recording) -> Option<u32> {
