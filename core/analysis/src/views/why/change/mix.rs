@@ -144,6 +144,17 @@ fn has_shifted(old: &[f64], new: &[f64]) -> bool {
         .any(|(old, new)| (old - new).abs() >= MIN_SHIFT)
 }
 
+/// The growth of each request type's statistic, weighted by the type's share in `mix`.
+fn growth_within_types(pair: Pair<'_>, band: Band<'_>, mix: &[f64]) -> Option<f64> {
+    let mut growth = 0.0;
+    for (kind, share) in mix.iter().enumerate() {
+        let weight = |request: &Latency| f64::from(usize::from(request.kind.0) == kind);
+        let change = statistic(pair.bad, band, &weight)? - statistic(pair.good, band, &weight)?;
+        growth += share * change.max(0.0);
+    }
+    Some(growth)
+}
+
 /// The clause for a latency of all request types, if the slower run would be about as fast with the other run's mix.
 pub(super) fn clause(pair: Pair<'_>, band: Band<'_>) -> Option<String> {
     let (good, bad) = (pair.good, pair.bad);
@@ -164,7 +175,11 @@ pub(super) fn clause(pair: Pair<'_>, band: Band<'_>) -> Option<String> {
         reweighted(good, band, &good_mix)?,
         reweighted(bad, band, &bad_mix)?,
     );
-    let removed = high - reweighted(bad, band, &good_mix)?;
+    let mut removed = high - reweighted(bad, band, &good_mix)?;
+    // A median between a fast and a slow type jumps on noise, even with the mix restored. The medians of the types do not.
+    if band.only_successes && band.statistic == "p50" {
+        removed = removed.max(high - low - growth_within_types(pair, band, &bad_mix)?);
+    }
     (has_shifted(&good_mix, &bad_mix) && high > low && removed >= MIN_RATIO * (high - low)).then(
         || {
             let success = if band.only_successes {

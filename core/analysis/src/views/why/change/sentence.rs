@@ -90,13 +90,40 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>], seeds: usize) -> Result
         ),
         (_, None) => headline(study, &confirmed, &mut causes)?,
     };
+    let answer = omitted_latency(study, &confirmed, &causes)?;
     Ok(Change {
-        says: format!("{}.{follow_up}", capital(&lead_text)),
+        says: format!("{answer}{}.{follow_up}", capital(&lead_text)),
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
         settings,
         causes,
     })
+}
+
+/// The opening sentence for a step that asks about latency, if a larger change in failures has displaced it.
+fn omitted_latency(
+    study: &ChangeStudy,
+    confirmed: &[&Effect<'_>],
+    causes: &[Attribution],
+) -> Result<String, Need> {
+    let lead = confirmed[0];
+    let is_displaced = lead.is_seen
+        && Harm::of(lead.subject.id()) == Some(Harm::Failures)
+        && !causes.is_empty()
+        && causes
+            .iter()
+            .all(|cited| !study.topics.contains(&cited.subject));
+    let topic = confirmed.iter().find(|effect| {
+        let id = effect.subject.id();
+        study.topics.first().is_some_and(|first| first == id)
+            && Band::of(id, None).is_some()
+            && effect.is_better() == lead.is_better()
+    });
+    let Some(effect) = topic.filter(|_| is_displaced) else {
+        return Ok(String::new());
+    };
+    Ok(cause(study, effect)?
+        .map_or_else(String::new, |clause| format!("{}. ", capital(&clause.text))))
 }
 
 /// The sentence used when no effect is confirmed. It names the largest effect whose unadjusted confidence interval excludes zero.
