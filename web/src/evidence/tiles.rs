@@ -142,6 +142,8 @@ fn Tile(props: &TileProps) -> Html {
 /// Renders a metric's value `now`, preceded by its value in the earlier run if there is one: `92.9 → 100 %`.
 pub(crate) fn old_and_new(metric: &Metric, before: Option<&Summary>, now: Option<f64>) -> Html {
     let unit = metric.unit;
+    // A truncated run covers another time range, so its values are not comparable.
+    let before = before.filter(|run| run.truncated.is_none());
     let before = before.map(|run| run.metric(&metric.id).and_then(|earlier| earlier.value));
     let parts = |value: Option<f64>| {
         value.map_or_else(|| ("\u{2013}".to_owned(), ""), |value| unit.parts(value))

@@ -15,6 +15,23 @@ use crate::ui::{pointer, scene};
 
 const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
 
+/// The largest distance between a current picture and the cursor, in seconds of playback. It exceeds one frame under reduced motion.
+const MAX_LAG: f64 = 0.75;
+
+/// The class that dims a picture of another run or of a distant time. A drag is exempt, because the picture would flicker.
+pub(crate) fn lag_class(state: &Handle) -> Option<&'static str> {
+    let (view, playback) = (state.stage(), &state.playback);
+    if view.has_early_frame() || state.settings.is_dragging() {
+        return None;
+    }
+    let figure_time = view.drawn_figure().map(|figure| figure.at);
+    let at = figure_time.or(state.runs.frame().map(|frame| frame.at))?;
+    let (cursor, profile) = (playback.cursor(), playback.clip().speed(state.outline()));
+    let lag = profile.distance(at.min(cursor), at.max(cursor)) / playback.speed(state.design());
+    let is_other_run = state.is_pending() || view.drawn_run() < state.runs.shown();
+    (is_other_run || lag > MAX_LAG).then_some("is-lagging")
+}
+
 /// Fills its parent with the figure, whose processes, connections and messages open the fault menu.
 pub(crate) fn interactive(state: &Handle, figure: Shared<Figure>) -> Html {
     let run = Run::of(state);

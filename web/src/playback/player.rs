@@ -79,9 +79,10 @@ struct FrameBuffer {
 }
 
 impl Player {
-    /// Starts to play.
+    /// Starts to play. Its ticks are ignored once the seek count differs from `seeks`.
     pub(crate) fn start(
         playback: Playback,
+        seeks: u32,
         client: SessionClient,
         dispatch: UseReducerDispatcher<State>,
     ) -> Self {
@@ -112,7 +113,7 @@ impl Player {
                 client.request(request);
             }
             if let Some(frame) = frame {
-                dispatch.dispatch(Action::Tick(Shared::new(frame)));
+                dispatch.dispatch(Action::Tick(Shared::new(frame), seeks));
             }
         });
         Self {

@@ -77,7 +77,7 @@ pub(crate) fn use_playing(
         state.playback.seeks(),
         state.playback.clip().clone(),
     );
-    use_effect_with(dependencies, move |(playing, speed, run, _, clip)| {
+    use_effect_with(dependencies, move |(playing, speed, run, seeks, clip)| {
         let playback = Playback {
             run: *run,
             from: state.playback.cursor(),
@@ -85,7 +85,8 @@ pub(crate) fn use_playing(
             speed: *speed,
             profile: clip.speed(state.outline()),
         };
-        let new_player = playing.then(|| Player::start(playback, client, state.dispatcher()));
+        let new_player =
+            playing.then(|| Player::start(playback, *seeks, client, state.dispatcher()));
         // Dropping the previous player stops it.
         let _ = player.replace(new_player);
     });

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::comparison::SideBySide;
 use super::diagram::{Diagram, RESERVED_HEIGHT, evidence};
-use super::figure::interactive;
+use super::figure::{interactive, lag_class};
 use crate::store::{Action, Dispatch, Handle};
 use crate::ui::chosen;
 use crate::ui::shared::Shared;
@@ -31,7 +31,7 @@ fn figure(state: &Handle) -> Html {
     let is_stale = state.is_stale();
     let figure = state.stage().drawn_figure();
     html! {
-        <figure class={classes!("mechanism", is_stale.then_some("stale"))}>
+        <figure class={classes!("mechanism", is_stale.then_some("stale").or_else(|| lag_class(state)))}>
             <div class="canvas" style={format!("--reserved-height:{RESERVED_HEIGHT}px")}>
                 if let Some(figure) = figure { { interactive(state, figure) } }
             </div>

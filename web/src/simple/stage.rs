@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::evidence::panel::Panel;
 use crate::playback::diagram::{Positions, chosen, mark};
 use crate::playback::fault_menu::{Run, Target, use_fault_menu};
-use crate::playback::figure::interactive;
+use crate::playback::figure::{interactive, lag_class};
 use crate::store::options::Pictures;
 use crate::store::{Baseline, Handle, Selection, Tab};
 use crate::ui::first_paint::PaintStage;
@@ -38,7 +38,7 @@ pub(super) fn draw(state: &Handle, paint_stage: PaintStage) -> Html {
     html! {
         <div class={classes!("c-stage", (!state.runs.issues().0.is_empty()).then_some("c-stale"))}>
             if state.view.options().pictures != Pictures::Charts {
-                <div class="c-pane">{ picture(state, topology, frame) }</div>
+                <div class={classes!("c-pane", lag_class(state))}>{ picture(state, topology, frame) }</div>
             }
             if has_detail && paint_stage >= PaintStage::Panel {
                 <div class="c-pane c-detail">{ detail(state, summary) }</div>

@@ -113,8 +113,8 @@ pub enum Action {
     Seek(f64),
     /// Pauses at the next (true) or previous message of the figure.
     StepMessage(bool),
-    /// Advances playback to this frame.
-    Tick(Shared<Frame>),
+    /// Advances playback to this frame. The number is the seek count at which the player started.
+    Tick(Shared<Frame>, u32),
     /// Starts (true) or pauses playback.
     Play(bool),
     /// Sets the playback speed.

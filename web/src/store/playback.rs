@@ -86,8 +86,8 @@ pub(super) enum PlaybackMessage {
     Play(bool),
     Stop,
     Speed(f64),
-    /// The player has reached this frame.
-    Tick(Shared<Frame>),
+    /// The player has reached this frame. The number is the seek count at which it started.
+    Tick(Shared<Frame>, u32),
     /// The frames that a seek has requested.
     Frames(Vec<Frame>),
     /// The frame and the description of the event that the reader has stepped to.
@@ -176,7 +176,9 @@ impl Playback {
             PlaybackMessage::Speed(speed) => {
                 self.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
             }
-            PlaybackMessage::Tick(frame) => return self.tick(frame, design, runs, view),
+            // A player runs until an effect replaces it, and must not undo a seek in the meantime.
+            PlaybackMessage::Tick(_, seeks) if seeks != self.seeks => {}
+            PlaybackMessage::Tick(frame, _) => return self.tick(frame, design, runs, view),
             PlaybackMessage::Frames(mut frames) => {
                 // During playback, the player schedules the frames.
                 if let Some(frame) = frames.pop().filter(|_| !self.is_playing) {

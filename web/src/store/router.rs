@@ -157,7 +157,7 @@ impl State {
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => queue(PendingChange::Rerun),
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
-            Action::Tick(frame) => effects![PlaybackMessage::Tick(frame)],
+            Action::Tick(frame, seeks) => effects![PlaybackMessage::Tick(frame, seeks)],
             Action::StepMessage(forward) => self.step_message(forward),
             Action::Play(should_play) => self.play(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],

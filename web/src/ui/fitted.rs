@@ -1,5 +1,6 @@
 //! Fits text into a fixed-size box, so that changing the text causes no layout shift.
 
+use gloo_timers::callback::Timeout;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -21,11 +22,15 @@ pub(crate) struct FittedProps {
 pub(crate) fn Fitted(props: &FittedProps) -> Html {
     let (node, _) = use_size();
     let paragraph = node.clone();
-    use_effect(move || {
+    let fit = move || {
         if let Some(paragraph) = paragraph.cast::<Element>() {
             shrink_to_fit(&paragraph);
         }
-    });
+    };
+    // Yew runs effects only when no render is queued, which can take seconds during playback on a slow machine.
+    let fit_later = fit.clone();
+    use_memo(props.children.clone(), |_| Timeout::new(0, fit_later));
+    use_effect(fit);
     html! { <p ref={node} class={classes!(props.class.clone(), "fitted")} role={props.role}><span>{ props.children.clone() }</span></p> }
 }
 

@@ -215,7 +215,14 @@ fn playback_stops_at_the_end_and_restarts_from_zero() {
         at: 30.0,
         ..Frame::default()
     };
-    let state = state.after(Action::Tick(crate::ui::shared::Shared::new(last_frame)));
+    let last_frame = crate::ui::shared::Shared::new(last_frame);
+    let seeks = state.playback.seeks();
+    let state = state.after(Action::Tick(last_frame.clone(), seeks.wrapping_sub(1)));
+    assert!(
+        state.playback.is_playing(),
+        "a tick from before a seek is ignored"
+    );
+    let state = state.after(Action::Tick(last_frame, seeks));
     assert!(!state.playback.is_playing());
     let state = state.after(Action::Play(true));
     assert_eq!(
