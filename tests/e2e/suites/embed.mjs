@@ -100,7 +100,8 @@ async function misfits(picture) {
     const { left, right, bottom, width } = element.getBoundingClientRect();
     return width === 0 || left < 0 || right > innerWidth || bottom > innerHeight;
   };
-  const parts = all(".c-head > *, .play, [data-timeline], .because, [data-control] :is(input, select, button), [data-metric]:first-child, summary b");
+  const verdict = "summary.c-failed b + span, summary b:empty + span, summary:not(.c-failed) b:not(:empty)";
+  const parts = all(`.c-head > *, .play, [data-timeline], .because, [data-control] :is(input, select, button), [data-metric]:first-child, ${verdict}`);
   const [controls, sliders, numbers] = ["[data-control]", "[data-control] [type=range]", "[data-metric]"].map((one) => all(one).length);
   return [
     (scrollWidth > innerWidth || scrollHeight > innerHeight) && `the content is ${scrollWidth}x${scrollHeight}`,
