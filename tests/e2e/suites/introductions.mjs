@@ -39,10 +39,13 @@ export const tests = {
     const page = await world.open("?lab=saga-orchestration&down=100ms&in-step=7");
     await shows(page.locator(".because"), /click Service A/);
     await afterRun(page, () => page.locator(".is-goal").first().press("Enter"));
-    await shows(page.locator(".figure"), /\$9,900.*down/s);
+    const figure = page.locator(".figure");
+    await shows(figure, /\$9,900.*The compensation is stuck: Service A is down/s);
     await page.waitForURL(/&step=7/);
     await page.reload();
     await settled(page);
-    await shows(page.locator(".figure"), /\$9,900.*down/s);
+    // The step's still is the end of the saga, so only the lane and the retries show the crash.
+    for (const label of ["$9,900", "down"]) await figure.getByText(label, { exact: true }).first().waitFor();
+    await shows(figure, /(“compensate” from Orchestrator to Service A){2}/);
   },
 };
