@@ -104,8 +104,11 @@ export const tests = {
       const page = await world.open(link);
       await alert(page).getByText("This link opens the lab as it was").waitFor();
       await page.goto(`${world.origin}/post`);
-      const parsed = await page.evaluate(async ([script, link]) => (await import(script)).parse(link), [world.address("netsplit.js"), link]);
-      assert.deepEqual(parsed.scenario, JSON.parse(readFileSync(new URL(file, folder), "utf8")), file);
+      const parse = (link) => page.evaluate(async ([script, link]) => (await import(script)).parse(link).scenario, [world.address("netsplit.js"), link]);
+      // `parse` returns the released name of a renamed key, so the file goes through it too.
+      const archived = await parse(packed(readFileSync(new URL(file, folder), "utf8")));
+      assert.deepEqual(await parse(link), archived, file);
+      assert.notDeepEqual(await parse(`?lab=${lab}`), archived, file);
     }
   },
 
