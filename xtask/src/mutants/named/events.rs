@@ -14,8 +14,8 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "an event counts as kept before the followers have it",
         file: "machines/src/replication/in_sync/leader.rs",
-        from: "stored.fold(durable, u64::min)",
-        to: "durable",
+        from: "stored_indexes.fold(durable_index, u64::min)",
+        to: "durable_index",
         killed_by: Deliveries,
     },
     Mutant {
@@ -28,8 +28,8 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "an event is delivered once more than allowed",
         file: "machines/src/events/subscription.rs",
-        from: "open.deliveries >= limit",
-        to: "open.deliveries > limit",
+        from: "outstanding.deliveries >= limit",
+        to: "outstanding.deliveries > limit",
         killed_by: Figures("events"),
     },
     Mutant {
@@ -56,7 +56,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a ledger does not know what it has heard",
         file: "machines/src/events/ledger.rs",
-        from: "is_known && rule != Rule::Trust",
+        from: "is_duplicate && rule != Rule::Trust",
         to: "false",
         killed_by: Claims("out-of-order-events"),
     },
@@ -84,14 +84,14 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "an idempotency key expires early, and is taken for a new one",
         file: "machines/src/transactions/idempotency.rs",
-        from: "*until <= now",
+        from: "*expiry <= now",
         to: "true",
         killed_by: Claims("idempotency-keys"),
     },
     Mutant {
         name: "a partition stays with who is gone",
         file: "machines/src/events/subscription.rs",
-        from: "self.open.get(&last).is_some_and(|event| event.is_in_flight)",
+        from: "event.is_in_flight",
         to: "false",
         killed_by: Deliveries,
     },

@@ -14,8 +14,8 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "W + R <= N counts as strong: a read asks one replica fewer",
         file: "machines/src/replication/quorum/coordinator.rs",
-        from: "self.counted(self.copies.keys()) >= self.settings.read",
-        to: "self.counted(self.copies.keys()) + 1 >= self.settings.read",
+        from: "self.count_towards_quorum(self.copies.keys()) >= self.settings.read",
+        to: "self.count_towards_quorum(self.copies.keys()) + 1 >= self.settings.read",
         killed_by: Claims("quorum"),
     },
     Mutant {
@@ -49,7 +49,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a follower answers before it has what its user has seen",
         file: "machines/src/replication/leader_follower/reads.rs",
-        from: "seen <= self.reached()",
+        from: "seen <= self.readable_index()",
         to: "true",
         killed_by: Promises("followers, causal"),
     },
@@ -102,21 +102,21 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a snapshot of the wrong version",
         file: "machines/src/transactions/database/mod.rs",
-        from: "self.versions.at(item, open.snapshot)",
-        to: "self.versions.at(item, open.snapshot.saturating_sub(1))",
+        from: "self.versions.at(item, state.snapshot)",
+        to: "self.versions.at(item, state.snapshot.saturating_sub(1))",
         killed_by: Claims("serializable-transfer"),
     },
     Mutant {
         name: "of two that write the same, both may commit",
         file: "machines/src/transactions/database/mod.rs",
-        from: "!open.writes.keys().any(is_late)",
+        from: "!state.writes.keys().any(has_newer_version)",
         to: "true",
         killed_by: Figures("transactions"),
     },
     Mutant {
         name: "a serializable snapshot lets a pivot pass",
         file: "machines/src/transactions/database/certifier.rs",
-        from: "missed && (was_missed || overwritten.iter().any(|trace| trace.missed))",
+        from: "(has_incoming_rw || concurrent_writes.iter().any(|write| write.missed))",
         to: "false",
         killed_by: Claims("serializable-transfer"),
     },
@@ -144,7 +144,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a moved key is served by both shards",
         file: "machines/src/traffic/directory.rs",
-        from: "busy.moves = true",
+        from: "active_key.moves = true",
         to: "()",
         killed_by: Claims("partitioning"),
     },
