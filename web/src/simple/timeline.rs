@@ -16,6 +16,9 @@ const MAX_FAULTS: usize = 60;
 /// The maximum number of labels on the time axis.
 const MAX_TICKS: u32 = 8;
 
+/// A line is not named after a metric that exceeds all plotted values by this factor.
+const MAX_EXCESS: f64 = 1.25;
+
 /// Finds the first of `metrics` that has a time series, falling back to availability. Returns the metric with its chart and line.
 fn find_time_series<'a>(
     summary: &'a Summary,
@@ -36,7 +39,10 @@ fn find_time_series<'a>(
 
 /// The caption of the line. It can differ from the metric: recovery time is plotted as availability.
 fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
-    let plots_metric = chart.unit == metric.unit && metric.unit != Unit::Count;
+    // A line is a moving average, which stays below a peak.
+    let mut values = chart.lines.iter().flat_map(|line| &line.values);
+    let is_reached = values.any(|value| Some(value * MAX_EXCESS) >= metric.value);
+    let plots_metric = chart.unit == metric.unit && metric.unit != Unit::Count && is_reached;
     if plots_metric && chart.lines.len() > 1 {
         &metric.name
     } else {
