@@ -9,8 +9,8 @@ use crate::geometry::{Point, Rect};
 use crate::number::append;
 use crate::scene::{Element, Group, Scene};
 
-/// A narrower box is laid out from top to bottom, and has smaller text.
-const NARROW: f64 = 480.0;
+/// Below this width in pixels, a figure is laid out from top to bottom and has smaller text.
+const NARROW_WIDTH: f64 = 480.0;
 
 /// How a shape is painted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -75,7 +75,7 @@ pub(super) struct Canvas {
 
 impl Canvas {
     pub(super) fn new(width: f64, height: f64) -> Self {
-        let em = if width < NARROW {
+        let em = if width < NARROW_WIDTH {
             11.0
         } else {
             (width / 76.0).min(height / 21.0).clamp(13.0, 22.0).floor()
@@ -111,7 +111,7 @@ impl Canvas {
     }
 
     pub(super) fn is_narrow(&self) -> bool {
-        self.sheet.width < NARROW
+        self.sheet.width < NARROW_WIDTH
     }
 
     /// The radius of a request.
@@ -174,7 +174,7 @@ impl Canvas {
     }
 }
 
-/// Half pixels are exact enough, and keep an animation small.
+/// Rounds to half pixels, which are precise enough and keep an animation small.
 pub(super) fn snap(value: f64) -> f64 {
     (value * 2.0).round() / 2.0
 }

@@ -36,15 +36,15 @@ struct Parts {
 impl Parts {
     fn of(canvas: &Canvas, card: &Card, rect: Rect) -> Self {
         let em = canvas.em;
-        let across = (rect.width * 0.04).clamp(3.0, em * 0.7);
-        let down = (rect.height * 0.05).clamp(2.0, em * 0.5);
+        let padding_x = (rect.width * 0.04).clamp(3.0, em * 0.7);
+        let padding_y = (rect.height * 0.05).clamp(2.0, em * 0.5);
         let inner = Rect::around(
             rect.center(),
-            rect.width - 2.0 * across,
-            rect.height - 2.0 * down,
+            rect.width - 2.0 * padding_x,
+            rect.height - 2.0 * padding_y,
         );
-        let text = canvas.bold().width(&card.name.text) + 1.0;
-        let width = text + em * ICON * f64::from(text + em * ICON <= inner.width);
+        let text_width = canvas.bold().width(&card.name.text) + 1.0;
+        let width = text_width + em * ICON * f64::from(text_width + em * ICON <= inner.width);
         let aside = Rect {
             x: inner.x + width + em * 0.4,
             width: inner.width - width - em * 0.4,
@@ -52,17 +52,17 @@ impl Parts {
             ..inner
         };
         if inner.height < em * 3.1 && inner.width > width + em * 4.0 {
-            let labels = aside.width * 0.42 * f64::from(aside.width > em * 13.0);
+            let label_width = aside.width * 0.42 * f64::from(aside.width > em * 13.0);
             let body = Rect {
                 x: aside.x,
-                width: aside.width - labels,
+                width: aside.width - label_width,
                 ..inner
             };
             return Self {
                 name: Rect { width, ..inner },
                 aside: Rect {
                     x: body.right() + 3.0,
-                    width: labels - 3.0,
+                    width: label_width - 3.0,
                     ..inner
                 },
                 body,
@@ -82,16 +82,18 @@ impl Parts {
             height: if wraps { 2.0 * line } else { line },
             ..inner
         };
-        let spare = inner.height - name.height - em * 1.7 * card.rows.len() as f64;
-        let is_tight = spare < line * 2.6 && inner.width > em * 8.0;
-        let needs_line = card.rows.iter().any(rows::has_captions) && spare < line * 3.0;
+        let spare_height = inner.height - name.height - em * 1.7 * card.rows.len() as f64;
+        let is_tight = spare_height < line * 2.6 && inner.width > em * 8.0;
+        let needs_line = card.rows.iter().any(rows::has_captions) && spare_height < line * 3.0;
         let is_divided = card
             .rows
             .iter()
             .any(|row| row.content == Content::Compartment);
-        let has_two = !(is_tight || needs_line || is_divided)
-            && (inner.width < em * 11.0 || spare > line * 4.0);
-        let lines = (spare / line).floor().clamp(0.0, 1.0 + f64::from(has_two));
+        let has_two_lines = !(is_tight || needs_line || is_divided)
+            && (inner.width < em * 11.0 || spare_height > line * 4.0);
+        let lines = (spare_height / line)
+            .floor()
+            .clamp(0.0, 1.0 + f64::from(has_two_lines));
         let body = Rect {
             y: name.bottom() + 1.0,
             height: inner.height - name.height - lines * line - 2.0,
@@ -227,7 +229,7 @@ impl<'a> Frame<'a> {
         self.card.is_down
     }
 
-    /// A replica that does not exist at the moment.
+    /// True for a replica that does not currently exist.
     pub(super) fn is_absent(&self) -> bool {
         self.card.status
             == Label {
@@ -282,13 +284,13 @@ impl<'a> Frame<'a> {
             .targets
             .process((&card.id, &card.name.text), self.rect, corner);
         self.title(canvas);
-        if let Some(left) = card.timer.filter(|_| !self.is_down()) {
+        if let Some(remaining) = card.timer.filter(|_| !self.is_down()) {
             let radius = (self.body.height * 0.36).min(canvas.em);
             symbols::timer(
                 canvas,
                 Point::new(self.body.right() - radius * 1.4, self.body.center().y),
                 radius,
-                left,
+                remaining,
             );
         }
         for (row, places) in card

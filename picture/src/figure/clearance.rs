@@ -17,8 +17,8 @@ impl Canvas {
             .any(|ends| crosses(*ends, rect.grown(1.0)))
     }
 
-    /// Places a non-empty label with `place`. If only lines are in its way, they pass behind a patch of the background,
-    /// which has the `tint` of the shape that the label is on.
+    /// Places a non-empty label with `place`. If only lines obstruct the label, a background patch hides them. `tint` is the colour of the shape under
+    /// the label.
     pub(super) fn over_lines(
         &mut self,
         tint: Option<Style>,
@@ -32,7 +32,7 @@ impl Canvas {
         let is_placed = !segments.is_empty() && place(self);
         self.segments = segments;
         if let Some(text) = self.taken.last().filter(|_| is_placed) {
-            let (patch, written) = (
+            let (patch, added_count) = (
                 Rect::around(text.center(), text.width + 3.0, text.height),
                 self.element_count() - before,
             );
@@ -42,7 +42,7 @@ impl Canvas {
             {
                 self.rect(paint, patch, 2.0);
             }
-            self.raise(before, written);
+            self.raise(before, added_count);
         }
         is_placed
     }

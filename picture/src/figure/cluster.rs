@@ -13,7 +13,7 @@ use crate::scene::Anchor;
 
 /// The width of a caption, and the distance from its disc, in ems.
 const CAPTION_WIDTH: f64 = 7.0;
-const HALO: f64 = 0.5;
+const HALO_WIDTH: f64 = 0.5;
 
 /// The place of a server or client.
 #[derive(Clone, Copy)]
@@ -35,18 +35,19 @@ impl Disc {
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     let (cards, em) = (&drawing.cards, canvas.em);
     let servers = cards.iter().filter(|card| !card.rows.is_empty()).count();
-    let (ring, table) = halves(canvas, area, servers as f64);
+    let (ring, table) = split_area(canvas, area, servers as f64);
     let discs = discs(em, ring, servers, cards.len() - servers);
-    let along = |wire: u32, share: f64| {
+    let wire_point = |wire: u32, share: f64| {
         let [from, to] = [0, 1].map(|end| discs[drawing.wires[wire as usize].path[end] as usize]);
         let length = from.center.distance(to.center).max(1.0);
-        let [start, end] = [from, to].map(|disc| ((disc.radius + em * HALO) / length).min(0.45));
+        let [start, end] =
+            [from, to].map(|disc| ((disc.radius + em * HALO_WIDTH) / length).min(0.45));
         from.center
             .towards(to.center, start + share * (1.0 - start - end))
     };
     canvas.layer = Layer::Wires;
-    islands(canvas, drawing, &discs);
-    wires(canvas, drawing, &along);
+    shade_partitions(canvas, drawing, &discs);
+    wires(canvas, drawing, &wire_point);
     canvas.layer = Layer::Shapes;
     logs::table(canvas, &cards[..servers], &drawing.logs, table);
     // The words of the table are always the same, so they do not count as clutter.
@@ -72,14 +73,14 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     wall(canvas, cards, &discs, servers, ring.center());
     let place = |token: &Token| {
         let [from, to] = token.way.map(flow::share);
-        along(token.place, from + (to - from) * token.progress)
+        wire_point(token.place, from + (to - from) * token.progress)
     };
     let boxes = symbols::tokens(canvas, &drawing.tokens, &place);
     name_messages(canvas, &drawing.tokens, &boxes);
 }
 
 /// The areas of the ellipse and of the logs.
-fn halves(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
+fn split_area(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
     let em = canvas.em;
     if canvas.is_narrow() {
         let height = ((servers * 1.6 + 3.9) * em).min(area.height * 0.46);
@@ -111,19 +112,19 @@ fn halves(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
 fn discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
     let (places, room) = (
         servers as f64 + 1.0,
-        ring.width - 2.0 * em * (CAPTION_WIDTH + HALO),
+        ring.width - 2.0 * em * (CAPTION_WIDTH + HALO_WIDTH),
     );
     let radius = (ring.height.min(room * 1.2) * 0.62 / places.max(5.0)).clamp(em * 0.8, em * 2.3);
     let unit = |place: usize| on_circle(Point::default(), 1.0, 0.75 + place as f64 / places);
     let highest = (1..=servers).map(|place| unit(place).y).fold(0.5, f64::max);
-    let down = ring.height / 2.0 - radius - em * (HALO + 0.2);
-    let across = (room / 2.0 - radius * 0.8)
-        .min(down * 1.7)
+    let radius_y = ring.height / 2.0 - radius - em * (HALO_WIDTH + 0.2);
+    let radius_x = (room / 2.0 - radius * 0.8)
+        .min(radius_y * 1.7)
         .max(radius * 3.0);
     let center = |place| {
         ring.center().shifted(
-            unit(place).x * across - radius * 0.2,
-            unit(place).y / highest * down,
+            unit(place).x * radius_x - radius * 0.2,
+            unit(place).y / highest * radius_y,
         )
     };
     let mut discs: Vec<_> = (1..=servers)
@@ -143,7 +144,7 @@ fn discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
 }
 
 /// Shades each group that a partition cuts off from the largest group.
-fn islands(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
+fn shade_partitions(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
     let (mut bridges, em) = (Path::default(), canvas.em);
     for wire in &drawing.wires {
         let ends = [0, 1].map(|end| wire.path[end] as usize);
@@ -164,7 +165,11 @@ fn islands(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
         } else {
             "p-ground"
         };
-        canvas.circle(Paint::Class(class), disc.center, disc.radius + em * HALO);
+        canvas.circle(
+            Paint::Class(class),
+            disc.center,
+            disc.radius + em * HALO_WIDTH,
+        );
     }
 }
 
@@ -220,7 +225,7 @@ fn wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Poi
     canvas.stroke(Paint::Line(Style::Good), votes, canvas.em * 0.16);
 }
 
-/// A disc with the server's number and term. A leader's is filled.
+/// Draws a disc with the server's number and term. The leader's disc is filled.
 fn server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
     let Disc { mut center, radius } = disc;
     let (paint, class) = match card.tag.style {
@@ -285,7 +290,7 @@ fn client(canvas: &mut Canvas, disc: Disc) {
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
 fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     let (halo, line) = (
-        disc.rect().grown(canvas.em * (HALO + 0.25)),
+        disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25)),
         canvas.em * 1.2,
     );
     let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {
@@ -315,12 +320,12 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     } else {
         &card.tag
     }];
-    let is_standing = matches!(card.tag.style, Style::Good | Style::Waiting);
+    let is_contender = matches!(card.tag.style, Style::Good | Style::Waiting);
     let with_term = Label {
         style: card.tag.style,
         text: format!("{}, {}", card.tag.text, card.notes[0].text),
     };
-    if is_standing && !disc.has_room_for_term(canvas, card) {
+    if is_contender && !disc.has_room_for_term(canvas, card) {
         if canvas.font(Style::Plain).width(&with_term.text) < width {
             labels[0] = &with_term;
         } else if disc.radius > canvas.em {
@@ -339,7 +344,7 @@ fn caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     }
 }
 
-/// Writes each name beside one of the messages that have it.
+/// Writes each distinct message name once, beside a message with that name.
 fn name_messages(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     canvas.layer = Layer::Labels;
     canvas.taken.extend(boxes);
@@ -347,12 +352,12 @@ fn name_messages(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     for Token { label, .. } in tokens {
         if !named.contains(&label.text.as_str()) {
             named.push(&label.text);
-            let alike = tokens
+            let matching_tokens = tokens
                 .iter()
                 .zip(boxes)
                 .filter(|(token, _)| token.label == *label);
             canvas.over_lines(None, &mut |canvas| {
-                alike
+                matching_tokens
                     .clone()
                     .any(|(_, rect)| canvas.beside(label, *rect, &SIDES))
             });

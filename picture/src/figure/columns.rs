@@ -79,14 +79,14 @@ fn depth(canvas: &Canvas, cards: &[Card]) -> Length {
     for card in cards.iter().filter(|card| !card.id.is_empty()) {
         let (width, height) = size(canvas, card);
         if canvas.is_narrow() {
-            let is_plain = cards.len() == 1 && height < 7.0;
-            min = min.max(if is_plain { 2.2 } else { 3.0 });
+            let is_compact = cards.len() == 1 && height < 7.0;
+            min = min.max(if is_compact { 2.2 } else { 3.0 });
             // Compartments below a thread pool need room for their captions.
             if matches!(&card.rows[..], [first, .., last] if first.content != last.content && last.content == Content::Compartment)
             {
                 min = min.max(8.2);
             }
-            preferred = preferred.max(if is_plain { 3.2 } else { height });
+            preferred = preferred.max(if is_compact { 3.2 } else { height });
         } else {
             let words = card
                 .name
@@ -182,7 +182,7 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
         let share = |card: &Card| if card.id.is_empty() { 0.3 } else { 1.0 };
         let pitch = area.height / cards.iter().map(share).sum::<f64>();
         let is_split = drawing.cards.iter().any(|card| card.side > 0);
-        let between = (pitch * if is_split { 0.2 } else { 0.1 }).clamp(4.0, em * 1.6)
+        let spacing = (pitch * if is_split { 0.2 } else { 0.1 }).clamp(4.0, em * 1.6)
             * f64::from(cards.len() > 1);
         let (mut y, length) = (area.y, fitted(&lengths[0]));
         for card in *cards {
@@ -191,7 +191,7 @@ pub(super) fn place(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect>
             let breadth = if card.id.is_empty() {
                 0.0
             } else {
-                preferred.min(pitch - between)
+                preferred.min(pitch - spacing)
             };
             let rect = Rect::new(
                 x,

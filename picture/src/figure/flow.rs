@@ -9,7 +9,7 @@ use super::symbols::{self, SIDES};
 use super::{columns, keys};
 use crate::geometry::{Point, Rect};
 
-/// Cubic Bézier segments, each of three points after the first.
+/// A chain of cubic Bézier segments: a start point, followed by three points per segment.
 struct Track(Vec<Point>);
 
 impl Track {
@@ -71,7 +71,7 @@ impl Track {
     }
 }
 
-/// Returns the box of the callout's subject.
+/// Draws the cards, wires and tokens, and returns the box of the callout's subject.
 pub(super) fn draw(
     canvas: &mut Canvas,
     drawing: &Drawing,
@@ -134,7 +134,7 @@ pub(super) fn draw(
 
 /// Draws the requests on their wires and cards, with their reasons.
 fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: &[Track]) {
-    let lane = canvas.radius() * 1.15;
+    let lane_offset = canvas.radius() * 1.15;
     let is_narrow = canvas.is_narrow();
     let place = |token: &Token| {
         let progress = symbols::eased(token.progress);
@@ -147,19 +147,19 @@ fn tokens(canvas: &mut Canvas, drawing: &Drawing, frames: &[Frame<'_>], tracks: 
         // A rejected request turns back in front of its gate.
         let track = &tracks[token.place as usize];
         let has_gate = drawing.wires[token.place as usize].gate.is_some();
-        let short = (lane * 1.4 / track.at(0.0).distance(track.at(1.0))).min(0.4);
+        let gate_clearance = (lane_offset * 1.4 / track.at(0.0).distance(track.at(1.0))).min(0.4);
         let [from, to] = token
             .way
-            .map(|stop| share(stop) - short * f64::from(has_gate && stop == Stop::Middle));
+            .map(|stop| share(stop) - gate_clearance * f64::from(has_gate && stop == Stop::Middle));
         // Responses are offset sideways from requests.
-        let aside = lane
+        let side_offset = lane_offset
             * f64::from(to < from && token.attempt > 0)
             * libm::sin(progress * std::f64::consts::PI).sqrt();
         let point = track.at(from + (to - from) * progress);
         if is_narrow {
-            point.shifted(aside, 0.0)
+            point.shifted(side_offset, 0.0)
         } else {
-            point.shifted(0.0, aside)
+            point.shifted(0.0, side_offset)
         }
     };
     let tokens = symbols::tokens(canvas, &drawing.tokens, &place);
@@ -238,16 +238,16 @@ fn gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
 /// Draws a network partition between neighbours that are on different sides. Returns points along it.
 fn partition_lines(canvas: &mut Canvas, frames: &[Frame<'_>], area: Rect) -> Vec<Point> {
     let is_narrow = canvas.is_narrow();
-    let turned = |rect: Rect| if is_narrow { rect.transposed() } else { rect };
+    let orient = |rect: Rect| if is_narrow { rect.transposed() } else { rect };
     let mut partition_lines: Vec<(u32, Vec<Point>)> = Vec::new();
     for pair in frames.windows(2) {
         let (card, next) = (pair[0].card, pair[1].card);
         if card.column == next.column && card.side + next.side == 3 {
-            let (above, below) = (turned(pair[0].rect), turned(pair[1].rect));
+            let (above, below) = (orient(pair[0].rect), orient(pair[1].rect));
             let y = f64::midpoint(above.bottom(), below.y);
             let is_last = frames.iter().all(|frame| frame.card.column <= card.column);
             let end = if is_last {
-                turned(area).right()
+                orient(area).right()
             } else {
                 above.right() + canvas.em
             };

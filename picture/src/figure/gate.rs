@@ -1,4 +1,4 @@
-//! Draws a gate: a bar across its wire, its name and states on one side, and its counts and timers on the other.
+//! Draws a gate (a circuit breaker, limit or pool): a bar across its wire, with the name and states on one side, and counts and timers on the other.
 
 use netsplit_model::internal::drawing::{Gate, Label, Style};
 
@@ -8,9 +8,9 @@ use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
 /// Heights in ems: of a line of text, of a state, and of a gauge.
-const LINE: f64 = 1.3;
-const STATE: f64 = 1.7;
-const GAUGE: f64 = 2.0;
+const LINE_HEIGHT: f64 = 1.3;
+const STATE_HEIGHT: f64 = 1.7;
+const GAUGE_HEIGHT: f64 = 2.0;
 
 struct Painter<'a> {
     canvas: &'a mut Canvas,
@@ -22,14 +22,14 @@ struct Painter<'a> {
     room: f64,
 }
 
-/// Draws gates, each with the middle of its wire and the wire's extent between the cards. Those that reject calls get their room first.
+/// Draws gates, given each wire's midpoint and length between the cards. Gates that reject calls are labelled first.
 pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
     for placed in gates {
         Painter::new(canvas, *placed).bar();
     }
-    for is_shut in [true, false] {
+    for is_rejecting in [true, false] {
         for placed @ (gate, ..) in gates {
-            if (gate.style == Style::Bad) == is_shut && !gate.name.is_empty() {
+            if (gate.style == Style::Bad) == is_rejecting && !gate.name.is_empty() {
                 let mut painter = Painter::new(canvas, *placed);
                 let heading = painter.heading();
                 painter.gauges(heading);
@@ -98,7 +98,7 @@ impl<'a> Painter<'a> {
             .find(|rect| width <= self.room && self.canvas.is_free(*rect, ""))
     }
 
-    /// The name above the states. They stand in a row, or else in a stack, or else the current one stands alone.
+    /// Draws the name above the states. Depending on the space, the states form a row or a stack, or only the current state is shown.
     fn heading(&mut self) -> Option<Rect> {
         let (em, font, gate) = (self.canvas.em, self.canvas.font(Style::Plain), self.gate);
         let padding = em * if self.canvas.is_narrow() { 0.7 } else { 1.4 };
@@ -109,7 +109,7 @@ impl<'a> Painter<'a> {
             .position(|state| state.style != Style::Idle);
         let current = current.map_or(&[][..], |index| &gate.states[index..=index]);
         let name = font.wrap(&gate.name, self.room);
-        let name_height = em * LINE * name.len() as f64;
+        let name_height = em * LINE_HEIGHT * name.len() as f64;
         for (states, per_line, top) in [
             (&gate.states[..], 3, name_height),
             (&gate.states[..], 1, name_height),
@@ -123,7 +123,8 @@ impl<'a> Painter<'a> {
                 .clone()
                 .map(|(_, width)| width)
                 .fold(font.widest(&name) * f64::from(top > 0.0), f64::max);
-            let Some(rect) = self.place(width, top + em * STATE * lines.len() as f64, -1.0) else {
+            let Some(rect) = self.place(width, top + em * STATE_HEIGHT * lines.len() as f64, -1.0)
+            else {
                 continue;
             };
             if top > 0.0 {
@@ -143,9 +144,9 @@ impl<'a> Painter<'a> {
             for ((line, width), row) in lines.zip(0..) {
                 let mut cell = Rect::new(
                     rect.center().x - width / 2.0,
-                    rect.y + top + f64::from(row) * em * STATE,
+                    rect.y + top + f64::from(row) * em * STATE_HEIGHT,
                     0.0,
-                    em * STATE,
+                    em * STATE_HEIGHT,
                 );
                 for state in line {
                     (cell.x, cell.width) = (cell.right(), width_of(state));
@@ -175,11 +176,11 @@ impl<'a> Painter<'a> {
         );
     }
 
-    /// The gauges stand opposite the heading, or else beyond it.
+    /// Draws the gauges across the wire from the heading, or else beyond the heading.
     fn gauges(&mut self, heading: Option<Rect>) {
         let (em, gauges) = (self.canvas.em, &self.gate.gauges);
         let width = self.room.min(em * 9.5);
-        let height = em * GAUGE * gauges.len() as f64;
+        let height = em * GAUGE_HEIGHT * gauges.len() as f64;
         let beyond = heading.map(|heading| {
             let side = (heading.center().y - self.center.y).signum();
             let distance = f64::midpoint(heading.height, height) + 1.0;
@@ -195,8 +196,8 @@ impl<'a> Painter<'a> {
         };
         for ((label, level), row) in gauges.iter().zip(0..) {
             let line = Rect {
-                height: em * LINE,
-                ..rect.shifted(0.0, f64::from(row) * em * GAUGE)
+                height: em * LINE_HEIGHT,
+                ..rect.shifted(0.0, f64::from(row) * em * GAUGE_HEIGHT)
             };
             if self.canvas.label(label, (line, Anchor::Middle)) {
                 let track = Rect::new(line.x + em * 0.5, line.bottom(), width - em, em * 0.36);

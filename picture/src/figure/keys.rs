@@ -64,7 +64,7 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
         for run in ranges
             .chunk_by(|range, next| shard(range) == shard(next) && state.layout != Layout::Modulo)
         {
-            owner(
+            draw_shard_cell(
                 canvas,
                 cell(run[0].start, run[run.len() - 1].end).grown(-1.0),
                 shard(&run[0]),
@@ -111,7 +111,7 @@ fn arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
 }
 
 /// A part of the key space, labelled with the number of its shard.
-fn owner(canvas: &mut Canvas, rect: Rect, shard: u16) {
+fn draw_shard_cell(canvas: &mut Canvas, rect: Rect, shard: u16) {
     canvas.rect(paint(shard)[0], rect, 4.0);
     canvas.write(
         canvas.font(Style::Plain),
@@ -126,18 +126,18 @@ fn owner(canvas: &mut Canvas, rect: Rect, shard: u16) {
 fn ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
     let (center, radius) = (area.center(), area.width.min(area.height) / 2.0);
     for shard in 0..state.shards.len() as u16 {
-        let [mut old, mut due, mut moved]: [Path; 3] = Default::default();
+        let [mut old, mut pending, mut moved]: [Path; 3] = Default::default();
         for range in &state.ranges {
             match (range.from == shard, range.to == shard) {
                 (true, _) => old.arc(center, radius * 0.7, range.start, range.end),
                 (false, true) if range.has_moved => {
                     moved.arc(center, radius * 0.9, range.start, range.end);
                 }
-                (false, true) => due.arc(center, radius * 0.9, range.start, range.end),
+                (false, true) => pending.arc(center, radius * 0.9, range.start, range.end),
                 (false, false) => {}
             }
         }
-        for (path, width) in [(old, 0.16), (due, 0.04), (moved, 0.16)] {
+        for (path, width) in [(old, 0.16), (pending, 0.04), (moved, 0.16)] {
             canvas.stroke(paint(shard)[1], path, radius * width);
         }
     }
@@ -152,7 +152,7 @@ fn ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
                 canvas.em * 1.3,
             );
             canvas.rect(Paint::Class("p-ground"), rect, 4.0);
-            owner(canvas, rect, range.to);
+            draw_shard_cell(canvas, rect, range.to);
         }
     }
     let text = if state.moving > 0 {

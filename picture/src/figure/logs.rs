@@ -222,7 +222,8 @@ fn log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
     }
 }
 
-/// Explains the number in an entry, and its outlines as far as there is room. Without a footer, the copies of the marked entry come first.
+/// Draws the legend for entry numbers and, if there is room, for outlines. Without a footer, the marked entry's replica count replaces the outline
+/// legend.
 fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect, has_footer: bool) {
     let (font, em, y) = (canvas.font(Style::Plain), canvas.em, area.center().y);
     let title = format!("Entries by {}", table.epoch);
@@ -248,10 +249,10 @@ fn legend(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect, h
         );
     }
     let chips = servers.iter().flat_map(|card| &card.rows[0].chips);
-    let has = |style| chips.clone().any(|chip| chip.style == style);
-    let conflicting = has(Style::Bad).then_some((Style::Bad, "conflicting"));
-    let pending =
-        (conflicting.is_none() || has(Style::Waiting)).then_some((Style::Waiting, "uncommitted"));
+    let has_style = |style| chips.clone().any(|chip| chip.style == style);
+    let conflicting = has_style(Style::Bad).then_some((Style::Bad, "conflicting"));
+    let pending = (conflicting.is_none() || has_style(Style::Waiting))
+        .then_some((Style::Waiting, "uncommitted"));
     let mut right = area.right();
     for (style, word) in [conflicting, pending, Some((Style::Good, "committed"))]
         .into_iter()

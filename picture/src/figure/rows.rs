@@ -153,7 +153,7 @@ impl RowLayout {
         let mut slots = rect;
         if row.queue_scale > 0 {
             let share = if row.places > 40 { 0.55 } else { 0.45 };
-            let wanted = Grid::new(
+            let preferred_grid = Grid::new(
                 Rect {
                     width: rect.width * share,
                     ..rect
@@ -162,10 +162,12 @@ impl RowLayout {
                 pitch,
             );
             // Even a few slots leave room for their caption.
-            let named = (canvas.em * 4.8).min(rect.width * 0.55)
+            let caption_width = (canvas.em * 4.8).min(rect.width * 0.55)
                 * f64::from(row.places > 0 && has_captions(row));
-            let width =
-                (wanted.pitch * f64::from(wanted.count.div_ceil(wanted.rows)) + 0.5).max(named);
+            let width = (preferred_grid.pitch
+                * f64::from(preferred_grid.count.div_ceil(preferred_grid.rows))
+                + 0.5)
+                .max(caption_width);
             slots = Rect {
                 x: rect.right() - width,
                 width,
@@ -178,7 +180,7 @@ impl RowLayout {
             layout.queue = Grid::new(
                 layout.tray.grown(-2.0),
                 row.queue_scale,
-                wanted.pitch.max(pitch * 0.5).min(pitch * 0.75),
+                preferred_grid.pitch.max(pitch * 0.5).min(pitch * 0.75),
             );
             if row.queue_scale > layout.queue.count {
                 layout.queue.count =
@@ -212,7 +214,7 @@ impl RowLayout {
         if row.queue_scale == 0 {
             return Point::new(self.rect.x + radius, y);
         }
-        let waiting = self.queue.cells(length(row), scale(row));
+        let waiting = self.queue.cells(queue_length(row), scale(row));
         let tail = self.queue.cell(waiting * u32::from(!is_head)).x;
         Point::new(
             tail.max(self.tray.x + radius)
@@ -222,13 +224,13 @@ impl RowLayout {
     }
 }
 
-fn length(row: &Row) -> u32 {
+fn queue_length(row: &Row) -> u32 {
     row.queue.iter().map(|run| run.0).sum()
 }
 
 /// The length that would fill the tray. It grows with the queue, so that a queue of a tenth of the peak fills a third.
 fn scale(row: &Row) -> u32 {
-    (f64::from(length(row)) * f64::from(row.queue_scale)).sqrt() as u32
+    (f64::from(queue_length(row)) * f64::from(row.queue_scale)).sqrt() as u32
 }
 
 pub(super) fn draw(canvas: &mut Canvas, card: &Card, row: &Row, places: &RowLayout) {
@@ -346,11 +348,11 @@ fn replicas(canvas: &mut Canvas, card: &Card, chips: &[Label], rect: Rect) {
     canvas.stroke(Paint::Line(Style::Bad), crosses, 1.5);
 }
 
-/// The last entries that fit. In a high box they wrap.
+/// Draws the last entries that fit, on several lines if the box is tall enough.
 fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
     let font = canvas.font(Style::Plain);
-    let wanted = font.width("000") + canvas.em * 0.55;
-    let columns = ((rect.width / wanted) as usize).max(1);
+    let entry_width = font.width("000") + canvas.em * 0.55;
+    let columns = ((rect.width / entry_width) as usize).max(1);
     let height = (canvas.em * 2.1).min(rect.height + 2.0);
     let rows = if columns < 8 {
         ((rect.height / height) as usize).clamp(1, 4)
@@ -358,7 +360,7 @@ fn log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
         1
     };
     let shown = &chips[chips.len().saturating_sub(columns * rows)..];
-    let width = (rect.width / columns.min(shown.len().max(6)) as f64).min(wanted * 1.4);
+    let width = (rect.width / columns.min(shown.len().max(6)) as f64).min(entry_width * 1.4);
     let top = rect.center().y - height * shown.len().div_ceil(columns) as f64 / 2.0;
     for (index, entry) in shown.iter().enumerate() {
         let cell = Rect::new(

@@ -32,15 +32,15 @@ pub(super) fn disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64
 }
 
 /// A ring that shows the remaining part of a timer.
-pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, left: f64) {
+pub(super) fn timer(canvas: &mut Canvas, center: Point, radius: f64, remaining: f64) {
     let mut path = Path::default();
-    path.arc(center, radius, 1.0 - left.clamp(0.0, 1.0), 1.0);
+    path.arc(center, radius, 1.0 - remaining.clamp(0.0, 1.0), 1.0);
     canvas.stroke(Paint::Line(Style::Waiting), path, canvas.em * 0.24);
 }
 
 /// The centre and radius of a disc that covers no text. It shrinks as it nears a text, and then steps aside.
 pub(super) fn clear_of_text(canvas: &Canvas, center: Point, radius: f64) -> (Point, f64) {
-    let min = radius * 0.65;
+    let min_radius = radius * 0.65;
     let places = (0..24).flat_map(|step| {
         let distance = f64::from(step) * canvas.em / 6.0;
         SIDES[..4]
@@ -56,8 +56,8 @@ pub(super) fn clear_of_text(canvas: &Canvas, center: Point, radius: f64) -> (Poi
     };
     places
         .map(|at| (at, room(at)))
-        .find(|(_, room)| *room >= min)
-        .unwrap_or((center, min))
+        .find(|(_, room)| *room >= min_radius)
+        .unwrap_or((center, min_radius))
 }
 
 /// Draws tokens at their places, and returns the box of each.
@@ -70,9 +70,9 @@ pub(super) fn tokens(
     let mut boxes = Vec::new();
     for token in tokens {
         let size = canvas.radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
-        let ring = if token.timer.is_some() { 1.28 } else { 1.0 };
-        let (center, reach) = clear_of_text(canvas, place(token), size * ring);
-        let (radius, style) = (reach / ring, token.label.style);
+        let ring_scale = if token.timer.is_some() { 1.28 } else { 1.0 };
+        let (center, reach) = clear_of_text(canvas, place(token), size * ring_scale);
+        let (radius, style) = (reach / ring_scale, token.label.style);
         canvas.circle(Paint::Class("p-ground"), center, radius + 2.0);
         disc(canvas, style, center, radius);
         if radius >= canvas.em * 0.6 {

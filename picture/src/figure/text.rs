@@ -1,4 +1,4 @@
-//! The words of a figure. A label is drawn only where it covers no other, and only while the figure has few words.
+//! The text of a figure. A label is drawn only if it covers no other label and the figure is within its word limit.
 
 use netsplit_model::internal::drawing::{Label, Style};
 
@@ -7,7 +7,7 @@ use crate::geometry::{Point, Rect};
 use crate::lettering::{self, Face};
 use crate::scene::{Anchor, Element, SIZE_CLASS};
 
-/// Characters of a label that are considered; its width limits it further.
+/// The maximum number of characters in a label. The available width may shorten the label further.
 const LABEL_LIMIT: usize = 120;
 
 /// Labels are left out beyond this many words.
@@ -246,8 +246,8 @@ impl Canvas {
     /// Draws a label at the first free side of a box. A side is a direction, such as `(0.0, -1.0)` for above.
     pub(super) fn beside(&mut self, label: &Label, around: Rect, sides: &[(f64, f64)]) -> bool {
         let font = self.font(label.style);
-        let whole = font.width(&label.text);
-        for room in [whole, whole * 0.65] {
+        let full_width = font.width(&label.text);
+        for room in [full_width, full_width * 0.65] {
             let lines = font.wrap(&label.text, room + 0.1);
             let (width, height) = (font.widest(&lines), font.line() * lines.len() as f64);
             for (dx, dy) in sides {

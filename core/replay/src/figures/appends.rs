@@ -32,7 +32,7 @@ pub(super) struct Appends {
     processes: Range<u32>,
     /// The copies at each log index, in order of time.
     by_index: Vec<Vec<Append>>,
-    /// By replica: its applied index from an instant on.
+    /// For each replica, the time and new value of each change to its applied index.
     applied: Vec<Vec<(Instant, u32)>>,
     /// The first entry that each truncation removed, with the time of the truncation.
     pub overwritten: Vec<Append>,
@@ -59,9 +59,9 @@ impl Appends {
             traffic: Traffic::new(plan, recording, &processes),
             processes,
         };
-        for seen in &recording.observations {
-            let (at, process) = (seen.at, seen.process);
-            match seen.what {
+        for observation in &recording.observations {
+            let (at, process) = (observation.at, observation.process);
+            match observation.what {
                 _ if !appends.processes.contains(&process) => {}
                 Observed::Appended {
                     index, term, value, ..
@@ -147,19 +147,20 @@ impl Appends {
         let (outward, back) = ([entry.process, follower], [follower, entry.process]);
         let mut copies = self.copies(entry.index).iter();
         let copy = copies.find(|copy| (copy.process, copy.term) == (follower, entry.term));
-        let first = traffic.first(
+        let first_attempt = traffic.first(
             outward,
             &APPENDS,
             (entry.at, copy.map_or(path.committed, |copy| copy.at)),
         );
-        path.transits.extend(first.filter(|first| first.is_lost));
+        path.transits
+            .extend(first_attempt.filter(|first| first.is_lost));
         if let Some(copy) = copy
             && let Some(append) = traffic.last_arrived(outward, &APPENDS, (entry.at, copy.at))
         {
-            let decisive = traffic.last_arrived(back, &ACKNOWLEDGEMENTS, (copy.at, path.committed));
-            let decisive = decisive.filter(|ack| ack.arrives == path.committed);
+            let last_ack = traffic.last_arrived(back, &ACKNOWLEDGEMENTS, (copy.at, path.committed));
+            let committing_ack = last_ack.filter(|ack| ack.arrives == path.committed);
             path.transits.push(append);
-            path.transits.extend(decisive.or(traffic.first(
+            path.transits.extend(committing_ack.or(traffic.first(
                 back,
                 &ACKNOWLEDGEMENTS,
                 (copy.at, Instant::NEVER),

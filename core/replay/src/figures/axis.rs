@@ -12,7 +12,7 @@ use super::episode::Episode;
 /// Seconds of playback in which the cursor crosses an axis.
 const CROSSING_SECONDS: f64 = 4.0;
 
-/// The cursor's position at the end of an episode. Beyond 1, the finished picture stays.
+/// The cursor's position at the end of an episode. While the position exceeds 1, the finished picture stays on screen.
 const END_POSITION: f64 = 1.6;
 
 /// A time axis on which the distance between two events grows with the logarithm of the time between them.
@@ -47,7 +47,7 @@ impl Axis {
     }
 
     /// The events, and an instant just before and after them in which the cursor crosses the margins.
-    fn padded(&self) -> Vec<(Instant, f64)> {
+    fn padded_events(&self) -> Vec<(Instant, f64)> {
         let Some((first, last)) = self.0.first().zip(self.0.last()) else {
             return Vec::new();
         };
@@ -63,15 +63,15 @@ impl Axis {
 
     /// The position of the cursor.
     pub(super) fn now(&self, at: Instant) -> f64 {
-        let padded = Self(self.padded());
+        let padded = Self(self.padded_events());
         padded.x(padded.0.last().map_or(at, |last| at.min(last.0)))
     }
 
     /// Adds the cursor to a drawing. If the cursor is off the axis, the callout states the time that is drawn.
     pub(super) fn place(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         drawing.now = self.now(cursor.at);
-        let is_off = cursor.focus.is_none() && !shows_cursor(drawing);
-        if let Some((first, _)) = self.0.first().filter(|_| is_off) {
+        let is_off_axis = cursor.focus.is_none() && !shows_cursor(drawing);
+        if let Some((first, _)) = self.0.first().filter(|_| is_off_axis) {
             drawing.callout.text =
                 format!("{} (at {:.2} s)", drawing.callout.text, first.as_secs());
         }
@@ -79,7 +79,7 @@ impl Axis {
 
     /// The cursor crosses the axis at a constant speed on screen.
     pub(super) fn episode(&self, focus: Focus) -> Option<Episode> {
-        let mut pace = self.padded();
+        let mut pace = self.padded_events();
         for (_, position) in &mut pace {
             *position *= CROSSING_SECONDS;
         }

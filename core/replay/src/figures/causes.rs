@@ -1,6 +1,6 @@
 //! The measured causes of harm to requests. A figure blames nothing else, so it cannot disagree with the sentence beside it.
 //!
-//! Causes need a traced rerun, which would slow a drag. Until a replay has been given them, its figures state only the harm.
+//! Measuring causes needs a traced rerun, which would slow down dragging. Until a replay receives the causes, its figures state only the harm.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Recording;
@@ -28,8 +28,8 @@ pub fn was_killed(recording: &Recording, outages: &[Outage], process: u32, at: I
         .map(|phases| phases[0].from)
         .rfind(|start| *start <= at);
     latest.is_some_and(|start| {
-        let all = &recording.observations;
-        let later = all[all.partition_point(|seen| seen.at < start)..].iter();
+        let observations = &recording.observations;
+        let later = observations[observations.partition_point(|seen| seen.at < start)..].iter();
         later.take_while(|seen| seen.at == start).any(|seen| {
             matches!(seen.what, Observed::Health { of, change: HealthChange::Killed } if of == process)
         })
@@ -46,12 +46,12 @@ impl Cursor<'_> {
         let shape = &self.plan.shape;
         let group = |cause: Cause| (cause.mechanism, cause.place.of_node(shape));
         // Each group's first cause, its size, and whether all of it is at one place.
-        let (mut groups, mut witnessed) = (Vec::<(Cause, u32, bool)>::new(), None);
+        let (mut groups, mut witness_group) = (Vec::<(Cause, u32, bool)>::new(), None);
         for &RequestCause { request, cause, .. } in
             self.causes.iter().filter(|known| known.harm == harm)
         {
             if Some(request) == self.witness() {
-                witnessed = Some(group(cause));
+                witness_group = Some(group(cause));
             }
             let ended = self.recording.operations[request as usize].completed;
             if !(from..=to).contains(&ended) || self.has_recovered(cause) {
@@ -70,7 +70,7 @@ impl Cursor<'_> {
         }
         let (cause, _, is_exact) = groups
             .into_iter()
-            .max_by_key(|&(cause, count, _)| (Some(group(cause)) == witnessed, count))?;
+            .max_by_key(|&(cause, count, _)| (Some(group(cause)) == witness_group, count))?;
         let phrase = words::requests::callout(harm, cause.mechanism)?;
         let text = words::locate(&phrase, cause.place, is_exact, shape);
         Some((

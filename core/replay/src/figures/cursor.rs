@@ -50,7 +50,7 @@ impl Focus {
         })
     }
 
-    /// The same request in another run. If the arrivals differ, the next one stands in.
+    /// Finds the same request in another run. If the arrival times differ, returns the next request to arrive.
     #[must_use]
     pub fn within(self, recording: &Recording) -> Self {
         if self
@@ -66,7 +66,7 @@ impl Focus {
     }
 }
 
-/// A figure and the way to draw it. Its text is accepted wherever the id of a figure is, and a plain id is a paused figure.
+/// A figure's id and its drawing options. The text form is accepted wherever a figure id is, and a plain id means a paused figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Query<'a> {
     /// The figure's id or family.
@@ -149,7 +149,7 @@ impl<'a> Cursor<'a> {
             .unwrap_or_default()
     }
 
-    fn sampled(&self, interval: Span) -> Instant {
+    fn sample_time(&self, interval: Span) -> Instant {
         if self.is_playing {
             Instant(self.at.0 / interval.0 * interval.0).max(self.last_change())
         } else {
@@ -159,7 +159,7 @@ impl<'a> Cursor<'a> {
 
     /// The moment at which to read a value that would flicker during playback.
     pub(super) fn steady(&self) -> Moment<'a> {
-        let at = self.sampled(Span(playback_second(self.plan).0 / 5 + 1));
+        let at = self.sample_time(Span(playback_second(self.plan).0 / 5 + 1));
         Moment { at, ..*self.moment }
     }
 
@@ -174,7 +174,7 @@ impl<'a> Cursor<'a> {
 
     /// The instant whose operation is drawn if there is no focus. It advances once per playback second.
     pub(super) fn example_time(&self) -> Instant {
-        self.sampled(playback_second(self.plan))
+        self.sample_time(playback_second(self.plan))
     }
 }
 

@@ -213,7 +213,7 @@ pub struct Wire {
 pub struct Gate {
     /// Empty if the caller's card shows the policy.
     pub name: String,
-    /// [`Style::Bad`] if it is shut, and [`Style::Waiting`] if it admits only probes.
+    /// [`Style::Bad`] if the policy rejects calls, and [`Style::Waiting`] if it admits only probes.
     pub style: Style,
     /// The states of a breaker. All but the current one are [`Style::Idle`].
     pub states: Vec<Label>,
@@ -252,7 +252,7 @@ pub struct Token {
     pub attempt: u32,
     /// Within a card: the card that the request calls from there.
     pub callee: Option<u32>,
-    /// The initial of its callee, if requests are told apart by callee.
+    /// The first distinguishing letter of the callee's name, if requests are marked by callee.
     pub initial: String,
     /// The remaining fraction of the timeout, if it is shown.
     pub timer: Option<f64>,
@@ -267,7 +267,7 @@ pub struct Lane {
     pub name: Label,
     /// A box with room for N lanes shows those with a rank below N.
     pub rank: u32,
-    /// Later bars are drawn over earlier ones. One without a length marks an event.
+    /// Later bars are drawn over earlier bars. A zero-length bar marks an event.
     pub bars: Vec<Bar>,
     /// Parallel calls that share the lane, each a thin line.
     pub strands: Vec<Vec<Bar>>,

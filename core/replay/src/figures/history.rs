@@ -57,7 +57,7 @@ impl History {
                     queued,
                 } => {
                     let (index, load) = (process as usize, (entry.at, busy, queued));
-                    sample(
+                    sample_load(
                         &mut history.loads[index],
                         &mut current[index],
                         load,
@@ -121,35 +121,38 @@ impl History {
 
     fn change(&mut self, plan: &Plan, now: Instant, process: u32, what: What) {
         let before = self.life(process, Instant::NEVER);
-        let mut life = before;
+        let mut state = before;
         match what {
             What::Status {
                 status: Status::Crashed,
                 ..
             } if now == Instant::ZERO && is_rolled_out(plan, process) => {
-                life.status = Status::Absent;
+                state.status = Status::Absent;
             }
-            What::Status { status, .. } => life.status = status,
+            What::Status { status, .. } => state.status = status,
             What::Report { name, value, .. } => match name {
-                ReportName::Version => life.version = value,
-                ReportName::Role => life.leads = value == ReplicaRole::Leader as u64,
+                ReportName::Version => state.version = value,
+                ReportName::Role => state.leads = value == ReplicaRole::Leader as u64,
                 _ => {
                     let replica = plan.shape.processes[process as usize].replica;
-                    life.leads = value == u64::from(replica) + 1;
+                    state.leads = value == u64::from(replica) + 1;
                 }
             },
             _ => {}
         }
-        if life != before {
+        if state != before {
             let process_states = &mut self.process_states[process as usize];
             process_states.pop_if(|last| last.since == now);
-            process_states.push(ProcessState { since: now, ..life });
+            process_states.push(ProcessState {
+                since: now,
+                ..state
+            });
         }
     }
 
     pub(super) fn life(&self, process: u32, at: Instant) -> ProcessState {
         let process_states = &self.process_states[process as usize];
-        process_states[process_states.partition_point(|life| life.since <= at) - 1]
+        process_states[process_states.partition_point(|state| state.since <= at) - 1]
     }
 
     /// The load at the cursor, or its last sample during playback.
@@ -165,12 +168,12 @@ impl History {
     /// True if a process takes part in the run. A spare replica is absent from the start to the end.
     pub(super) fn exists(&self, process: u32) -> bool {
         let mut process_states = self.process_states[process as usize].iter();
-        process_states.any(|life| life.status != Status::Absent)
+        process_states.any(|state| state.status != Status::Absent)
     }
 }
 
 #[inline]
-fn sample(
+fn sample_load(
     loads: &mut Vec<Load>,
     current: &mut Load,
     (now, busy, queued): Load,

@@ -1,4 +1,4 @@
-//! The identity of a drawn message, with which the page names it, steps to it and loses it.
+//! The identity of a drawn message, which the page uses to label the message, step to it or drop it.
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
@@ -87,7 +87,7 @@ impl Message {
         )
     }
 
-    /// The name and the ends.
+    /// The message's name, sender and receiver.
     pub fn title(&self) -> String {
         let [from, to] = &self.labels;
         format!("\u{201c}{}\u{201d} from {from} to {to}", self.name)
@@ -138,7 +138,7 @@ impl Drawing {
         self.messages.iter().chain(tokens.chain(arrows).flatten())
     }
 
-    /// The message whose stop is at the cursor, which is in seconds.
+    /// The message that stepping shows at `cursor`, a time in seconds.
     pub fn current_message(&self, cursor: f64) -> Option<&Message> {
         self.all_messages()
             .find(|message| message.stop() == Instant::from_secs(cursor))

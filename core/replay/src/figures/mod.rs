@@ -177,13 +177,13 @@ impl Figures {
         id: &str,
         (plan, recording): (&Plan, &Recording),
     ) -> Option<(&FigureName, &dyn Source)> {
-        let offered = self.0.iter().find(|offered| offered.name.matches(id))?;
+        let figure = self.0.iter().find(|offered| offered.name.matches(id))?;
         // Tracing needs a finished run that can be simulated again.
-        if offered.family.word == request::FAMILY.word {
+        if figure.family.word == request::FAMILY.word {
             recording.seed()?;
         }
-        let prepare = || (offered.family.prepare)(plan, recording, &offered.subject);
-        Some((&offered.name, &**offered.source.get_or_init(prepare)))
+        let prepare = || (figure.family.prepare)(plan, recording, &figure.subject);
+        Some((&figure.name, &**figure.source.get_or_init(prepare)))
     }
 
     pub(crate) fn episode(

@@ -4,8 +4,8 @@ use netsplit_scenario::scenario::Document;
 
 use super::{DIAGRAM, system};
 
-/// The id of the figure that a scenario opens with. If its story names none, that is its requests on their way through all nodes, or
-/// the architecture diagram if there are too many nodes for that.
+/// The id of the figure that a scenario opens with. If the story names no figure, the default is the system figure, or the architecture diagram if
+/// there are too many nodes.
 pub fn opening_figure(document: &Document) -> &str {
     let count = |key: &str| Some(document.get(key)?.as_object()?.len());
     let fits = count("workload") > Some(0) && count("nodes") <= Some(system::graph::MAX_NODES);

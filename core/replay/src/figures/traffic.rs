@@ -13,7 +13,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use super::axis::Axis;
 use super::drawing::{Arrow, Label, Message};
 
-/// One transmission. If it is lost at its sender, it arrives when it is sent.
+/// One transmission. If the message is lost at the sender, `arrives` equals `sent`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Transit {
     /// The sending and the receiving process.
@@ -41,7 +41,7 @@ impl Transit {
     }
 }
 
-/// The transmissions of each link that has any, in the order of sending. The links are sorted by their ends.
+/// The transmissions of each link with traffic, in send order. The links are sorted by sender and receiver.
 #[derive(Debug)]
 pub(super) struct Traffic(Vec<Vec<Transit>>);
 
@@ -79,7 +79,7 @@ impl Traffic {
                 continue;
             }
             let (transits, is_lost) = (&mut by_link[link], matches!(entry.what, What::Lost { .. }));
-            let new = Transit {
+            let new_transit = Transit {
                 ends,
                 kind,
                 request,
@@ -89,7 +89,10 @@ impl Traffic {
                 is_lost,
             };
             if let What::Sent { arrives, .. } = entry.what {
-                transits.push(Transit { arrives, ..new });
+                transits.push(Transit {
+                    arrives,
+                    ..new_transit
+                });
                 continue;
             }
             let is_over = |transit: &Transit| {
@@ -103,7 +106,7 @@ impl Traffic {
                 .find(|transit| (transit.arrives, transit.kind) == (now, kind) && !is_over(transit))
             {
                 Some(transit) => (transit.is_delivered, transit.is_lost) = (!is_lost, is_lost),
-                None => transits.extend(is_lost.then_some(new)),
+                None => transits.extend(is_lost.then_some(new_transit)),
             }
         }
         by_link.retain(|transits| !transits.is_empty());
@@ -130,7 +133,7 @@ impl Traffic {
         sent.find(|transit| kinds.contains(&transit.kind)).copied()
     }
 
-    /// The last transmission of one of these kinds to arrive, of those that lie within a closed time range.
+    /// The last transmission to arrive that has one of `kinds` and lies within a closed time range.
     pub(super) fn last_arrived(
         &self,
         ends: [u32; 2],

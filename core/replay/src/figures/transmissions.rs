@@ -11,11 +11,11 @@ use super::cursor::{Cursor, Focus};
 use super::drawing::{Drawing, Stop, Token};
 use super::message::{self, Delivery, Message};
 
-/// The most trace entries that one search reads, and the most messages that it considers.
+/// The maximum numbers of trace entries and of candidate messages that one search examines.
 const MAX_ENTRIES: usize = 50_000;
 const MAX_CANDIDATES: usize = 64;
 
-/// The number of messages that are listed on each side of the cursor. Steps may come faster than figures.
+/// The number of messages listed on each side of the cursor, because the reader may step faster than figures are drawn.
 const NEIGHBOURS: usize = 3;
 
 /// A message as the trace records it.
@@ -97,7 +97,7 @@ pub(super) fn sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Option<Mes
 }
 
 /// True if `id` names a process or its node.
-fn names(plan: &Plan, id: &str, process: u32) -> bool {
+fn names_process(plan: &Plan, id: &str, process: u32) -> bool {
     let rest = plan.shape.topology.processes[process as usize]
         .name
         .strip_prefix(id);
@@ -178,7 +178,7 @@ fn of_request_token(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Op
     };
     let is_on_wire = |sent: &Transmission| {
         (0..2).all(|end| {
-            names(
+            names_process(
                 cursor.plan,
                 &drawing.cards[cards[end] as usize].id,
                 sent.ends[end],
@@ -203,7 +203,7 @@ fn around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
         drawing
             .cards
             .iter()
-            .any(|card| names(cursor.plan, &card.id, *process))
+            .any(|card| names_process(cursor.plan, &card.id, *process))
     };
     let is_drawn = |sent: &Transmission| drawing.cards.is_empty() || sent.ends.iter().all(has_card);
     let followed = drawing
@@ -212,7 +212,7 @@ fn around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
         .filter(|_| !drawing.is_cluster);
     let mut found = followed.map_or_else(Vec::new, |id| of_request(cursor, id));
     found.retain(is_drawn);
-    let hidden = found
+    let hidden_range = found
         .first()
         .zip(found.last())
         .map(|(first, last)| first.stop()..=last.stop());
@@ -221,7 +221,7 @@ fn around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
             .take(MAX_ENTRIES)
             .filter_map(|entry| Transmission::of(cursor.plan, entry))
             .filter(|sent| {
-                hidden
+                hidden_range
                     .as_ref()
                     .is_none_or(|range| !range.contains(&sent.stop()))
                     && is_drawn(sent)

@@ -11,7 +11,7 @@ use crate::session::{Design, Outline, SpeedProfile};
 /// Seconds of playback at the default speed before and after the witness.
 const MARGINS: (f64, f64) = (1.5, 3.0);
 
-/// A fault or a stated time belongs to a witness within this many seconds of playback.
+/// The maximum distance, in seconds of playback, at which a fault or a stated time counts as related to a witness.
 const MAX_WITNESS_DISTANCE: f64 = 6.0;
 
 /// Seconds of playback from the start of a step to an operation that a figure shows by itself.
@@ -22,7 +22,7 @@ const MIN_LOOP: f64 = 2.5;
 const MAX_WAIT: f64 = 2.5;
 
 /// Seconds of playback for a page of an introduction.
-const PAGE_LOOP: f64 = 4.0;
+const PAGE_LOOP_SECONDS: f64 = 4.0;
 
 /// The part of a run that plays in a loop. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -63,7 +63,7 @@ impl Clip {
                 focus_range: (from, to),
                 is_excerpt: true,
                 is_exact: true,
-                pace: vec![(from, 0.0), (to, PAGE_LOOP)],
+                pace: vec![(from, 0.0), (to, PAGE_LOOP_SECONDS)],
             };
             (page.text.clone(), clip)
         });
@@ -127,12 +127,12 @@ pub(super) struct Timing<'a> {
 impl<'a> Timing<'a> {
     pub(super) fn of(design: &'a Design, brief: &Brief) -> Self {
         let step = brief.step.filter(|_| brief.fault.is_none());
-        let at = |index: u32| design.outline.tries.get(index as usize)?.at;
+        let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
         let mut timing = Self {
             design,
-            moment: step.and_then(at).unwrap_or(design.first_moment),
-            is_stated: design.has_opening_time || step.and_then(at).is_some(),
-            start: step.and_then(at),
+            moment: step.and_then(step_time).unwrap_or(design.first_moment),
+            is_stated: design.has_opening_time || step.and_then(step_time).is_some(),
+            start: step.and_then(step_time),
             limit: design.outline.duration,
             is_fixed: false,
         };
@@ -145,7 +145,7 @@ impl<'a> Timing<'a> {
         };
         let next = step
             .filter(|index| settings(*index).eq(settings(index + 1)))
-            .and_then(|index| at(index + 1));
+            .and_then(|index| step_time(index + 1));
         if let Some((start, next)) = timing.start.zip(next).filter(|(start, next)| start < next) {
             let event = timing
                 .last_fault(f64::midpoint(start, next), next)
@@ -186,7 +186,7 @@ impl<'a> Timing<'a> {
         })
     }
 
-    /// The distance of an occurrence from the ideal, in nanoseconds. After a fixed start, it should be seen from its beginning.
+    /// The distance of an occurrence from the ideal time, in nanoseconds. An occurrence that begins before a fixed loop start is penalised.
     pub(super) fn distance(&self, (from, to): (f64, f64)) -> u64 {
         let seconds = match self.start {
             Some(start) if from < start => {
@@ -249,16 +249,16 @@ impl<'a> Timing<'a> {
 
     /// Slows down the long waits of a single operation, and fast-forwards from a fixed start to the operation.
     fn slow_down_waits(&self, clip: &mut Clip) {
-        let mut added = 0.0;
+        let mut added_seconds = 0.0;
         for index in 1..clip.pace.len() {
             let ((from, start), (to, end)) = (clip.pace[index - 1], clip.pace[index]);
-            let missing =
-                ((to - from) / self.playback_second()).min(MAX_WAIT) - (end + added - start);
+            let missing = ((to - from) / self.playback_second()).min(MAX_WAIT)
+                - (end + added_seconds - start);
             if missing > 0.0 && self.is_stated && (from..to).contains(&self.moment) {
                 clip.still = self.moment;
             }
-            added += missing.max(0.0);
-            clip.pace[index].1 += added;
+            added_seconds += missing.max(0.0);
+            clip.pace[index].1 += added_seconds;
         }
         if let Some(start) = self
             .start
@@ -271,16 +271,16 @@ impl<'a> Timing<'a> {
     /// Adds the fault before a witness and its consequence, for a figure that shows the whole run.
     fn widen(&self, clip: &mut Clip, observed: f64) {
         let (playback_second, (start, end)) = (self.playback_second(), clip.range);
-        let near = start - MAX_WITNESS_DISTANCE * playback_second
+        let nearby_range = start - MAX_WITNESS_DISTANCE * playback_second
             ..=start + MAX_WITNESS_DISTANCE * playback_second;
-        let end = if near.contains(&observed) {
+        let end = if nearby_range.contains(&observed) {
             observed
         } else {
             start
         }
         .max(end.min(start + MARGINS.1 * playback_second));
         let is_current =
-            near.contains(&self.moment) || (start..=clip.range.1).contains(&self.moment);
+            nearby_range.contains(&self.moment) || (start..=clip.range.1).contains(&self.moment);
         clip.still = if self.is_stated && is_current {
             self.moment
         } else {

@@ -51,14 +51,14 @@ impl<'a> CauseLocation<'a> {
             format!("nodes.{}", self.node),
             format!("calls.{}", self.call),
         ];
-        let all = owners
+        let controls = owners
             .each_ref()
             .map(|owner| parameters(document, document, owner))
             .concat();
         let settings = self.mechanism.settings(self.node, self.call);
         let mut paths = settings.into_iter().map(|(path, _)| path);
         paths.find(|path| {
-            all.iter().any(|control| {
+            controls.iter().any(|control| {
                 control.name == *path && is_slider(control) && control.text != "none"
             })
         })
@@ -136,9 +136,9 @@ pub(super) fn figure(
         .and_then(families_of_harm)
         .or_else(|| families_of_mechanism(location?.mechanism))
         .or(is_verdict.then_some(PROTOCOL_FIGURES))?;
-    let local = families
+    let node_figures = families
         .iter()
         .filter_map(|family| Some(format!("{family}:{}", location?.node)));
-    let mut ids = local.chain(families.iter().map(|family| (*family).to_owned()));
+    let mut ids = node_figures.chain(families.iter().map(|family| (*family).to_owned()));
     ids.find_map(|id| Some(names.iter().find(|name| name.matches(&id))?.id.clone()))
 }

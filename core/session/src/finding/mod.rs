@@ -1,6 +1,6 @@
 //! The finding of a screen: the run that it is compared with, the metric, and the cause with its witness.
 //!
-//! The first number, the sentence, the figure, its example and the loop all come from it, on the page and in posters.
+//! The finding determines the headline metric, the sentence, the figure, the figure's example and the playback loop, both on the page and in posters.
 //!
 //! | module | job |
 //! |---|---|
@@ -84,7 +84,7 @@ pub struct Finding {
     pub figure: String,
     /// The path of the setting at the place of the cause.
     pub setting: Option<String>,
-    /// The notices of the unwritten defaults that the run's causes rest on.
+    /// Notices about default settings that the document omits and on which the run's causes depend.
     pub defaults: Vec<String>,
     /// The playback loop.
     pub clip: Clip,
@@ -107,7 +107,7 @@ pub fn step_comparison(base: &Document, index: u32) -> Option<Document> {
     changed(base, &Lesson::of(base, index as usize).comparison(step)?).ok()
 }
 
-/// Computes findings in slices. It keeps the runs of recent designs for the next one.
+/// Computes findings incrementally, and caches the runs of recent designs for later findings.
 #[derive(Default)]
 pub struct Finder {
     study: ChangeStudy,
@@ -177,16 +177,16 @@ impl Finder {
         replay: &Replay,
         recorded: &dyn Fn(usize) -> Option<Arc<Recording>>,
     ) -> Option<Finding> {
-        let shown = usize::from(question.is_comparison);
-        let is_whole = replay.recording().truncated.is_none() && replay.recording().sampled == 0;
-        if is_whole && self.study.shown_profile(shown).is_none() {
-            self.study.trace(shown, events, recorded);
+        let shown_side = usize::from(question.is_comparison);
+        let is_complete = replay.recording().truncated.is_none() && replay.recording().sampled == 0;
+        if is_complete && self.study.shown_profile(shown_side).is_none() {
+            self.study.trace(shown_side, events, recorded);
             return None;
         }
-        if let Some(profile) = self.study.shown_profile(shown).filter(|_| is_whole) {
+        if let Some(profile) = self.study.shown_profile(shown_side).filter(|_| is_complete) {
             profile.annotate(replay);
         }
-        let summary = self.study.shown_profile(shown).map(Profile::summary);
+        let summary = self.study.shown_profile(shown_side).map(Profile::summary);
         let mut metrics = question.brief.metrics.clone();
         if let Some(summary) = summary {
             metrics = default_metrics(summary, &metrics)
@@ -201,7 +201,7 @@ impl Finder {
         } else {
             Change::default()
         };
-        let profiles = [0, shown].map(|side| self.study.shown_profile(side));
+        let profiles = [0, shown_side].map(|side| self.study.shown_profile(side));
         Some(Search::new(question, replay, profiles, metrics.first()).finding(change, metrics))
     }
 }

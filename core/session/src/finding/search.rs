@@ -46,12 +46,14 @@ impl<'a> Search<'a> {
                 slo.holds == Holds::No && headline.is_some_and(|id| id == slo.subject())
             });
             for (rank, slo) in slos.iter().enumerate() {
-                let leads = rank == 0
+                let goes_first = rank == 0
                     && (outline.tiles.is_empty()
                         || slo.holds == Holds::No && !has_failing_headline);
-                if summary.verdict(slo.subject()).is_some() && (leads || slo.holds == Holds::No) {
+                if summary.verdict(slo.subject()).is_some()
+                    && (goes_first || slo.holds == Holds::No)
+                {
                     subjects.insert(
-                        if leads { 0 } else { subjects.len() },
+                        if goes_first { 0 } else { subjects.len() },
                         slo.subject().to_owned(),
                     );
                 }
@@ -166,7 +168,7 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// If a setting has replaced the mechanism of a chosen figure, the most specific figure stands in.
+    /// The id of the figure to show. If a setting has removed the chosen figure's mechanism, the most specific available figure is used instead.
     fn figure(&self, location: Option<&CauseLocation<'_>>) -> String {
         let Question {
             document,
@@ -203,7 +205,7 @@ impl<'a> Search<'a> {
         names.first().map_or(DIAGRAM, |name| &name.id).to_owned()
     }
 
-    /// The cause that the step teaches comes first, then those that have changed, and among equals those of its subjects.
+    /// The candidate causes in order of preference: the cause that the step teaches, then changed causes. Ties favour causes of the step's subjects.
     fn candidates(&self, changed: &[Attribution]) -> Vec<Candidate> {
         let Question {
             document,
@@ -211,13 +213,14 @@ impl<'a> Search<'a> {
             brief,
             ..
         } = self.question;
-        let taught = brief
+        let taught_cause = brief
             .step
             .and_then(|index| Lesson::of(document, index as usize).cause);
-        let is_taught = |cause: &Attribution| Some(cause.cause.mechanism.name()) == taught;
+        let is_taught = |cause: &Attribution| Some(cause.cause.mechanism.name()) == taught_cause;
         let is_subject = |cause: &Attribution| self.subjects.contains(&cause.subject);
         // A lab's step that names no cause shows only what has changed.
-        let is_open = brief.step.is_none() || taught.is_some() || self.is_unscripted();
+        let allows_unchanged =
+            brief.step.is_none() || taught_cause.is_some() || self.is_unscripted();
         let changed: Vec<_> = changed
             .iter()
             .flat_map(|cause| {
@@ -232,7 +235,7 @@ impl<'a> Search<'a> {
             .subjects
             .iter()
             .chain(&design.outline.tiles)
-            .filter(|_| is_open);
+            .filter(|_| allows_unchanged);
         for (cause, reason) in ids.filter_map(|id| self.shown?.attribution(id)) {
             let is_new = changed
                 .iter()

@@ -29,7 +29,7 @@ pub(super) fn slos(summary: &Summary) -> Vec<Check<'_>> {
     slos
 }
 
-/// The ids of the numbers that a screen prefers: the step's, then the story's, then those of the SLOs. A run may lack some.
+/// The ids of a screen's preferred metrics, taken from the step, then the story, then the SLOs. A run may not measure all of these metrics.
 pub fn opening_metrics(outline: &Outline, step: Option<u32>, summary: &Summary) -> Vec<String> {
     let mut preferred = of_step(outline, step);
     preferred.extend_from_slice(&outline.tiles);
@@ -46,7 +46,7 @@ pub fn worst_run<'a>(
     summaries: impl Iterator<Item = &'a Summary>,
     headline: Option<&String>,
 ) -> usize {
-    let merit = |(index, summary): (usize, &Summary)| {
+    let score = |(index, summary): (usize, &Summary)| {
         let metric = summary.metric(headline?)?;
         Some((
             index,
@@ -59,7 +59,7 @@ pub fn worst_run<'a>(
     };
     let worst = summaries
         .enumerate()
-        .filter_map(merit)
+        .filter_map(score)
         .min_by(|left, right| left.1.total_cmp(&right.1));
     worst.map_or(0, |(index, _)| index)
 }

@@ -24,7 +24,7 @@ pub(super) struct WitnessPicker<'a> {
 
 /// The request of a witness in this run. The witness may come from a run with other arrivals, and then only its time counts.
 pub(super) fn focus_of(recording: &Recording, witness: Witness, is_from_other_run: bool) -> Focus {
-    let same = witness
+    let same_request = witness
         .request
         .and_then(|request| Focus::request(recording, request));
     let is_near =
@@ -33,7 +33,8 @@ pub(super) fn focus_of(recording: &Recording, witness: Witness, is_from_other_ru
         at: witness.at,
         request: witness.request,
     };
-    same.filter(|focus| !is_from_other_run || is_near(focus))
+    same_request
+        .filter(|focus| !is_from_other_run || is_near(focus))
         .unwrap_or_else(|| by_time.within(recording))
 }
 
@@ -60,7 +61,7 @@ impl WitnessPicker<'_> {
             (focus.at.as_secs(), completed.max(observed).as_secs())
         };
         sort::by_key(&mut occurrences, |occurrence @ (focus, observed)| {
-            // A cure ranks requests by their times in the run before it, so that it shows the same request.
+            // For a fixed cause, rank requests by their times in the earlier run, so that both runs show the same request.
             let times = match wrong {
                 Some(Style::Bad) => (focus.at.as_secs(), observed.as_secs()),
                 _ => range(occurrence),
@@ -80,19 +81,19 @@ impl WitnessPicker<'_> {
                 .episode(focus)
                 .filter(|episode| is_admitted || episode.is_excerpt)
             {
-                let is_cut = self
+                let is_truncated = self
                     .timing
                     .start
                     .is_some_and(|start| extent(&episode).0 < start);
                 // Drawing is slow, so it is skipped for an occurrence that cannot win.
                 let may_win = ranked
                     .iter()
-                    .all(|(rank, ..)| *rank > (false, is_cut, episode.clutter));
-                let misleads = may_win
+                    .all(|(rank, ..)| *rank > (false, is_truncated, episode.clutter));
+                let is_misleading = may_win
                     && episode.is_excerpt
                     && wrong.is_some()
                     && self.callout(&episode) == wrong;
-                let rank = (misleads, is_cut, episode.clutter);
+                let rank = (is_misleading, is_truncated, episode.clutter);
                 // A figure that grades its clutter finely is cheap to draw, and worth a longer search.
                 misses += usize::from(is_admitted && episode.clutter <= 1);
                 ranked.push((rank, episode, observed));

@@ -6,7 +6,7 @@ use crate::figure::canvas::{Canvas, Paint, Path};
 use crate::geometry::Rect;
 use crate::scene::Anchor;
 
-/// Failures stand on top of successes. The name starts at `left`.
+/// Draws the histogram with failures stacked on successes. The histogram's name starts at the x coordinate `left`.
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64) {
     let (bins, em) = (&drawing.histogram, canvas.em);
     let Some(peak) = bins.iter().map(|bin| bin.0 + bin.1).max() else {
@@ -16,7 +16,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
         style,
         text: text.to_owned(),
     };
-    let [name, highest] = drawing
+    let [name, peak_label] = drawing
         .histogram_labels
         .each_ref()
         .map(|text| label(Style::Plain, text));
@@ -62,7 +62,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
         });
     };
     canvas.avoiding(&columns, &|canvas| {
-        annotate(canvas, &highest, &|bin| bin.0 + bin.1 == peak);
+        annotate(canvas, &peak_label, &|bin| bin.0 + bin.1 == peak);
         annotate(canvas, &label(Style::Bad, "failed"), &|bin| bin.1 > 0);
     });
 }

@@ -86,15 +86,15 @@ impl<'a> Writer<'a> {
 
     fn marks_and_bars(&mut self, is_urgent: bool) {
         let plot = self.plot;
-        let is_due = |&(bar, _): &(&Bar, f64)| {
+        let is_in_pass = |&(bar, _): &(&Bar, f64)| {
             matches!(bar.label.style, Style::Bad | Style::Waiting | Style::Repeat) == is_urgent
         };
-        for (Bar { from, label, .. }, y) in plot.all(true).rev().filter(is_due) {
+        for (Bar { from, label, .. }, y) in plot.all(true).rev().filter(is_in_pass) {
             let (center, size) = (Point::new(plot.x(*from), y), plot.radius * 2.0);
             let around = Rect::around(center, size, plot.thickness.max(size));
             self.write(label, |writer| writer.beside(label, around));
         }
-        for (bar, y) in plot.all(false).filter(is_due) {
+        for (bar, y) in plot.all(false).filter(is_in_pass) {
             let (rect, label) = (plot.bar(bar, y), &bar.label);
             let short = Label {
                 style: label.style,

@@ -11,7 +11,7 @@ use super::symbols;
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
-/// With more marks, those without a label are small and share a path.
+/// If there are more marks than this, failure marks become small crosses that share one path.
 const MAX_MARKS: usize = 40;
 
 const STYLES: [Style; 8] = [
@@ -122,7 +122,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     playhead(canvas, drawing, &plot, &tracks, whole);
 }
 
-/// The width of the names. They may take a little more than a fifth of the area if none has to wrap then.
+/// The width of the lane names. The column may exceed a fifth of the area slightly if that avoids wrapping.
 fn gutter(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
     let names = drawing
         .lanes
@@ -203,7 +203,7 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     for (_, _, y) in &plot.lanes {
         lines.lines(&[plot.rect.x, plot.rect.right()].map(|x| Point::new(x, *y)));
     }
-    let (font, mut free) = (canvas.font(Style::Plain), 0.0);
+    let (font, mut next_free_x) = (canvas.font(Style::Plain), 0.0);
     canvas.layer = Layer::Labels;
     for (position, text) in &drawing.ticks {
         let (foot, width) = (
@@ -211,7 +211,7 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
             font.width(text),
         );
         let x = foot.x.min(canvas.sheet.width - width / 2.0 - 2.0);
-        if x - width / 2.0 > free {
+        if x - width / 2.0 > next_free_x {
             lines.lines(&[foot.shifted(0.0, -2.0), foot.shifted(0.0, 3.0)]);
             canvas.write(
                 font,
@@ -220,7 +220,7 @@ fn axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
                 width,
                 text,
             );
-            free = x + width / 2.0 + canvas.em * 0.6;
+            next_free_x = x + width / 2.0 + canvas.em * 0.6;
         }
     }
     canvas.layer = Layer::Wires;
@@ -397,7 +397,7 @@ fn playhead(
     canvas.layer = Layer::Tokens;
     let (now, x) = (drawing.now, plot.x(drawing.now));
     if now >= 1.0 {
-        let key = plot
+        let highlight = plot
             .all(true)
             .chain(plot.all(false))
             .max_by_key(|(bar, _)| {
@@ -407,7 +407,7 @@ fn playhead(
                     (bar.from * 1e3) as u32,
                 )
             });
-        let Some((bar, y)) = key else {
+        let Some((bar, y)) = highlight else {
             return;
         };
         let (phase, rect, mut ring) = ((now * 3.0).fract(), plot.bar(bar, y), Path::default());

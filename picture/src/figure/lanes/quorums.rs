@@ -12,7 +12,7 @@ pub(super) fn width(canvas: &Canvas, sets: &[LaneSet]) -> f64 {
     canvas.em * f64::from(!sets.is_empty()) * if canvas.is_narrow() { 5.8 } else { 10.6 }
 }
 
-/// The first lane has the names of the sets, and the last has their overlap.
+/// Draws the sets, with their names beside the first lane and the overlap label beside the last lane.
 pub(super) fn draw(canvas: &mut Canvas, sets: &[LaneSet], plot: &Plot<'_>) {
     let ([_, ..], [(_, _, top), replicas @ .., (_, _, bottom)]) = (sets, &plot.lanes[..]) else {
         return;

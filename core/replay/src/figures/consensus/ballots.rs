@@ -66,7 +66,7 @@ impl Slot {
     /// Dates each promise and acceptance to the arrival of its request, and indexes them.
     fn date_votes(&mut self, traffic: &Traffic, processes: &Range<u32>) {
         // By member: the ballots that it has started, and the time of its last step.
-        let (mut starts, mut last) = (
+        let (mut starts, mut last_step_times) = (
             vec![Vec::<Step>::new(); processes.len()],
             vec![Instant::ZERO; processes.len()],
         );
@@ -88,9 +88,9 @@ impl Slot {
                 )
             });
             if let Some(request) = request.filter(|request| request.is_delivered) {
-                step.taken = request.arrives.max(last[member]).min(step.at);
+                step.taken = request.arrives.max(last_step_times[member]).min(step.at);
             }
-            last[member] = step.taken;
+            last_step_times[member] = step.taken;
             if step.change == DecreeChange::Begun {
                 starts[member].push(*step);
             }
@@ -117,17 +117,17 @@ impl Ballots {
         let (acceptors, mut starts) = (settings.acceptors, vec![Vec::new(); processes.len()]);
         let mut decrees = Decrees::new(processes.start, acceptors);
         let mut slots: Vec<Slot> = Vec::new();
-        for seen in &recording.observations {
+        for observation in &recording.observations {
             if let Observed::Decree {
                 decree,
                 ballot,
                 change,
-            } = seen.what
-                && processes.contains(&seen.process)
+            } = observation.what
+                && processes.contains(&observation.process)
             {
-                decrees.take(seen);
+                decrees.take(observation);
                 let empty = Slot {
-                    started: seen.at,
+                    started: observation.at,
                     steps: Vec::new(),
                     ballots: Vec::new(),
                     chosen: None,
@@ -138,16 +138,16 @@ impl Ballots {
                 let slot = &mut slots[decree as usize - 1];
                 if change == DecreeChange::Begun {
                     slot.ballots.push(slot.steps.len());
-                    starts[(seen.process - processes.start) as usize].push(seen.at);
+                    starts[(observation.process - processes.start) as usize].push(observation.at);
                 }
                 slot.steps.push(Step {
-                    at: seen.at,
-                    taken: seen.at,
-                    member: seen.process - processes.start,
+                    at: observation.at,
+                    taken: observation.at,
+                    member: observation.process - processes.start,
                     ballot,
                     change,
                 });
-                if slot.chosen.is_none() && decrees.chosen_by(decree, seen.at).is_some() {
+                if slot.chosen.is_none() && decrees.chosen_by(decree, observation.at).is_some() {
                     slot.chosen = slot.steps.last().copied();
                 }
             }
@@ -187,7 +187,7 @@ impl Ballots {
         member.checked_sub(self.acceptors).unwrap_or(member)
     }
 
-    fn show(&self, figure: &mut Consensus, steps: &[Step], chosen: Option<BallotId>) {
+    fn add_timeline(&self, figure: &mut Consensus, steps: &[Step], chosen: Option<BallotId>) {
         let is_vote = |step: &&Step| !matches!(step.change, DecreeChange::Learned(_));
         let steps: Vec<_> = steps.iter().filter(is_vote).collect();
         let (Some(first), Some(last)) = (steps.first(), steps.last()) else {
@@ -250,8 +250,8 @@ impl Source for Ballots {
             is_voting: true,
             ..Consensus::default()
         };
-        let number = self.slots.partition_point(|slot| slot.started <= at);
-        if let Some(slot) = self.slots[..number].last() {
+        let slot_number = self.slots.partition_point(|slot| slot.started <= at);
+        if let Some(slot) = self.slots[..slot_number].last() {
             let end = slot.steps.partition_point(|step| step.at <= at);
             let count = slot.ballots_by(at);
             let start = slot.ballots[count.saturating_sub(TIMELINE_BALLOTS)..count].first();
@@ -260,11 +260,11 @@ impl Source for Ballots {
                 .filter(|step| step.at <= at)
                 .map(|step| step.ballot);
             let steps = &slot.steps[start.map_or(0, |start| *start)..end];
-            self.show(&mut figure, steps, chosen);
+            self.add_timeline(&mut figure, steps, chosen);
             figure.caption = match chosen {
                 Some(ballot) => Caption::new(
                     Tone::Good,
-                    format!("Slot {number}: value chosen"),
+                    format!("Slot {slot_number}: value chosen"),
                     format!(
                         "At least {quorum} accepted the value of ballot {}, so that value is chosen and can never change.",
                         self.ballot(ballot)
@@ -272,13 +272,13 @@ impl Source for Ballots {
                 ),
                 None if count > TIMELINE_BALLOTS => Caption::new(
                     Tone::Bad,
-                    format!("Slot {number}: {count} ballots, no value chosen"),
+                    format!("Slot {slot_number}: {count} ballots, no value chosen"),
                     format!(
                         "No ballot in the last {} has been accepted by {quorum}. After an acceptor promises a ballot, it rejects all lower-numbered ballots.",
                         elapsed(slot.started, at)
                     ),
                 ),
-                None => Caption::new(Tone::Busy, format!("Slot {number}: voting"), rule),
+                None => Caption::new(Tone::Busy, format!("Slot {slot_number}: voting"), rule),
             };
         }
         figure.finish(moment, &self.processes)
@@ -319,12 +319,12 @@ impl Source for Ballots {
             sequence.draw(moment, &mut drawing);
         }
         // With proposers on both sides of the acceptors, their messages cross fewer lanes.
-        let above = (self.processes.len() as u32 - self.acceptors).div_ceil(2);
-        let moved = self.acceptors + above;
-        drawing.lanes[..moved as usize].rotate_right(above as usize);
+        let proposers_above = (self.processes.len() as u32 - self.acceptors).div_ceil(2);
+        let rotated_lanes = self.acceptors + proposers_above;
+        drawing.lanes[..rotated_lanes as usize].rotate_right(proposers_above as usize);
         for lane in drawing.arrows.iter_mut().flat_map(|arrow| &mut arrow.lanes) {
-            if *lane < moved {
-                *lane = (*lane + above) % moved;
+            if *lane < rotated_lanes {
+                *lane = (*lane + proposers_above) % rotated_lanes;
             }
         }
 

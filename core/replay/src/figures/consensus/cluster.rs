@@ -15,10 +15,10 @@ use crate::figures::victims::explained;
 
 /// The number of log indexes shown, and the maximum number of them after the index in focus.
 const COLUMNS: u32 = 10;
-const AFTER_FOCUS: u32 = 4;
+const COLUMNS_AFTER_FOCUS: u32 = 4;
 
 /// The logs scroll by this many indexes at a time, so that a new entry fills an empty cell.
-const SCROLL: u32 = 4;
+const SCROLL_STEP: u32 = 4;
 
 struct Cluster<'a> {
     view: &'a View<'a>,
@@ -49,10 +49,10 @@ pub(super) fn draw(view: &View<'_>, cursor: &Cursor<'_>, state: &Consensus) -> D
     let path = cursor
         .witness()
         .and_then(|request| store.appends.path(cursor.recording, request, at));
-    let current = path.as_ref().filter(|path| cluster.is_in_progress(path));
-    let table = cluster.table(current);
+    let active_write = path.as_ref().filter(|path| cluster.is_in_progress(path));
+    let table = cluster.table(active_write);
     let mut drawing = Drawing {
-        callout: cluster.callout(current),
+        callout: cluster.callout(active_write),
         cards: view
             .all()
             .map(|replica| cluster.server(replica, table.first))
@@ -62,10 +62,10 @@ pub(super) fn draw(view: &View<'_>, cursor: &Cursor<'_>, state: &Consensus) -> D
         ..Drawing::default()
     };
     let votes: Vec<_> = view.all().map(|voter| cluster.choice(voter)).collect();
-    network::add(&mut drawing, cursor, &store.processes, &votes, current);
-    // A write that is stuck has no messages of its own to step to, but the election or catch-up has.
+    network::add(&mut drawing, cursor, &store.processes, &votes, active_write);
+    // A stuck write has no messages to step through, so the election or catch-up messages are kept instead.
     if let Some(path) =
-        current.filter(|path| path.committed.since(path.entry.at) < store.max_timeout)
+        active_write.filter(|path| path.committed.since(path.entry.at) < store.max_timeout)
     {
         (drawing.focus, drawing.messages) = (cursor.focus, path.messages(cursor.plan));
     }
@@ -87,7 +87,7 @@ impl Cluster<'_> {
         request.arrived <= at + margin && at.since(request.completed) <= margin
     }
 
-    /// The candidate that has a replica's vote, while it still stands.
+    /// The candidate that a replica voted for, unless that candidacy has ended.
     fn choice(&self, voter: u32) -> Option<u32> {
         let candidates = self.view.with_role(ReplicaRole::Candidate);
         self.election?
@@ -136,7 +136,7 @@ impl Cluster<'_> {
     }
 
     /// The leader's first entry that is not committed.
-    fn pending(&self) -> Option<Append> {
+    fn first_uncommitted(&self) -> Option<Append> {
         self.entry(self.leader?, self.committed + 1)
     }
 
@@ -155,17 +155,17 @@ impl Cluster<'_> {
             .map(|member| member.log.len() as u32)
             .max()
             .unwrap_or(0);
-        let end = (state.first_index + longest).min(state.focus_index + 1 + AFTER_FOCUS);
+        let end = (state.first_index + longest).min(state.focus_index + 1 + COLUMNS_AFTER_FOCUS);
         let followed = path
             .map(|path| path.entry)
             .filter(|entry| entry.at <= self.cursor.at);
         let marked = followed.or(self
-            .pending()
+            .first_uncommitted()
             .filter(|_| !self.cursor.is_playing && path.is_none()));
         LogTable {
             first: end
                 .saturating_sub(COLUMNS)
-                .next_multiple_of(SCROLL)
+                .next_multiple_of(SCROLL_STEP)
                 .max(state.first_index),
             epoch: self.view.epoch().to_owned(),
             marked: marked.map(|entry| {
@@ -247,7 +247,9 @@ impl Cluster<'_> {
                 self.view.epoch(),
                 entry.term
             )),
-            None if lag >= COLUMNS - SCROLL => Style::Waiting.says(format!("{lag} entries behind")),
+            None if lag >= COLUMNS - SCROLL_STEP => {
+                Style::Waiting.says(format!("{lag} entries behind"))
+            }
             None => Label::default(),
         }
     }
@@ -294,7 +296,7 @@ impl Cluster<'_> {
             };
         }
         let term = view.store.elections.state(leader, self.cursor.at).term;
-        let inherited = self.pending().filter(|entry| {
+        let old_term_entry = self.first_uncommitted().filter(|entry| {
             view.store.quorums.is_none()
                 && entry.term < term
                 && view.commits(leader, self.holders(*entry))
@@ -308,7 +310,7 @@ impl Cluster<'_> {
                 view.epoch(),
                 entry.term
             ))
-        } else if let Some(entry) = inherited {
+        } else if let Some(entry) = old_term_entry {
             Style::Waiting.says(format!(
                 "Entry {} is on a majority, but its term is too old to commit",
                 entry.index

@@ -79,10 +79,15 @@ impl Elections {
         };
         // By round: the position of its election.
         let mut rounds = Vec::new();
-        for seen in &recording.observations {
-            if processes.contains(&seen.process) {
-                let replica = seen.process - processes.start;
-                elections.observe(seen.at, replica, seen.what, (per_round, &mut rounds));
+        for observation in &recording.observations {
+            if processes.contains(&observation.process) {
+                let replica = observation.process - processes.start;
+                elections.observe(
+                    observation.at,
+                    replica,
+                    observation.what,
+                    (per_round, &mut rounds),
+                );
             }
         }
         elections.read_trace(plan, recording, processes);
@@ -179,7 +184,7 @@ impl Elections {
                 }
                 (Kind::PreVote, true) => pending_requests[pair(to, from)] = None,
                 (Kind::Vote | Kind::Prepare, true) => {
-                    pending_requests[pair(to, from)] = self.request(from, to, at);
+                    pending_requests[pair(to, from)] = self.record_vote_request(from, to, at);
                 }
                 (Kind::Granted | Kind::Promise, false) => {
                     if let Some((election, ballot)) = pending_requests[pair(from, to)].take() {
@@ -194,11 +199,16 @@ impl Elections {
     }
 
     /// Notes a request for a vote. It belongs to the candidate's last election that the voter has heard of by then.
-    fn request(&mut self, candidate: u32, voter: u32, at: Instant) -> Option<(usize, usize)> {
+    fn record_vote_request(
+        &mut self,
+        candidate: u32,
+        voter: u32,
+        at: Instant,
+    ) -> Option<(usize, usize)> {
         let term = self.state(voter, at).term;
         let states = &self.states[candidate as usize];
-        let known = states.partition_point(|state| state.since <= at && state.term <= term);
-        let (election, started) = states[known.checked_sub(1)?].candidacy?;
+        let known_count = states.partition_point(|state| state.since <= at && state.term <= term);
+        let (election, started) = states[known_count.checked_sub(1)?].candidacy?;
         let ballots = &mut self.all[election].ballots;
         ballots.push(Ballot {
             at,
@@ -237,9 +247,10 @@ impl Election {
     /// The candidate that has a replica's vote. In Multi-Paxos a later promise replaces an earlier one.
     pub(super) fn choice(&self, voter: u32, at: Instant) -> Option<u32> {
         let ballots = self.ballots.iter();
-        let cast =
+        let votes_cast =
             ballots.filter(|ballot| ballot.voter == voter && ballot.granted && ballot.at <= at);
-        cast.max_by_key(|ballot| ballot.at)
+        votes_cast
+            .max_by_key(|ballot| ballot.at)
             .map(|ballot| ballot.candidate)
     }
 }

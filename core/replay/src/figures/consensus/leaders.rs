@@ -147,14 +147,14 @@ impl Source for Leaders {
             .last(focus.at)
             .into_iter()
             .flat_map(|election| &election.ballots);
-        let voted = ballots
+        let last_vote_time = ballots
             .map(|ballot| ballot.at)
             .filter(|at| (focus.at..end).contains(at))
             .max();
-        let sent = pace
+        let mid_flight_time = pace
             .get(1..3)
             .map(|flight| Instant(flight[0].0.0.midpoint(flight[1].0.0)));
-        let still = voted.or(sent).unwrap_or(focus.at);
+        let still = last_vote_time.or(mid_flight_time).unwrap_or(focus.at);
         Some(Episode {
             pace,
             ..Episode::at(focus, still)
@@ -206,7 +206,7 @@ impl<'a> View<'a> {
         self.plan.process_label(process).to_owned()
     }
 
-    /// The names of one or two replicas, or the number of more.
+    /// The replicas' names, or their count if there are more than two.
     fn names(&self, set: u16) -> String {
         let included = self.all().filter(|replica| set >> replica & 1 == 1);
         match set.count_ones() {
@@ -229,8 +229,8 @@ impl<'a> View<'a> {
     }
 
     pub(super) fn with_role(&self, role: ReplicaRole) -> u16 {
-        let has = |replica| self.store.elections.state(replica, self.at).role == Some(role);
-        self.mask_of(|replica| has(replica) && self.reachable[replica as usize] != 0)
+        let has_role = |replica| self.store.elections.state(replica, self.at).role == Some(role);
+        self.mask_of(|replica| has_role(replica) && self.reachable[replica as usize] != 0)
     }
 
     fn members(&self, replica: u32) -> GroupMembers {
@@ -243,10 +243,10 @@ impl<'a> View<'a> {
         self.store.quorums.unwrap_or((majority, majority))
     }
 
-    pub(super) fn commits(&self, leader: u32, with: u16) -> bool {
+    pub(super) fn commits(&self, leader: u32, replicas: u16) -> bool {
         match self.store.quorums {
-            Some((_, commit)) => with.count_ones() >= commit,
-            None => self.members(leader).is_decided_by(with),
+            Some((_, commit)) => replicas.count_ones() >= commit,
+            None => self.members(leader).is_decided_by(replicas),
         }
     }
 
@@ -277,13 +277,16 @@ impl<'a> View<'a> {
             reason @ (Vacancy::Voting | Vacancy::Unnoticed) => (Tone::Busy, reason),
             reason => (Tone::Bad, reason),
         };
-        let best = self.all().max_by_key(|replica| {
+        let best_connected = self.all().max_by_key(|replica| {
             (
                 self.reachable[*replica as usize].count_ones(),
                 self.store.elections.state(*replica, self.at).term,
             )
         })?;
-        Some((tone, words::protocols::leaderless(reason, &self.term(best))))
+        Some((
+            tone,
+            words::protocols::leaderless(reason, &self.term(best_connected)),
+        ))
     }
 
     fn member(&self, replica: u32) -> Member {
@@ -402,9 +405,9 @@ impl<'a> View<'a> {
         let undecided = self.mask_of(|voter| election.choice(voter, self.at).is_none());
         let needed = self.quorums(election.ballots[0].candidate).0;
         let can_win = self.mask_of(|candidate| {
-            let open =
+            let available_votes =
                 undecided & self.reachable[candidate as usize] & self.members(candidate).members;
-            let votes = self.supporters(election, candidate) | open;
+            let votes = self.supporters(election, candidate) | available_votes;
             candidates >> candidate & 1 == 1 && votes.count_ones() >= needed
         });
         let reachable = self.reachable.iter().map(|set| set.count_ones()).max();
@@ -430,10 +433,10 @@ impl<'a> View<'a> {
                 .ballots
                 .iter()
                 .filter(|ballot| ballot.voter == ballot.candidate);
-            let last = timeouts.map(|ballot| ballot.at).rfind(|at| *at <= self.at);
+            let last_timeout = timeouts.map(|ballot| ballot.at).rfind(|at| *at <= self.at);
             let reason = format!(
                 "{names} timed out within {}, before any vote request reached them. Each candidate voted for itself, so none can get {needed} votes.",
-                elapsed(election.started, last.unwrap_or(self.at))
+                elapsed(election.started, last_timeout.unwrap_or(self.at))
             );
             (Tone::Bad, format!("Split vote in term {term}"), reason)
         } else {
@@ -464,7 +467,7 @@ impl<'a> View<'a> {
             self.term(leader)
         );
         let (tone, reason) = match self.check_can_commit(leader, members) {
-            Err(None) => (Tone::Bad, self.quorum_of(leader)),
+            Err(None) => (Tone::Bad, self.describe_quorum(leader)),
             Ok(()) => {
                 let reason = format!(
                     "A log entry commits when {} of {} replicas have stored it. The leader's messages reset the followers' election timers.",
@@ -510,13 +513,14 @@ impl<'a> View<'a> {
     fn rival_leaders_caption(&self, leaders: u16) -> Caption {
         let active =
             leaders & self.mask_of(|leader| self.commits(leader, self.reachable[leader as usize]));
-        let first = self.reachable[active.trailing_zeros() as usize % self.reachable.len()];
+        let first_partition =
+            self.reachable[active.trailing_zeros() as usize % self.reachable.len()];
         let count = leaders.count_ones();
-        let (tone, headline) = if active & !first == 0 {
-            let able = if active == 0 { "none" } else { "only one" };
+        let (tone, headline) = if active & !first_partition == 0 {
+            let active_count_text = if active == 0 { "none" } else { "only one" };
             (
                 Tone::Busy,
-                format!("{count} replicas act as leader, but {able} can commit"),
+                format!("{count} replicas act as leader, but {active_count_text} can commit"),
             )
         } else {
             (
@@ -525,11 +529,11 @@ impl<'a> View<'a> {
             )
         };
         let rivals = self.all().filter(|leader| leaders >> leader & 1 == 1);
-        let reasons: Vec<_> = rivals.map(|leader| self.quorum_of(leader)).collect();
+        let reasons: Vec<_> = rivals.map(|leader| self.describe_quorum(leader)).collect();
         Caption::new(tone, headline, reasons.join(" "))
     }
 
-    fn quorum_of(&self, leader: u32) -> String {
+    fn describe_quorum(&self, leader: u32) -> String {
         let (reachable, members) = (self.followers(leader), self.members(leader));
         let count =
             |set: u16| format!("{} of {}", (reachable & set).count_ones(), set.count_ones());

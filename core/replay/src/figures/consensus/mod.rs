@@ -257,7 +257,7 @@ pub(super) fn fraction(from: Instant, to: Instant, at: Instant) -> f64 {
     (at.since(from).0 as f64 / to.since(from).0.max(1) as f64).min(1.0)
 }
 
-/// `A`, `A and B`, or `A, B and C`.
+/// Joins names as `A`, `A and B`, or `A, B and C`.
 pub(super) fn joined(names: &[String]) -> String {
     match names {
         [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),

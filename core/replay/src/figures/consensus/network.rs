@@ -13,7 +13,8 @@ use crate::figures::drawing::{Card, Drawing, Message, Stop, Style, Token, Wire};
 /// The maximum number of calling nodes that are drawn.
 const MAX_CLIENTS: usize = 2;
 
-/// The drawing has a card for each of the `servers`. `votes` has the candidate of each during an election.
+/// Adds the network to a drawing that already has a card for each of the `servers`. During an election, `votes` holds the candidate that each server
+/// voted for.
 pub(super) fn add(
     drawing: &mut Drawing,
     cursor: &Cursor<'_>,
@@ -23,7 +24,7 @@ pub(super) fn add(
 ) {
     let topology = &cursor.plan.shape.topology;
     let store = topology.processes[servers.start as usize].node;
-    // By card: its processes.
+    // The processes of each card.
     let mut processes: Vec<_> = servers
         .clone()
         .map(|server| Range {
@@ -49,24 +50,25 @@ pub(super) fn add(
         let card = |process| processes.iter().position(|range| range.contains(&process));
         Some([card(link.from)? as u32, card(link.to)? as u32])
     };
-    let cut = (0..)
+    let cut_links = (0..)
         .zip(&cursor.conditions.links)
         .filter(|(_, link)| link.cut);
-    let cut: Vec<_> = cut.filter_map(|(link, _)| cards_of(link)).collect();
-    let is_cut = |from: u32, to: u32| cut.contains(&[from, to]) || cut.contains(&[to, from]);
+    let cut_pairs: Vec<_> = cut_links.filter_map(|(link, _)| cards_of(link)).collect();
+    let is_cut =
+        |from: u32, to: u32| cut_pairs.contains(&[from, to]) || cut_pairs.contains(&[to, from]);
     add_wires(drawing, votes, &is_cut);
     assign_sides(&mut drawing.cards, votes.len() as u32, &is_cut);
     add_messages(drawing, cursor, path, &cards_of);
 }
 
-/// A vote points at its candidate. A client's wires are idle, except that to a leader within its reach.
+/// Adds the wires. A voter's wire points at its candidate. A client's wire is idle unless it leads to a reachable leader.
 fn add_wires(drawing: &mut Drawing, votes: &[Option<u32>], is_cut: &dyn Fn(u32, u32) -> bool) {
     let servers = votes.len() as u32;
     for high in 0..drawing.cards.len() as u32 {
         for low in 0..high.min(servers) {
-            let leads = drawing.cards[low as usize].tag.style == Style::Good;
+            let is_leader = drawing.cards[low as usize].tag.style == Style::Good;
             let (style, path) = match (high < servers, is_cut(low, high)) {
-                (false, false) if leads => (Style::Active, [high, low]),
+                (false, false) if is_leader => (Style::Active, [high, low]),
                 (false, _) => (Style::Idle, [high, low]),
                 (true, true) => (Style::Bad, [low, high]),
                 _ if votes[high as usize] == Some(low) => (Style::Good, [high, low]),
@@ -91,13 +93,13 @@ fn assign_sides(cards: &mut [Card], servers: u32, is_cut: &dyn Fn(u32, u32) -> b
             groups[server as usize] = groups[server as usize].min(groups[peer as usize]);
         }
     }
-    let (of_servers, of_clients) = groups.split_at_mut(servers as usize);
-    let size = |group: &u32| of_servers.iter().filter(|other| *other == group).count();
+    let (server_groups, client_groups) = groups.split_at_mut(servers as usize);
+    let size = |group: &u32| server_groups.iter().filter(|other| *other == group).count();
     let largest = (0..servers).max_by_key(size);
-    for client in of_clients {
+    for client in client_groups {
         let reached = (0..servers).filter(|server| !is_cut(*client, *server));
         *client = reached
-            .map(|server| of_servers[server as usize])
+            .map(|server| server_groups[server as usize])
             .max_by_key(size)
             .unwrap_or(*client);
     }
@@ -112,7 +114,8 @@ fn assign_sides(cards: &mut [Card], servers: u32, is_cut: &dyn Fn(u32, u32) -> b
     }
 }
 
-/// The messages of the followed write are named. While it has none in flight, a paused figure names all others.
+/// Adds the messages in flight and labels the messages of the followed write. If that write has no message in flight, a paused figure labels every
+/// message.
 fn add_messages(
     drawing: &mut Drawing,
     cursor: &Cursor<'_>,
@@ -121,7 +124,7 @@ fn add_messages(
 ) {
     let plan = cursor.plan;
     let mut transits = path.iter().flat_map(|path| &path.transits);
-    let names_all = !cursor.is_playing
+    let should_label_all = !cursor.is_playing
         && !transits.any(|transit| (transit.sent..transit.arrives).contains(&cursor.at));
     for flight in cursor
         .state
@@ -155,7 +158,7 @@ fn add_messages(
         } else {
             message_style(flight.kind, followed.is_some())
         };
-        let is_named = followed.is_some() || names_all;
+        let is_named = followed.is_some() || should_label_all;
         drawing.tokens.push(Token {
             serial: drawing.tokens.len() as u32,
             is_on_wire: true,

@@ -42,18 +42,18 @@ pub(super) fn of_messages(
     let flights: Vec<_> = flights.take(MAX_MESSAGES).collect();
     let mut latencies: Vec<_> = flights.iter().map(|flight| flight.1.0).collect();
     sort::ascending(&mut latencies);
-    let Some(typical) = latencies.get(latencies.len() / 2).copied().map(Span) else {
+    let Some(median_latency) = latencies.get(latencies.len() / 2).copied().map(Span) else {
         return Vec::new();
     };
-    let slowly = |span: Span| MESSAGE_SECONDS * span.as_secs() / typical.as_secs();
+    let playback_seconds = |span: Span| MESSAGE_SECONDS * span.as_secs() / median_latency.as_secs();
     let (mut pace, mut at, mut seconds) = (vec![(from, 0.0)], from, 0.0);
     for (sent, latency) in flights {
         for (until, max) in [
             (sent, MAX_GAP_SECONDS),
-            (sent + latency.min(typical * 3), EPISODE_SECONDS),
+            (sent + latency.min(median_latency * 3), EPISODE_SECONDS),
         ] {
             if at < until && seconds < EPISODE_SECONDS {
-                (at, seconds) = (until, seconds + slowly(until - at).min(max));
+                (at, seconds) = (until, seconds + playback_seconds(until - at).min(max));
                 pace.push((at, seconds));
             }
         }

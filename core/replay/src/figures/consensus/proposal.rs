@@ -18,7 +18,7 @@ pub(super) struct Proposal {
     pub transits: Vec<(Transit, Option<Value>)>,
     /// The start of phase 2, and the value that it proposes.
     pub proposed: Option<(Instant, Value)>,
-    /// The time from which no majority is left that could accept the ballot.
+    /// The time after which a majority can no longer accept the ballot.
     pub preempted: Option<Instant>,
 }
 
@@ -61,7 +61,7 @@ impl Proposal {
                 .unwrap_or(Instant::NEVER),
             transits: Vec::new(),
             proposed: None,
-            preempted: preemption(store, slot, start),
+            preempted: preemption_time(store, slot, start),
         };
         let steps: Vec<_> = slot
             .votes_from(start.ballot)
@@ -70,7 +70,7 @@ impl Proposal {
             .collect();
         // The arrival of each promise, and the acceptance that it reports.
         let mut promises = vec![(start.at, slot.accepted(start.member, start.at))];
-        let mut phase_2 = None;
+        let mut phase_2_start = None;
         for acceptor in (0..store.acceptors).filter(|acceptor| *acceptor != start.member) {
             let ends = [start.member, acceptor].map(|member| store.processes.start + member);
             for kind in [MessageKind::Prepare, MessageKind::Accept] {
@@ -81,7 +81,7 @@ impl Proposal {
                     continue;
                 };
                 let is_accept = kind == MessageKind::Accept;
-                phase_2 = phase_2.or(is_accept.then_some(request.sent));
+                phase_2_start = phase_2_start.or(is_accept.then_some(request.sent));
                 proposal.transits.push((request, None));
                 let vote = steps
                     .iter()
@@ -99,18 +99,18 @@ impl Proposal {
             }
         }
         // If every acceptor rejects phase 2, its value is not recorded, but follows from the promises.
-        proposal.proposed = phase_2.map(|at| {
+        proposal.proposed = phase_2_start.map(|at| {
             let reported = promises
                 .iter()
                 .filter(|(arrives, _)| *arrives <= at)
                 .filter_map(|(_, accepted)| *accepted);
-            let derived = reported.max().map_or(start.ballot, |(_, value)| value);
+            let derived_value = reported.max().map_or(start.ballot, |(_, value)| value);
             (
                 at,
                 steps
                     .iter()
                     .find_map(|step| step.value())
-                    .unwrap_or(derived),
+                    .unwrap_or(derived_value),
             )
         });
         proposal
@@ -138,7 +138,7 @@ fn response_to(store: &Ballots, request: Transit, voted: Option<Instant>) -> Opt
     )
 }
 
-fn preemption(store: &Ballots, slot: &Slot, start: Step) -> Option<Instant> {
+fn preemption_time(store: &Ballots, slot: &Slot, start: Step) -> Option<Instant> {
     let refusal = |acceptor: u32| {
         let mut steps = slot
             .votes_from(start.ballot)

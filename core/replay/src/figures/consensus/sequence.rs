@@ -76,11 +76,13 @@ impl<'a> Sequence<'a> {
         else {
             return Self::next(store, focus.at);
         };
-        let open = focus.at..=recording.operations[id as usize].completed;
-        let decided = store
-            .slots
-            .iter()
-            .filter_map(|slot| Some((slot, slot.chosen.filter(|step| open.contains(&step.at))?)));
+        let request_span = focus.at..=recording.operations[id as usize].completed;
+        let decided = store.slots.iter().filter_map(|slot| {
+            Some((
+                slot,
+                slot.chosen.filter(|step| request_span.contains(&step.at))?,
+            ))
+        });
         // Only the first write of a batch is recorded.
         let has_write = |step: &Step| matches!(step.change, DecreeChange::Accepted(value) if writer_of(value.writes) == Some(id));
         let (slot, chosen) = decided.max_by_key(|(_, chosen)| has_write(chosen))?;
@@ -124,7 +126,7 @@ impl<'a> Sequence<'a> {
         })
     }
 
-    /// A penalty for a ballot that teaches less than an adoption or a contest, or that needs a second ballot drawn.
+    /// A penalty for a less instructive ballot: it adopts no value, has no rival, or needs an earlier ballot drawn too.
     pub(super) fn clutter(&self) -> u64 {
         4 * u64::from(!self.ballot.adopts())
             + 3 * u64::from(!self.is_contested())
@@ -145,7 +147,7 @@ impl<'a> Sequence<'a> {
             .map(|step| step.at)
     }
 
-    /// `A` for a value of proposer 1.
+    /// The letter that stands for a value, such as `A` for a value of proposer 1.
     fn letter(&self, value: Value) -> char {
         char::from(b'A' + self.store.proposer(value) as u8)
     }
@@ -191,7 +193,7 @@ impl<'a> Sequence<'a> {
                 .get(index + 1)
                 .map_or(1.0, |(_, next)| self.axis.x(next.taken));
             let name = self.store.ballot(step.ballot);
-            let held = steps[..=index]
+            let accepted_letter = steps[..=index]
                 .iter()
                 .rev()
                 .find_map(|(_, step)| step.value())
@@ -201,7 +203,7 @@ impl<'a> Sequence<'a> {
             } else {
                 Style::Plain
             };
-            let (label, short) = match (step.change, held) {
+            let (label, short) = match (step.change, accepted_letter) {
                 (DecreeChange::Begun, _) => {
                     self.add_ballot(
                         &Proposal::new(self.store, self.slot, position),
@@ -246,18 +248,18 @@ impl<'a> Sequence<'a> {
         } else {
             Style::Plain
         };
-        let (name, wanted) = (self.store.ballot(start.ballot), self.letter(start.ballot));
+        let (name, own_value) = (self.store.ballot(start.ballot), self.letter(start.ballot));
         let (from, middle) = (
             axis.x(start.at),
             ballot.proposed.map_or(to, |(at, _)| axis.x(at).min(to)),
         );
         let label = style.says(if is_followed {
-            format!("ballot {name} for {wanted}")
+            format!("ballot {name} for {own_value}")
         } else {
-            format!("{name}: {wanted}")
+            format!("{name}: {own_value}")
         });
         bars.extend((from < middle).then(|| Bar {
-            short: format!("{name}: {wanted}"),
+            short: format!("{name}: {own_value}"),
             ..label.during(from, middle)
         }));
         if let Some((_, value)) = ballot.proposed.filter(|_| middle < to) {
@@ -290,7 +292,7 @@ impl<'a> Sequence<'a> {
                 .proposed
                 .map_or(ballot.start.ballot, |(_, value)| value),
         );
-        let mut named = Vec::new();
+        let mut labelled_kinds = Vec::new();
         for (transit, reported) in &ballot.transits {
             let (style, meaning) = match (transit.kind, reported) {
                 (MessageKind::Prepare, _) => (
@@ -324,12 +326,12 @@ impl<'a> Sequence<'a> {
                 ),
             };
             let name = message_label(transit.kind).0;
-            let label = style.says(if named.contains(&transit.kind) {
+            let label = style.says(if labelled_kinds.contains(&transit.kind) {
                 ""
             } else {
                 name
             });
-            named.push(transit.kind);
+            labelled_kinds.push(transit.kind);
             let lanes = transit.ends.map(|end| end - self.store.processes.start);
             let mut message = transit.message(plan, name).meaning(meaning);
             message.labels = lanes.map(|lane| drawing.lanes[lane as usize].name.text.clone());

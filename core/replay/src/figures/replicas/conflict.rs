@@ -33,8 +33,8 @@ impl Index {
                 .saturating_sub(1);
             let has_both =
                 |state: &State| writes.iter().all(|write| state.clock.covers(write.dot()));
-            let both = history[from..].iter().take(64).position(has_both);
-            let last = &history[both
+            let merged_offset = history[from..].iter().take(64).position(has_both);
+            let last = &history[merged_offset
                 .map_or(from + 1, |both| from + both)
                 .min(history.len() - 1)];
             // One merge changes the state several times.
@@ -42,7 +42,7 @@ impl Index {
             Side {
                 write,
                 states: &history[from..to],
-                has_both: both.is_some(),
+                has_both: merged_offset.is_some(),
             }
         })
     }
@@ -50,11 +50,11 @@ impl Index {
     /// The harm that the conflict did to one side's write.
     fn harm(&self, side: &Side<'_>, other: &Write) -> Option<String> {
         let last = side.states.last().filter(|_| side.has_both)?;
-        // A later write of the same replica may replace it without any harm.
+        // A later write at the same replica may harmlessly replace this write.
         if last.clock.of(side.write.replica) > side.write.dot().number {
             return None;
         }
-        let has = |element: u8| last.content >> element & 1 == 1;
+        let has_element = |element: u8| last.content >> element & 1 == 1;
         let holds = |state: &State, write: &Write| {
             state
                 .siblings
@@ -67,11 +67,11 @@ impl Index {
                     .states
                     .iter()
                     .any(|state| state.content >> removed & 1 == 0);
-                (has(removed) && was_gone && side.states[0].content >> removed & 1 == 1)
+                (has_element(removed) && was_gone && side.states[0].content >> removed & 1 == 1)
                     .then(|| format!("{} is back", item(removed.into())))
             }
             Some(Update::Add(added)) if other.update != Some(Update::Remove(added)) => {
-                (!has(added)).then(|| format!("{} is lost", item(added.into())))
+                (!has_element(added)).then(|| format!("{} is lost", item(added.into())))
             }
             Some(Update::Increment) => {
                 let deficit = |state: &State| {
@@ -83,7 +83,7 @@ impl Index {
                 (deficit(last) > deficit(&side.states[0]))
                     .then(|| "an increment is lost".to_owned())
             }
-            // If a third write has replaced it, this conflict is not to blame.
+            // If a third write has replaced this write, the conflict is not to blame.
             None if !holds(last, side.write)
                 && holds(last, other)
                 && last.count == last.siblings.len()
@@ -93,7 +93,7 @@ impl Index {
                     .rfind(|state| state.at < last.at)
                     .is_some_and(|before| holds(before, side.write)) =>
             {
-                Some(format!("{} is lost", self.word(side.write)))
+                Some(format!("{} is lost", self.value_label(side.write)))
             }
             _ => None,
         }
@@ -104,8 +104,9 @@ impl Index {
         let [left, right] = self.sides(pair);
         let is_harmless =
             self.harm(&left, right.write).is_none() && self.harm(&right, left.write).is_none();
-        let is_clear =
-            self.word(left.write) != self.word(right.write) && left.has_both && right.has_both;
+        let is_clear = self.value_label(left.write) != self.value_label(right.write)
+            && left.has_both
+            && right.has_both;
         let states = left.states.iter().chain(right.states);
         let changes: u64 = states
             .map(|state| 3 + u64::from(state.content.count_ones()))
@@ -168,7 +169,7 @@ impl Index {
             (side.write.at, other.states.last()?.at),
         )?;
         let arrow = transit.arrow(axis, Style::Network.says("replicate"), [from, 1 - from]);
-        Some(arrow.carrying(transit.message(plan, &self.word(side.write))))
+        Some(arrow.carrying(transit.message(plan, &self.value_label(side.write))))
     }
 
     /// The time range from the first write until both replicas have both writes.
@@ -205,8 +206,10 @@ impl Index {
             .rev()
             .take(MAX_EXAMINED)
             .map(|&(_, first, second)| [first, second]);
-        let open = pairs.clone().filter(|pair| at <= self.time_range(*pair).1);
-        open.min_by_key(|pair| self.clutter(*pair)).or(pairs.next())
+        let unresolved = pairs.clone().filter(|pair| at <= self.time_range(*pair).1);
+        unresolved
+            .min_by_key(|pair| self.clutter(*pair))
+            .or(pairs.next())
     }
 
     pub(super) fn axis(&self, plan: &Plan, pair: [u32; 2]) -> Axis {
@@ -215,16 +218,16 @@ impl Index {
             .iter()
             .flat_map(|side| &side.states[1..])
             .map(|state| state.at);
-        let heals = plan
+        let fault_ends = plan
             .faults
             .iter()
             .map(|fault| fault.to)
             .filter(|at| (start..end).contains(at));
-        Axis::new(changes.chain(heals).collect(), (0.17, 0.24))
+        Axis::new(changes.chain(fault_ends).collect(), (0.17, 0.24))
     }
 
     /// A word for the value of a write, so that two values are easy to tell apart.
-    fn word(&self, write: &Write) -> String {
+    fn value_label(&self, write: &Write) -> String {
         match write.update {
             None => item(self.versions.number(write.key, write.value)).to_owned(),
             Some(_) => self.name(write),
@@ -237,7 +240,7 @@ impl Index {
                 let words = state
                     .siblings
                     .iter()
-                    .map(|sibling| self.word(&self.writes[*sibling as usize]));
+                    .map(|sibling| self.value_label(&self.writes[*sibling as usize]));
                 let words = words.collect::<Vec<_>>().join(" + ");
                 format!("{words} {}", self.clock(&state.clock))
             }
@@ -322,6 +325,6 @@ impl Index {
             &plan.shape.topology.nodes[usize::from(request.client)].label
         });
         let verb = if write.update.is_some() { "" } else { "write " };
-        Style::Active.says(format!("{client}: {verb}{}", self.word(write)))
+        Style::Active.says(format!("{client}: {verb}{}", self.value_label(write)))
     }
 }

@@ -22,8 +22,8 @@ use netsplit_scenario::internal::cause::{Cause, Harm};
 use netsplit_scenario::internal::counted;
 
 /// The log entries that are drawn, and how many of them a failover may have dropped.
-const ENTRIES: u32 = 8;
-const DROPPED: u32 = 6;
+const VISIBLE_ENTRIES: u32 = 8;
+const MAX_DROPPED_SHOWN: u32 = 6;
 
 /// Consecutive entries of one term. Logs are linked lists of segments; segment 0 is the empty log.
 #[derive(Clone, Copy, Default, Debug)]
@@ -70,8 +70,12 @@ impl Index {
             lost_writes: Victims::default(),
             system: System::new(plan, recording, Some(store.node as usize), &[]),
         };
-        for seen in store.observations(recording) {
-            index.observe(seen.at, seen.process - store.first, seen.what);
+        for observation in store.observations(recording) {
+            index.observe(
+                observation.at,
+                observation.process - store.first,
+                observation.what,
+            );
         }
         if index.leaders.len() > 1 {
             index.lost_writes = Victims::new((plan, recording), Harm::LostWrites, store.first);
@@ -80,8 +84,9 @@ impl Index {
             &operations::attempts(plan, recording, store),
             &index.versions,
         ) {
-            let is_due = |last: &Read| read.attempt.replied - last.attempt.replied > store.hold;
-            if read.is_stale && index.stale_reads.last().is_none_or(is_due) {
+            let has_expired =
+                |last: &Read| read.attempt.replied - last.attempt.replied > store.hold;
+            if read.is_stale && index.stale_reads.last().is_none_or(has_expired) {
                 index.stale_reads.push(read);
             }
         }
@@ -151,12 +156,12 @@ impl Index {
     }
 
     fn replica(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
-        let (follower, head) = (self.state(replica, at), self.state(leader, at));
-        let matched = self.matched([follower, head]);
+        let (follower, leader_state) = (self.state(replica, at), self.state(leader, at));
+        let matched = self.matched([follower, leader_state]);
         let first_missing = self
             .appends
             .latest(self.store.first + leader, matched + 1, at)
-            .filter(|_| matched < head.length);
+            .filter(|_| matched < leader_state.length);
         let lag = first_missing.map(|entry| Unit::Seconds.print((at - entry.at).as_secs()));
         let (role, (state, tone)) = match (replica == leader, follower.leads) {
             (true, _) => ("leader", ("takes writes".to_owned(), Tone::Plain)),
@@ -169,7 +174,7 @@ impl Index {
             tone,
             ..Replica::default()
         };
-        let missing = head.length - matched;
+        let missing = leader_state.length - matched;
         (
             replica,
             Log {
@@ -187,7 +192,7 @@ impl Index {
     }
 
     /// The note and the callout for the entries of a process that the new leader lacks.
-    fn dropped(&self, moment: &Moment<'_>, process: u32, log: &Log) -> (Label, Label) {
+    fn dropped_labels(&self, moment: &Moment<'_>, process: u32, log: &Log) -> (Label, Label) {
         let losses: Vec<_> = (log.matched + 1..=log.length)
             .filter_map(|index| self.loss(process, index, moment.at))
             .collect();
@@ -213,7 +218,7 @@ impl Index {
             content: Content::Log,
             ..Row::default()
         };
-        for index in (end.saturating_sub(ENTRIES) + 1..).take(ENTRIES as usize) {
+        for index in (end.saturating_sub(VISIBLE_ENTRIES) + 1..).take(VISIBLE_ENTRIES as usize) {
             let entry = self
                 .appends
                 .latest(process, index, at)
@@ -275,11 +280,11 @@ impl Index {
                 settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, since);
             let is_async =
                 settings.is_some_and(|settings| settings.acknowledge == Acknowledge::Async);
-            let loss = if is_async { Tone::Bad } else { Tone::Busy };
+            let loss_tone = if is_async { Tone::Bad } else { Tone::Busy };
             let (text, tone) = match logs[0].length - self.matched(logs) {
                 0 => ("with all entries".to_owned(), Tone::Good),
-                1 => ("without the last entry".to_owned(), loss),
-                count => (format!("without the last {count} entries"), loss),
+                1 => ("without the last entry".to_owned(), loss_tone),
+                count => (format!("without the last {count} entries"), loss_tone),
             };
             let (since, new) = (seconds(since), name(new));
             return (
@@ -391,7 +396,7 @@ impl Source for Index {
             .find(|log| log.length > log.matched);
         let is_leader_up = moment.status(self.store.first + leader) == Status::Up;
         let end = diverged.map_or(replicas[leader as usize].1.length, |log| {
-            log.matched + DROPPED
+            log.matched + MAX_DROPPED_SHOWN
         });
         for ((replica, log), process) in replicas.iter().zip(self.store.first..) {
             let vertex = self.system.graph.vertex_of(process);
@@ -413,7 +418,7 @@ impl Source for Index {
                 (false, false) => Style::Plain.says("follower"),
             };
             if log.length > log.matched {
-                let (note, callout) = self.dropped(&moment.steady(), process, log);
+                let (note, callout) = self.dropped_labels(&moment.steady(), process, log);
                 card.notes = vec![note];
                 (drawing.callout, drawing.subject) = (callout, vertex);
             } else if log.missing > 0 && !is_leader_up {

@@ -1,6 +1,6 @@
 //! The replicas figure: versions, quorums, conflicts and lag of a quorum, leader-follower or multi-leader store.
 //!
-//! Operations last milliseconds, so the data of each mode keep an example for a while. The drawing follows the cursor.
+//! Operations last only milliseconds, so the figure's data keeps one example operation for a while. The drawing follows the cursor.
 
 mod conflict;
 mod leader_follower;
@@ -168,8 +168,8 @@ pub(super) struct VersionRead {
 pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRead> {
     let mut version_reads = Vec::new();
     for (index, node) in plan.shape.topology.nodes.iter().enumerate() {
-        let merges = plan.settings[0].nodes[index].machine_as::<MultiLeaderSettings>();
-        let has_versions = merges.is_none_or(|settings| settings.data == Data::Register);
+        let multi_leader = plan.settings[0].nodes[index].machine_as::<MultiLeaderSettings>();
+        let has_versions = multi_leader.is_none_or(|settings| settings.data == Data::Register);
         if plan.shape.traits[index].is_store && node.members() > 1 && has_versions {
             let store = Store {
                 node: index as u32,

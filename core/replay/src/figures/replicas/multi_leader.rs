@@ -116,12 +116,12 @@ impl Index {
             }
         }
         sort::ascending(&mut by_key);
-        for of_key in by_key.chunk_by(|left, right| left.0 == right.0) {
-            let key_observations: Vec<_> = of_key
+        for key_entries in by_key.chunk_by(|left, right| left.0 == right.0) {
+            let key_observations: Vec<_> = key_entries
                 .iter()
                 .map(|&(_, position, _)| observations[position as usize])
                 .collect();
-            index.add_key(of_key[0].0, &key_observations);
+            index.add_key(key_entries[0].0, &key_observations);
         }
         sort::ascending(&mut index.conflicts);
         index.examples.clone_from(&index.conflicts);
@@ -178,7 +178,7 @@ impl Index {
                     state.clock.add(self.writes[last_merged].dot());
                     siblings[replica_index].extend(counts.then_some(write));
                     if let Some(&(_, latest)) = local_writes[replica_index].last() {
-                        self.compare(at, latest, write);
+                        self.detect_conflict(at, latest, write);
                     }
                 }
                 Observed::Replaced {
@@ -205,12 +205,12 @@ impl Index {
     /// Compares a write with the latest one that each replica took.
     fn compare_with_latest(&mut self, at: Instant, local_writes: &[Vec<(u32, u32)>], write: u32) {
         for &(_, latest) in local_writes.iter().filter_map(|accepted| accepted.last()) {
-            self.compare(at, latest, write);
+            self.detect_conflict(at, latest, write);
         }
     }
 
     /// Records a conflict if neither write had seen the other.
-    fn compare(&mut self, at: Instant, first: u32, second: u32) {
+    fn detect_conflict(&mut self, at: Instant, first: u32, second: u32) {
         let [left, right] = [first, second].map(|write| &self.writes[write as usize]);
         if !left.clock.covers(right.dot()) && !right.clock.covers(left.dot()) {
             self.conflicts.push((at, first, second));
@@ -374,10 +374,14 @@ impl Source for Index {
             caption: "There have been no concurrent writes to the same key yet.".to_owned(),
             ..Replicas::default()
         };
-        let so_far = |times: &Vec<Instant>| times.partition_point(|time| *time <= at) as u32;
-        let total: u32 = self.applied.iter().map(|[local, _]| so_far(local)).sum();
+        let count_so_far = |times: &Vec<Instant>| times.partition_point(|time| *time <= at) as u32;
+        let total: u32 = self
+            .applied
+            .iter()
+            .map(|[local, _]| count_so_far(local))
+            .sum();
         for (state, [_, applied]) in states.iter().zip(&self.applied) {
-            let missing = total.saturating_sub(so_far(applied));
+            let missing = total.saturating_sub(count_so_far(applied));
             let values = self.values(state);
             let (state, tone) =
                 lag_state((missing > 0).then(|| counted(missing, "write", "writes")));

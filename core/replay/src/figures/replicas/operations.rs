@@ -79,16 +79,16 @@ fn is_success(call: &StoreCall) -> bool {
 /// The traced attempts that got a reply, in the order of the replies.
 pub(super) fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<Attempt> {
     let topology = &plan.shape.topology;
-    let is_own = |process: u32| topology.processes[process as usize].node == store.node;
+    let is_store_process = |process: u32| topology.processes[process as usize].node == store.node;
     let store_calls = recording.store_calls.iter();
     let mut calls = store_calls
         .filter(|call| u32::from(call.store) == store.node)
         .peekable();
-    let mut open: Vec<Option<Attempt>> = vec![None; recording.operations.len()];
+    let mut in_flight: Vec<Option<Attempt>> = vec![None; recording.operations.len()];
     let mut answered = Vec::new();
     for entry in &recording.entries {
         while let Some(call) = calls.next_if(|call| call.invoked <= entry.at) {
-            if let Some(slot) = open.get_mut(call.request as usize) {
+            if let Some(slot) = in_flight.get_mut(call.request as usize) {
                 *slot = Some(Attempt {
                     call: *call,
                     process: u32::MAX,
@@ -113,12 +113,12 @@ pub(super) fn attempts(plan: &Plan, recording: &Recording, store: Store) -> Vec<
         else {
             continue;
         };
-        let Some(Some(attempt)) = open.get_mut(request as usize) else {
+        let Some(Some(attempt)) = in_flight.get_mut(request as usize) else {
             continue;
         };
         let link = &topology.links[link as usize];
         if matches!(entry.what, What::Received { .. }) {
-            if is_own(link.to) && matches!(kind, MessageKind::Read | MessageKind::Write) {
+            if is_store_process(link.to) && matches!(kind, MessageKind::Read | MessageKind::Write) {
                 (attempt.process, attempt.received) = (link.to, entry.at);
             }
         } else if kind.is_response() && link.from == attempt.process {

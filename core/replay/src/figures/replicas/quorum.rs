@@ -62,7 +62,7 @@ pub(super) fn quorum(exchanges: &[Exchange]) -> &[Exchange] {
     &exchanges[..exchanges.partition_point(|exchange| exchange.counted.is_some())]
 }
 
-/// Sorts exchanges by their responses, of which only the first `size` by `deadline` count.
+/// Sorts exchanges by response time. Only the first `size` responses that arrive by `deadline` count towards the quorum.
 fn close_quorum(exchanges: &mut [Exchange], size: u32, deadline: Instant) {
     sort::by_key(exchanges, |exchange| {
         exchange.counted.unwrap_or(Instant::NEVER)
@@ -72,7 +72,7 @@ fn close_quorum(exchanges: &mut [Exchange], size: u32, deadline: Instant) {
     }
 }
 
-fn delivery(transit: Option<Transit>) -> Option<Instant> {
+fn delivery_time(transit: Option<Transit>) -> Option<Instant> {
     transit
         .filter(|transit| transit.is_delivered)
         .map(|transit| transit.arrives)
@@ -139,11 +139,11 @@ impl Index {
         // A stale or failed read replaces an ordinary one at once.
         let is_notable = |read: &Read| read.is_stale || !read.attempt.succeeded;
         for &read in &index.reads {
-            let is_due = index.examples.last().is_none_or(|last| {
+            let should_replace = index.examples.last().is_none_or(|last| {
                 let age = read.attempt.replied - last.read.attempt.replied;
                 age > store.hold || is_notable(&read) && !is_notable(&last.read)
             });
-            if is_due && let Some(example) = index.example(plan, read) {
+            if should_replace && let Some(example) = index.example(plan, read) {
                 index.examples.push(example);
             }
         }
@@ -171,7 +171,7 @@ impl Index {
 
     /// The replicas that a read may have gone to, each with the earliest time of its request.
     fn contacted(&self, read: &Attempt) -> Vec<(u32, Instant)> {
-        let asked = |replica| {
+        let request_time = |replica| {
             let peer = self.store.first + replica;
             let routing = self.quorums.variants.read_routing;
             let Some(routing) = routing.filter(|_| peer != read.process) else {
@@ -190,7 +190,7 @@ impl Index {
         };
         (0..self.store.count)
             .filter(|node| !self.is_bystander(*node, read.call.key))
-            .filter_map(asked)
+            .filter_map(request_time)
             .collect()
     }
 
@@ -209,7 +209,7 @@ impl Index {
             return None;
         }
         let mut readers = Vec::new();
-        for (replica, asked) in contacted {
+        for (replica, requested_at) in contacted {
             let peer = self.store.first + replica;
             let mut exchange = Exchange {
                 replica,
@@ -217,12 +217,15 @@ impl Index {
                 ..Exchange::default()
             };
             if peer != process {
-                exchange.request =
-                    traffic.first([process, peer], &[MessageKind::Read], (asked, replied));
-                exchange.response = delivery(exchange.request).and_then(|at| {
+                exchange.request = traffic.first(
+                    [process, peer],
+                    &[MessageKind::Read],
+                    (requested_at, replied),
+                );
+                exchange.response = delivery_time(exchange.request).and_then(|at| {
                     traffic.first([peer, process], &[MessageKind::Value], (at, replied))
                 });
-                exchange.counted = delivery(exchange.response);
+                exchange.counted = delivery_time(exchange.response);
             }
             let held = self.held(
                 call.key,
@@ -270,7 +273,7 @@ impl Index {
         let timestamp = (0..self.store.count)
             .find_map(copy)
             .map(|version| version.timestamp);
-        // A coordinator may read before it writes, so the start is that of a message which delivered the value.
+        // A coordinator may read before it writes, so the write starts when the first message that delivered the value was sent.
         let departure = |replica| {
             let ends = [process, self.store.first + replica];
             Some(
@@ -300,16 +303,16 @@ impl Index {
                 exchange.request = self
                     .traffic
                     .first([process, peer], &WRITES, (start, replied));
-                exchange.response = delivery(exchange.request).zip(exchange.counted).and_then(
-                    |(arrived, stored)| {
+                exchange.response = delivery_time(exchange.request)
+                    .zip(exchange.counted)
+                    .and_then(|(arrived, stored)| {
                         self.traffic.first(
                             [peer, process],
                             &[MessageKind::Acknowledge],
                             (arrived.max(stored), replied),
                         )
-                    },
-                );
-                exchange.counted = delivery(exchange.response);
+                    });
+                exchange.counted = delivery_time(exchange.response);
             }
             writers.push(exchange);
         }

@@ -17,7 +17,7 @@ use crate::figures::victims::explained;
 /// The number of operations around an instant that are examined.
 const MAX_EXAMINED: usize = 64;
 
-/// With more changes of the key, only those of the drawn write get room on the time axis.
+/// If the key changes more often than this, only the changes made by the drawn write appear on the time axis.
 const MAX_EVENTS: usize = 16;
 
 /// A write, and perhaps a read that should see it.
@@ -125,14 +125,14 @@ impl<'a> Sequence<'a> {
 
     /// True if a later write reaches a replica first, which then seems to miss a lone write.
     pub(super) fn is_overtaken(&self) -> bool {
-        let lacks = |changes: &[Stored]| {
+        let lacks_write = |changes: &[Stored]| {
             !changes.is_empty()
                 && changes
                     .iter()
                     .all(|stored| stored.value != self.write.call.value)
         };
         self.read.is_none()
-            && (0..self.index.store.count).any(|replica| lacks(self.changes(replica)))
+            && (0..self.index.store.count).any(|replica| lacks_write(self.changes(replica)))
     }
 
     pub(super) fn axis(&self) -> Axis {
@@ -150,7 +150,7 @@ impl<'a> Sequence<'a> {
             let drawn = [exchange.request, exchange.response]
                 .into_iter()
                 .flatten()
-                .filter(|transit| matters(exchange, transit));
+                .filter(|transit| affects_quorum(exchange, transit));
             times.extend(
                 drawn
                     .flat_map(|transit| [transit.sent, transit.arrives])
@@ -255,16 +255,17 @@ impl<'a> Sequence<'a> {
                 number(stored.value).cmp(&number(write.call.value)),
             );
             // Beside a lone write, all later versions share a bar.
-            let is_rest = order.is_gt() && self.read.is_none() && position + 1 < versions.len();
-            let next = versions.get(position + 1).filter(|_| !is_rest);
+            let merges_later =
+                order.is_gt() && self.read.is_none() && position + 1 < versions.len();
+            let next = versions.get(position + 1).filter(|_| !merges_later);
             let label = match order {
-                _ if is_rest => Style::Plain.says("later writes"),
+                _ if merges_later => Style::Plain.says("later writes"),
                 std::cmp::Ordering::Less => Style::Idle.says(self.name(stored.value)),
                 _ => Style::Good.says(self.name(stored.value)),
             };
             lane.bars
                 .push(label.during(from, next.map_or(1.0, |next| axis.x(next.at))));
-            if is_rest {
+            if merges_later {
                 break;
             }
         }
@@ -299,7 +300,7 @@ impl<'a> Sequence<'a> {
             let style = exchange.counted.map_or(Style::Idle, |_| Style::Network);
             if let Some(transit) = exchange
                 .request
-                .filter(|transit| read.is_none() || matters(exchange, transit))
+                .filter(|transit| read.is_none() || affects_quorum(exchange, transit))
             {
                 let is_late = !transit.is_lost && self.last().replied < transit.arrives;
                 let label = style.says(if is_late { "in flight" } else { "" });
@@ -310,7 +311,7 @@ impl<'a> Sequence<'a> {
             }
             if let Some(transit) = exchange
                 .response
-                .filter(|transit| matters(exchange, transit))
+                .filter(|transit| affects_quorum(exchange, transit))
             {
                 let meaning = exchange.counted.map(|_| {
                     format!(
@@ -387,7 +388,7 @@ impl<'a> Sequence<'a> {
 }
 
 /// True if a message has shaped a quorum: it belongs to a member, or it is lost.
-fn matters(exchange: &Exchange, transit: &Transit) -> bool {
+fn affects_quorum(exchange: &Exchange, transit: &Transit) -> bool {
     exchange.counted.is_some() || transit.is_lost
 }
 

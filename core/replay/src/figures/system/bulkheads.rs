@@ -20,7 +20,7 @@ const STYLES: [Style; 4] = [
     Style::FourthCallee,
 ];
 
-/// A node with more replicas has no room for compartments, and gets gates instead.
+/// A node with more replicas than this has no room for compartments, so its bulkheads are drawn on the wires.
 const MAX_REPLICAS: usize = 2;
 
 #[derive(Debug)]
@@ -43,7 +43,7 @@ struct Call {
 #[derive(Debug)]
 pub(super) struct Bulkheads {
     pub node: usize,
-    /// In their order on screen.
+    /// The callees, in their order on screen.
     callees: Vec<Callee>,
     /// Sorted by request and end.
     calls: Vec<Call>,
@@ -115,17 +115,17 @@ impl Bulkheads {
         self.calls.get(next).filter(|call| call.request == request)
     }
 
-    /// Runs of dots for `total` requests, by callee. Those without a further call have the style `rest`.
+    /// Groups `total` requests into runs of dots by callee. Requests without a further call have the style `rest`.
     fn runs(&self, requests: &[u32], total: u32, at: Instant, rest: Style) -> Vec<(u32, Style)> {
-        let (mut runs, mut left) = (STYLES.map(|style| (0, style)).to_vec(), total);
+        let (mut runs, mut remaining) = (STYLES.map(|style| (0, style)).to_vec(), total);
         for call in requests
             .iter()
             .filter_map(|request| self.call(*request, at))
         {
             runs[call.callee].0 += 1;
-            left = left.saturating_sub(1);
+            remaining = remaining.saturating_sub(1);
         }
-        runs.push((left, rest));
+        runs.push((remaining, rest));
         runs
     }
 

@@ -35,7 +35,7 @@ pub(in crate::figures) enum Symptom {
 pub(super) type Sighting = (Symptom, Place, u32);
 
 impl Symptom {
-    /// Its style, and its phrase for [`words::locate`].
+    /// The symptom's style and its phrase for [`words::locate`].
     pub(super) fn label(self) -> Label {
         let (style, phrase) = match self {
             Self::LongHop(millis) => {

@@ -67,7 +67,7 @@ pub(super) fn card(
     } else {
         builder.process(vertex.processes.start);
     }
-    builder.fan_in();
+    builder.note_fan_in();
     for (symptom, place) in builder.symptoms {
         if builder.card.name.style != Style::Bad {
             builder.card.name.style = symptom.label().style;
@@ -121,7 +121,7 @@ impl CardBuilder<'_> {
     }
 
     /// Notes that requests call a node many times each.
-    fn fan_in(&mut self) {
+    fn note_fan_in(&mut self) {
         let (shape, recording) = (&self.moment.plan.shape, self.moment.recording);
         let routes = shape.topology.routes.iter().zip(&recording.routes);
         let inbound = routes.filter(|(route, _)| {
@@ -220,8 +220,8 @@ impl CardBuilder<'_> {
         self.symptoms
             .extend(symptom.zip(Some(Place::Process(process))));
         self.card.status = fault;
-        let life = self.system.history.life(process, moment.at);
-        self.tag(process, life);
+        let state = self.system.history.life(process, moment.at);
+        self.set_tag(process, state);
         let settings = settings_at(moment.plan, moment.at);
         let cache = self.system.caches.iter().find(|cache| cache.node == node);
         let limiter = gate::limiter(moment, settings, &self.system.attempts, node);
@@ -234,11 +234,11 @@ impl CardBuilder<'_> {
                 &gate.effect,
                 cache.and_then(|cache| cache.recent_hit_ratio(moment)),
             ),
-            None if self.system.limits_connections[node] => self.connections(process),
+            None if self.system.limits_connections[node] => self.show_connections(process),
             None if moment.plan.shape.traits[node].forwards => {}
             None => self.threads(process),
         }
-        if !moment.condition(process).is_running() || life.status == Status::Absent {
+        if !moment.condition(process).is_running() || state.status == Status::Absent {
             self.card.notes.clear();
             self.symptoms.truncate(usize::from(symptom.is_some()));
             let outages = self
@@ -271,7 +271,7 @@ impl CardBuilder<'_> {
     }
 
     /// The role, the version or the region of a process.
-    fn tag(&mut self, process: u32, life: ProcessState) {
+    fn set_tag(&mut self, process: u32, state: ProcessState) {
         let plan = self.moment.plan;
         let region = |process| super::graph::region(plan, process);
         let mut replicas = plan.shape.topology.nodes[self.vertex.node].member_processes();
@@ -282,13 +282,13 @@ impl CardBuilder<'_> {
         let releases = deployments
             .next()
             .map_or(&[][..], |deployment| &deployment.releases);
-        if life.leads && self.moment.condition(process).is_running() {
+        if state.leads && self.moment.condition(process).is_running() {
             self.card.tag = Style::Good.says("leader");
-        } else if life.version > 1 {
-            self.card.tag = Style::Network.says(format!("version {}", life.version));
+        } else if state.version > 1 {
+            self.card.tag = Style::Network.says(format!("version {}", state.version));
             if let Some(release) = releases
-                .get(life.version as usize - 2)
-                .filter(|release| release.errors > 0.0 && life.status == Status::Up)
+                .get(state.version as usize - 2)
+                .filter(|release| release.errors > 0.0 && state.status == Status::Up)
             {
                 self.card.status =
                     Style::Bad.says(format!("{} errors", Unit::Share.print(release.errors)));
@@ -346,7 +346,7 @@ impl CardBuilder<'_> {
         (self.row.content, self.row.places, self.row.slots) = (content, places, slots);
     }
 
-    fn connections(&mut self, process: u32) {
+    fn show_connections(&mut self, process: u32) {
         let moment = self.moment;
         let limit = settings_at(moment.plan, moment.at).nodes[self.vertex.node]
             .accepts

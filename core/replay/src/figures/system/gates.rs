@@ -111,7 +111,7 @@ impl System {
     }
 }
 
-/// The three states, the failure count and the timer.
+/// Draws a circuit breaker: its three states, failure count and timer.
 fn breaker(breaker: &Breaker, settings: &BreakerSettings) -> Gate {
     let Breaker {
         state,
@@ -134,7 +134,7 @@ fn breaker(breaker: &Breaker, settings: &BreakerSettings) -> Gate {
             f64::from(failed) / f64::from(calls.max(1)) * 1e3 / f64::from(failures),
         ),
     };
-    let time = |seconds: f64| {
+    let format_time = |seconds: f64| {
         if seconds < 3.0 {
             Unit::Seconds.print(seconds)
         } else {
@@ -142,9 +142,9 @@ fn breaker(breaker: &Breaker, settings: &BreakerSettings) -> Gate {
         }
     };
     let timer = match state {
-        BreakerState::Closed => Style::Idle.says(format!("{} timer", time(breaker.period))),
+        BreakerState::Closed => Style::Idle.says(format!("{} timer", format_time(breaker.period))),
         BreakerState::Open if breaker.left > 0.0 => {
-            Style::Waiting.says(format!("probe in {}", time(breaker.left)))
+            Style::Waiting.says(format!("probe in {}", format_time(breaker.left)))
         }
         BreakerState::Open => Style::Waiting.says("probe is due"),
         BreakerState::HalfOpen => Style::Waiting.says("probing"),

@@ -13,7 +13,7 @@ use crate::figures::history::History;
 pub(in crate::figures) const MAX_NODES: usize = 14;
 
 /// The replicas of a node share a card if their column would have more cards.
-const MAX_COLUMN: usize = 6;
+const MAX_COLUMN_CARDS: usize = 6;
 
 /// The node, processes and column of one card.
 #[derive(Clone, Debug)]
@@ -73,7 +73,7 @@ impl Graph {
                 calls.push(call);
             }
         }
-        // A gate may have rejected every call.
+        // A route has no traffic if a call policy rejected every call.
         for (index, route) in topology.routes.iter().enumerate() {
             if is_gated(recording, index) {
                 calls.push((route.from as usize, route.to as usize));
@@ -86,14 +86,15 @@ impl Graph {
         let sides = first_partition(plan, recording);
         for column in 0..=columns.iter().copied().max().unwrap_or(0) {
             let column_nodes = nodes.iter().filter(|node| columns[**node] == column);
-            let mut free = MAX_COLUMN.saturating_sub(column_nodes.clone().count());
+            let mut free_cards = MAX_COLUMN_CARDS.saturating_sub(column_nodes.clone().count());
             for &node in column_nodes {
-                let is_last = calls.iter().all(|call| call.0 != node);
-                let is_wanted = nodes.len() <= 3 + usize::from(is_last)
+                let is_leaf = calls.iter().all(|call| call.0 != node);
+                let is_wanted = nodes.len() <= 3 + usize::from(is_leaf)
                     || nodes.len() <= 4 && columns.contains(&3)
                     || subject == Some(node);
-                let parts = process_groups((plan, sides.as_ref()), history, node, is_wanted, free);
-                free -= parts.len() - 1;
+                let parts =
+                    process_groups((plan, sides.as_ref()), history, node, is_wanted, free_cards);
+                free_cards -= parts.len() - 1;
                 graph
                     .vertices
                     .extend(parts.into_iter().map(|processes| Vertex {
@@ -229,11 +230,11 @@ impl Graph {
             let key = |index: usize| {
                 let vertex = &self.vertices[index];
                 let steps = self.edges.iter().flat_map(|edge| edge.path.windows(2));
-                let before = steps.filter(|step| {
+                let incoming = steps.filter(|step| {
                     let [from, to] = [0, 1].map(|end| &self.vertices[step[end] as usize]);
                     from.column < column && (to.node, to.column) == (vertex.node, column)
                 });
-                let (sum, count) = before.fold((0.0, 1e-9), |(sum, count), step| {
+                let (sum, count) = incoming.fold((0.0, 1e-9), |(sum, count), step| {
                     (sum + heights[step[0] as usize], count + 1.0)
                 });
                 let place = plan.shape.topology.nodes[vertex.node].place;
@@ -373,9 +374,9 @@ fn columns(plan: &Plan, nodes: &[usize], calls: &[(usize, usize)]) -> Vec<u32> {
         }
     }
     // A cycle can leave a column empty.
-    let used = |column: &u32| nodes.iter().any(|node| columns[*node] == *column);
-    let dense = |column: &u32| (0..*column).filter(used).count() as u32;
-    columns.iter().map(dense).collect()
+    let is_used = |column: &u32| nodes.iter().any(|node| columns[*node] == *column);
+    let compact_index = |column: &u32| (0..*column).filter(is_used).count() as u32;
+    columns.iter().map(compact_index).collect()
 }
 
 /// The processes of each card of a node. Its replicas get a card each if there is room, and if they are wanted or a fault hits one.
@@ -406,12 +407,12 @@ fn process_groups(
         plan.shape.peer_routes[node].is_some()
             && replicas.iter().any(|process| sides[*process as usize] > 0)
     });
-    let changes = replicas.iter().any(|process| {
+    let has_status_change = replicas.iter().any(|process| {
         history.process_states[*process as usize]
             .iter()
-            .any(|life| life.status != history.process_states[*process as usize][0].status)
+            .any(|state| state.status != history.process_states[*process as usize][0].status)
     });
-    let should_split = is_wanted || is_cut || changes || plan.faults.iter().any(is_hit);
+    let should_split = is_wanted || is_cut || has_status_change || plan.faults.iter().any(is_hit);
     let has_coordinators = shape.endpoints().start > 0;
     if should_split && !has_coordinators && (1..=free + 1).contains(&replicas.len()) {
         return replicas

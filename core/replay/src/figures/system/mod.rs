@@ -55,7 +55,7 @@ pub(super) const FAMILY: Family = Family {
     prepare: |plan, recording, _| Box::new(System::new(plan, recording, None, &[])),
 };
 
-/// With more circuit breakers, only those that ever open are drawn.
+/// If there are more circuit breakers than this, only the breakers that open during the run are drawn.
 const MAX_IDLE_BREAKERS: usize = 2;
 
 #[derive(Debug)]
@@ -67,7 +67,7 @@ pub(super) struct System {
     pub graph: Graph,
     requests: Requests,
     legs: Vec<Leg>,
-    /// When a caller sent a request to a process that was gone, in order.
+    /// The time and target of each request sent to a process that no longer existed, in time order.
     misdirected: Vec<(Instant, u32)>,
     /// By process: its outages; indexed once a process is down.
     outages: OnceLock<Vec<Vec<Outage>>>,

@@ -12,7 +12,7 @@ use crate::figures::queue::attempts::Attempts;
 use crate::figures::replicas::{VersionRead, versions_read};
 
 /// Outcomes are indexed by this many time ranges.
-const TICKS: usize = 100;
+const TIME_BINS: usize = 100;
 
 /// The number of requests that are followed in a run.
 const SAMPLE_SIZE: f64 = 44.0;
@@ -65,7 +65,7 @@ pub(super) struct Requests {
     tick: Span,
     /// The completed requests, indexed by client and time bin.
     completions: Vec<Vec<Vec<Completion>>>,
-    /// The client of each request that becomes overdue, and the time range in which it is.
+    /// The client of each overdue request, and the time range during which the request is overdue.
     overdue: Vec<(usize, Instant, Instant)>,
     /// By request: true if it can be followed.
     traced: Vec<bool>,
@@ -84,14 +84,14 @@ impl Requests {
     ) -> Self {
         let operations = &recording.operations;
         // By request: the highest number of its attempts; 0 if the trace lacks it.
-        let mut numbers = vec![u16::from(plan.tracing.share >= 1.0); operations.len()];
+        let mut attempt_counts = vec![u16::from(plan.tracing.share >= 1.0); operations.len()];
         for attempt in &attempts.all {
-            if let Some(number) = numbers.get_mut(attempt.request as usize) {
+            if let Some(number) = attempt_counts.get_mut(attempt.request as usize) {
                 *number = attempt.number.max(*number);
             }
         }
         let mut requests = Self {
-            tick: Span(plan.duration.0 / TICKS as u64 + 1),
+            tick: Span(plan.duration.0 / TIME_BINS as u64 + 1),
             traced: vec![false; operations.len()],
             completions: vec![Vec::new(); plan.shape.traits.len()],
             reads: versions_read(plan, recording),
@@ -99,7 +99,7 @@ impl Requests {
             overdue: Vec::new(),
         };
         for client in clients {
-            requests.completions[*client] = vec![Vec::new(); TICKS];
+            requests.completions[*client] = vec![Vec::new(); TIME_BINS];
         }
         let mut is_stale = vec![false; operations.len()];
         for read in &requests.reads {
@@ -109,7 +109,7 @@ impl Requests {
         for (index, request) in operations.iter().enumerate() {
             let (client, client_outcome) = (
                 usize::from(request.client),
-                client_outcome(request, numbers[index], is_stale[index]),
+                client_outcome(request, attempt_counts[index], is_stale[index]),
             );
             if let Some(tick) = requests.completions[client]
                 .get_mut((request.completed.0 / requests.tick.0) as usize)
@@ -122,7 +122,7 @@ impl Requests {
                     latency,
                 });
             }
-            if numbers[index] > 0
+            if attempt_counts[index] > 0
                 && !requests.completions[client].is_empty()
                 && recording.sampled == 0
             {
@@ -143,18 +143,18 @@ impl Requests {
         requests
     }
 
-    /// Without these, a client would look healthy while none of its requests ends.
+    /// Records the overdue requests. Otherwise a client would look healthy while all its requests hang.
     fn find_overdue(&mut self, plan: &Plan, recording: &Recording) {
         let limit = |client| {
-            let usual = self.first_latency(client).unwrap_or(0.0);
-            Span::from_secs(usual * OVERDUE_FACTOR).max(playback_second(plan).scaled(0.1))
+            let usual_latency = self.first_latency(client).unwrap_or(0.0);
+            Span::from_secs(usual_latency * OVERDUE_FACTOR).max(playback_second(plan).scaled(0.1))
         };
         let limits: Vec<_> = (0..self.completions.len()).map(limit).collect();
         for request in &recording.operations {
             let client = usize::from(request.client);
-            let due = request.arrived + limits[client];
-            if due < request.completed {
-                self.overdue.push((client, due, request.completed));
+            let overdue_at = request.arrived + limits[client];
+            if overdue_at < request.completed {
+                self.overdue.push((client, overdue_at, request.completed));
             }
         }
     }

@@ -115,9 +115,10 @@ pub(super) fn of(
     };
     let vertex = system.graph.vertex_of(client).unwrap_or_default();
     script.token.label.style = Style::Active;
-    let called = script.calls(None, vertex, operation.completed);
+    let last_outcome = script.calls(None, vertex, operation.completed);
     if let Some(outcome) = operation.outcome {
-        let is_refused = outcome.is_failure() && called.is_none_or(|style| style == Style::Good);
+        let is_refused =
+            outcome.is_failure() && last_outcome.is_none_or(|style| style == Style::Good);
         if is_refused && let Some(route) = plan.shape.client_routes[usize::from(operation.client)] {
             script.reject_at_gate(
                 vertex,
@@ -309,9 +310,9 @@ impl Script<'_> {
         let (first_leg, first) = (self.legs.len(), self.clock.len() - 1);
         let is_abandoned =
             attempt.ended < attempt.left || attempt.succeeded.is_none() && attempt.ended != NEVER;
-        let outer = self.expires;
+        let outer_expiry = self.expires;
         if is_abandoned {
-            self.expires = outer.min(attempt.ended);
+            self.expires = outer_expiry.min(attempt.ended);
         }
         let hop = HOP_SECONDS * reason::distance(self, &attempt);
         if self.travel_to_callee(&attempt, edge, hop) {
@@ -331,7 +332,7 @@ impl Script<'_> {
                 self.token.label.text.clear();
             }
         }
-        self.expires = outer;
+        self.expires = outer_expiry;
         let (start, end) = (
             self.clock[first].1,
             self.animation_time(first, attempt.ended.min(self.recording.end)),
@@ -339,14 +340,14 @@ impl Script<'_> {
         let timeout = crate::figures::queue::attempts::settings_at(self.plan, attempt.sent).routes
             [usize::from(attempt.route)]
         .timeout;
-        let used = timeout.map_or(0.0, |timeout| {
+        let timeout_fraction = timeout.map_or(0.0, |timeout| {
             (attempt.ended - attempt.sent).as_secs() / timeout.as_secs()
         });
-        if is_abandoned || (0.2..=1.0).contains(&used) {
+        if is_abandoned || (0.2..=1.0).contains(&timeout_fraction) {
             let expiry = if is_abandoned {
                 end
             } else {
-                start + (self.now().1 - start) / used
+                start + (self.now().1 - start) / timeout_fraction
             };
             for leg in &mut self.legs[first_leg..] {
                 let is_in_flight = matches!(leg.token.label.style, Style::Active | Style::Repeat);
@@ -365,7 +366,7 @@ impl Script<'_> {
                         .max(1),
             );
             self.clock.push((attempt.ended, end));
-            self.token.label = Style::Waiting.says(if used > 0.99 {
+            self.token.label = Style::Waiting.says(if timeout_fraction > 0.99 {
                 "timed out"
             } else {
                 "cancelled"
@@ -378,8 +379,9 @@ impl Script<'_> {
     fn travel_to_callee(&mut self, attempt: &Attempt, edge: u32, hop: f64) -> bool {
         self.travel(edge);
         let callee = self.plan.shape.topology.links[attempt.link as usize].to;
-        let is_dark = self.system.history.life(callee, attempt.sent).status == Status::HostDown;
-        if attempt.arrived == NEVER && (is_dark || !attempt.was_lost) {
+        let is_host_down =
+            self.system.history.life(callee, attempt.sent).status == Status::HostDown;
+        if attempt.arrived == NEVER && (is_host_down || !attempt.was_lost) {
             self.leg([Exit, Entrance], attempt.sent, hop);
             self.mark_decisive_stop(attempt.sent, true);
             self.token.label = self.token.label.style.says("no response");
@@ -460,7 +462,7 @@ impl Script<'_> {
         if stop == Middle {
             self.leg([Middle, Middle], attempt.left, 2.0 * STEP_SECONDS);
         }
-        self.background(index, attempt, vertex);
+        self.background_calls(index, attempt, vertex);
         self.enter(vertex);
         match reason {
             Reason::Inside(label) => self.token.label = label,
@@ -478,7 +480,7 @@ impl Script<'_> {
     }
 
     /// Follows the calls that a handler or a broker started and did not wait for.
-    fn background(&mut self, index: usize, parent: &Attempt, vertex: u32) {
+    fn background_calls(&mut self, index: usize, parent: &Attempt, vertex: u32) {
         let mut children = self.children(Some(index));
         children.retain(|(_, attempt)| attempt.ended > parent.left);
         children.dedup_by_key(|(_, attempt)| (attempt.route, attempt.number));

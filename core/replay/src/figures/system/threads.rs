@@ -47,7 +47,7 @@ impl CardBuilder<'_> {
             self.slots(Content::Pool, threads, runs);
             self.row.captions[1] = Style::Plain.says(counted(threads, "thread"));
         } else if calls.is_empty() && peak_busy > 12 && !is_replicated {
-            // Without a limit, requests that wait for a callee would only distract from it.
+            // Without a thread limit, drawing requests that wait for a callee would only distract from that callee.
             self.slots(Content::Work, peak_busy.max(busy), runs);
         }
         let is_small = limit.is_some_and(|threads| threads <= 8);
@@ -68,7 +68,7 @@ impl CardBuilder<'_> {
         let main_blocker = main_blocker
             .filter(|&(_, waiting)| blocked > 0 && waiting * 2 > busy && (is_long || busy > 8));
         if let Some((route, count)) = main_blocker {
-            self.waits_for(*route, count, is_long);
+            self.note_blocked_threads(*route, count, is_long);
         } else if is_long {
             self.note_dominant_type(if busy > 4 { &served.0 } else { &served.1 }, busy > 4);
         } else if self.row.content == Content::Work && self.row.places > 0 && busy > 12 {
@@ -76,7 +76,7 @@ impl CardBuilder<'_> {
         }
     }
 
-    /// Adds the queued requests, and returns true if they are many.
+    /// Adds the queued requests, and returns true if the queue is long.
     fn queue(&mut self, replica: &Replica, capacity: Option<u32>) -> bool {
         let (queued, expired) = (replica.queued, replica.expired);
         self.row.queue = vec![(expired, Style::Idle), (queued - expired, Style::Waiting)];
@@ -102,7 +102,7 @@ impl CardBuilder<'_> {
     }
 
     /// Notes the threads that wait for a call on a route.
-    fn waits_for(&mut self, route: u16, count: u32, is_stuck: bool) {
+    fn note_blocked_threads(&mut self, route: u16, count: u32, is_stuck: bool) {
         let shape = &self.moment.plan.shape;
         let callee = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)].label;
         let verb = if count == 1 { "waits" } else { "wait" };
@@ -129,11 +129,11 @@ impl CardBuilder<'_> {
                 .filter(|request| has_kind(**request as usize))
                 .count();
             let step = kinds.len() / 200 + 1;
-            let usual = (0..kinds.len())
+            let sampled_count = (0..kinds.len())
                 .step_by(step)
                 .filter(|request| has_kind(*request))
                 .count();
-            if held * 3 > served.len() * 2 && usual * step * 3 < kinds.len() {
+            if held * 3 > served.len() * 2 && sampled_count * step * 3 < kinds.len() {
                 let text = if holds_threads {
                     format!("{name} holds {}", counted(held, "thread"))
                 } else {

@@ -81,7 +81,7 @@ impl System {
         for leg in others.iter().chain(sample) {
             if (leg.from..leg.to).contains(&now) && !self.contradicts(cursor, drawing, leg) {
                 let mut token = leg.token(now, playback_second.as_secs());
-                // The queue's grey dots stand for these, and their discs would bury it.
+                // The queue's grey dots already represent abandoned requests, whose tokens would hide the queue.
                 if token.way[1] == Stop::QueueHead
                     && leg.is_abandoned(now, playback_second.as_secs())
                 {

@@ -14,7 +14,7 @@ use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Drawing, Label, Stop, Style, Token, Wire};
 use crate::figures::queue::attempts::settings_at;
 
-/// A shorter latency, in seconds, is not labelled.
+/// The minimum latency, in seconds, that gets a label.
 const NOTABLE_LATENCY: f64 = 0.008;
 
 /// The mean one-way latency of a link without faults, in seconds.
@@ -51,8 +51,10 @@ impl System {
                 Condition::Slow(..) | Condition::Usual => {}
             }
             // One wire of a route carries its gate.
-            let same = |other: &&Edge| other.route == edge.route;
-            if edges[..index].iter().filter(same).count() == edges.iter().filter(same).count() / 2 {
+            let same_route = |other: &&Edge| other.route == edge.route;
+            if edges[..index].iter().filter(same_route).count()
+                == edges.iter().filter(same_route).count() / 2
+            {
                 wire.gate = self.gate(
                     moment,
                     edge,

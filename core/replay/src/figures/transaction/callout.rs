@@ -14,7 +14,7 @@ use crate::figures::consensus::outage;
 use crate::figures::drawing::{Label, Style};
 use crate::figures::victims::explained;
 
-/// `at` is the instant of the transaction that is nearest to the cursor.
+/// Builds the callout. `at` is the instant within the transaction that is nearest to the cursor.
 pub(super) fn of(
     index: &Index,
     moment: &Moment<'_>,
@@ -24,7 +24,8 @@ pub(super) fn of(
 ) -> Label {
     let lanes = index.faults(record, at);
     let (stage, caption) = caption::of(index, record, &lanes, at);
-    let silent = |at: Instant| unavailable(index, moment, record, at, |state| state.is_none());
+    let unresponsive_at =
+        |at: Instant| unavailable(index, moment, record, at, |state| state.is_none());
     let holds_lock = |state: Option<State>| state.is_some_and(State::holds_lock);
     let change = |state| {
         record
@@ -36,7 +37,7 @@ pub(super) fn of(
         .or(change(State::VotedNo))
         .map(|change| Mechanism::Vetoed.at(change.process));
     let (style, effect, cause) = match stage {
-        Stage::Preparing => (Style::Bad, "The transaction is stuck", silent(at)),
+        Stage::Preparing => (Style::Bad, "The transaction is stuck", unresponsive_at(at)),
         Stage::Committing | Stage::Aborting => (
             Style::Bad,
             "The transaction is stuck",
@@ -56,9 +57,9 @@ pub(super) fn of(
         Stage::Aborted => (
             Style::Bad,
             "Aborted",
-            veto.or_else(|| silent(change(State::DecidedAbort)?.at)),
+            veto.or_else(|| unresponsive_at(change(State::DecidedAbort)?.at)),
         ),
-        Stage::PartlyApplied => (Style::Bad, "Saga partly applied", silent(at)),
+        Stage::PartlyApplied => (Style::Bad, "Saga partly applied", unresponsive_at(at)),
         Stage::Compensating => (
             Style::Bad,
             "The compensation is stuck",

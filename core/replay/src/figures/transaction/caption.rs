@@ -116,7 +116,7 @@ impl View<'_> {
 
     fn open_commit(&self, phases: Phases) -> CaptionParts {
         let locked = self.names(&[Some(State::Prepared), Some(State::PreCommitted)]);
-        let (silent, coordinator) = (self.names(&[None]), &self.lanes[0]);
+        let (non_voters, coordinator) = (self.names(&[None]), &self.lanes[0]);
         let fault = &coordinator.fault;
         if !fault.is_empty() && !locked.is_empty() && !self.is_taken_over() {
             return if phases == Phases::Three {
@@ -153,7 +153,7 @@ impl View<'_> {
                 "All participants voted yes. Before it commits, the coordinator sends a pre-commit message to every participant."
                     .to_owned(),
             )
-        } else if silent.is_empty() {
+        } else if non_voters.is_empty() {
             (
                 Stage::Preparing,
                 format!(
@@ -164,7 +164,7 @@ impl View<'_> {
             (
                 Stage::Preparing,
                 format!(
-                    "The coordinator needs a yes vote from every participant, and is waiting for {silent}."
+                    "The coordinator needs a yes vote from every participant, and is waiting for {non_voters}."
                 ),
             )
         };
@@ -173,13 +173,13 @@ impl View<'_> {
 
     fn ended_commit(&self) -> CaptionParts {
         let committed = self.names(&[Some(State::Committed)]);
-        let (no, silent) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
+        let (no_voters, non_voters) = (self.names(&[Some(State::VotedNo)]), self.names(&[None]));
         let (stage, reason) = match self.outcome {
             Tone::Good => (Stage::Committed, format!("Every participant voted yes, so {committed} committed and released the locks.")),
             Tone::Bad if self.has(State::Lost) => (Stage::Inconsistent, "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
             Tone::Bad => (Stage::Inconsistent, format!("{committed} committed, but {} aborted.", self.names(&[Some(State::Aborted)]))),
-            _ if !no.is_empty() => (Stage::Aborted, format!("{no} voted no, and a single no vote aborts the transaction.")),
-            _ if !silent.is_empty() => (Stage::Aborted, format!("{silent} did not vote yes in time, and a commit needs every vote.")),
+            _ if !no_voters.is_empty() => (Stage::Aborted, format!("{no_voters} voted no, and a single no vote aborts the transaction.")),
+            _ if !non_voters.is_empty() => (Stage::Aborted, format!("{non_voters} did not vote yes in time, and a commit needs every vote.")),
             _ => (Stage::Aborted, "The coordinator did not decide to commit in time, so the participants rolled back and released their locks.".to_owned()),
         };
         (self.outcome, stage, reason)

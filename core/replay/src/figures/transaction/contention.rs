@@ -23,7 +23,7 @@ pub(super) struct Waiter<'a> {
 }
 
 impl Index {
-    /// The index of a node, with those of the other coordinators that always use one of its participants.
+    /// Indexes a node's transactions, and also indexes the other unsharded coordinators that share a participant with the node.
     pub(super) fn with_peers(plan: &Plan, recording: &Recording, node: u32) -> Self {
         let mut index = Self::new(plan, recording, node);
         if index.protocol == Protocol::Choreography || index.is_sharded() {
@@ -34,11 +34,11 @@ impl Index {
         let peers = others
             .map(|other| Self::new(plan, recording, other))
             .filter(|peer| {
-                let shares = peer
+                let shares_participant = peer
                     .participants
                     .iter()
                     .any(|process| index.participants.contains(process));
-                shares && !peer.records.is_empty() && !peer.is_sharded()
+                shares_participant && !peer.records.is_empty() && !peer.is_sharded()
             });
         index.peers = peers.take(MAX_PEERS).collect();
         index
@@ -50,7 +50,7 @@ impl Index {
             .any(|record| record.participants != self.participants)
     }
 
-    /// By peer: the transaction of `preferred` if it waits for a lock of `holder`, or else the first that does.
+    /// For each peer, a transaction that waits for a lock of `holder`: the `preferred` request if it waits, or else the earliest waiter.
     pub(super) fn waiters(
         &self,
         holder: &Record,
@@ -93,14 +93,14 @@ impl<'a> Waiter<'a> {
         })?;
         // Transactions of a database can share a key without sharing a lock.
         let mut changes = record.changes.iter();
-        let passes = changes.clone().any(|change| {
+        let acquires_lock = changes.clone().any(|change| {
             change.process == prepare.to
                 && change.state.holds_lock()
                 && is_locked(prepare.to, change.at)
         });
         let decision = changes
             .find(|change| matches!(change.state, State::DecidedCommit | State::DecidedAbort));
-        (!passes).then_some(Self {
+        (!acquires_lock).then_some(Self {
             record,
             prepare,
             decision: decision.copied(),
@@ -141,7 +141,7 @@ impl<'a> Waiter<'a> {
     }
 }
 
-/// The time axis of a whole transaction, and of those that wait for it.
+/// The time axis that covers a whole transaction and its waiters.
 pub(super) fn axis(record: &Record, waiters: &[Option<Waiter<'_>>]) -> Axis {
     let mut times = Vec::new();
     for waiter in waiters.iter().flatten() {

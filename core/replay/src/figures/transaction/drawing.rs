@@ -14,7 +14,7 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, Lane, Message, Style};
 use crate::figures::history::ProcessState;
 
-/// The whole transaction. The callout describes it at the cursor.
+/// Draws the whole transaction. The callout describes the state at the cursor.
 pub(super) fn of(index: &Index, cursor: &Cursor<'_>, record: &Record) -> Drawing {
     let waiters = index.waiters(record, cursor.witness());
     let (plan, axis) = (cursor.plan, contention::axis(record, &waiters));

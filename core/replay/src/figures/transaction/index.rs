@@ -18,13 +18,13 @@ use crate::figures::axis::Axis;
 use crate::figures::cursor::Focus;
 use netsplit_scenario::internal::CoordinatorSettings;
 
-/// A transaction that stays open gives way to newer ones after this time.
-const MAX_FEATURED: Span = Span(10 * SECOND);
+/// The maximum time for which an open transaction is shown in preference to newer transactions.
+const MAX_FEATURED_AGE: Span = Span(10 * SECOND);
 
 /// The corresponding limit for an order, which stays open for ever once an event is lost.
-const MAX_FEATURED_ORDER: Span = Span(2 * SECOND);
+const MAX_ORDER_AGE: Span = Span(2 * SECOND);
 
-/// Of the retries of a message, the first few and the last are kept.
+/// The number of initial copies of a retried message that are kept, in addition to the last copy.
 const MAX_RETRIES: usize = 3;
 
 #[derive(Debug)]
@@ -140,7 +140,7 @@ impl Index {
         let recent = started
             .iter()
             .rev()
-            .take_while(|record| at - record.started < self.max_featured());
+            .take_while(|record| at - record.started < self.max_featured_age());
         let open = recent.clone().filter(|record| at <= record.ended);
         open.max_by_key(|record| self.rank(record))
             .or(recent.max_by_key(|record| record.ended))
@@ -148,10 +148,10 @@ impl Index {
     }
 
     /// The time after which an open transaction gives way to newer ones.
-    fn max_featured(&self) -> Span {
+    fn max_featured_age(&self) -> Span {
         match self.protocol {
-            Protocol::Choreography => MAX_FEATURED_ORDER,
-            Protocol::Commit(_) | Protocol::Orchestration => MAX_FEATURED,
+            Protocol::Choreography => MAX_ORDER_AGE,
+            Protocol::Commit(_) | Protocol::Orchestration => MAX_FEATURED_AGE,
         }
     }
 
@@ -249,12 +249,12 @@ impl Index {
                     *locked ^= 1 << part;
                     let locks = &mut self.locks[process as usize];
                     let held = locks.last().map_or(0, |(_, held)| *held);
-                    let now = if state.holds_lock() {
+                    let new_count = if state.holds_lock() {
                         held + 1
                     } else {
                         held.saturating_sub(1)
                     };
-                    locks.push((at, now));
+                    locks.push((at, new_count));
                 }
             }
         }
@@ -363,7 +363,7 @@ impl Index {
 
     /// The oldest featured transaction that is open, or else the latest.
     pub(super) fn featured(&self, at: Instant) -> Option<&Record> {
-        let max = self.max_featured();
+        let max = self.max_featured_age();
         let record = |position: &usize| &self.records[*position];
         let started = self
             .featured
@@ -431,7 +431,7 @@ fn transfer(
 }
 
 impl Record {
-    /// The time axis of its events up to an instant, and of further `times`.
+    /// The time axis of the transaction's events up to `until`, extended by `times`.
     pub(super) fn axis(&self, until: Instant, mut times: Vec<Instant>) -> Axis {
         times.push(self.started);
         times.extend(
@@ -534,7 +534,7 @@ impl Record {
 
     /// Makes room for another copy of a message. The first copy that arrives is always kept.
     fn limit_retries(&mut self, is_copy: &dyn Fn(&Message) -> bool) {
-        let arrived = self
+        let first_delivered = self
             .messages
             .iter()
             .position(|message| is_copy(message) && !message.is_lost);
@@ -545,7 +545,7 @@ impl Record {
             .count()
             > MAX_RETRIES
             && let Some(last) = self.messages.iter().rposition(is_copy)
-            && Some(last) != arrived
+            && Some(last) != first_delivered
         {
             self.messages.remove(last);
         }

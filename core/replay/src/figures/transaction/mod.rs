@@ -1,7 +1,7 @@
 //! The transaction figure: a sequence diagram of one two-phase commit or saga, with the locks that its participants hold.
 //!
-//! Transactions are too many and too short to watch them all. The figure's data follow the longest one of each second, which is the one
-//! that blocks or compensates if any does. Its drawing follows the witness, or else a transaction that is open at the cursor.
+//! Transactions are too many and too short to watch individually. The figure's data follows the longest transaction of each second, which favours
+//! blocked or compensating transactions. The drawing follows the focused request, or else a transaction that is open at the cursor.
 
 mod callout;
 mod caption;
@@ -34,7 +34,7 @@ pub(super) const FAMILY: Family = Family {
 };
 
 /// The number of recent transactions whose outcome is shown.
-const RECENT: usize = 40;
+const RECENT_OUTCOMES: usize = 40;
 
 /// The data of the transaction figure: a sequence diagram of one distributed commit or saga. Positions on its time axis run
 /// from 0 to 1, and long waits are compressed.
@@ -155,7 +155,7 @@ impl Source for Index {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
         let started = &self.records[..self.records.partition_point(|record| record.started <= at)];
-        let recent = started[started.len().saturating_sub(RECENT)..].iter();
+        let recent = started[started.len().saturating_sub(RECENT_OUTCOMES)..].iter();
         let outcomes = match self.protocol {
             Protocol::Commit(_) => ["committed", "aborted"],
             Protocol::Orchestration | Protocol::Choreography => ["completed", "compensated"],
@@ -255,12 +255,12 @@ impl Index {
         let is_cut = callout::is_cut_off(moment, record, process);
         let fault = outage(moment.status(process)).or(is_cut.then_some("partitioned"));
         let locks = &self.locks[process as usize];
-        let known = locks.partition_point(|(time, _)| *time <= moment.at);
+        let change_count = locks.partition_point(|(time, _)| *time <= moment.at);
         Lane {
             id: super::process_id(moment, process),
             name: moment.name(process).to_owned(),
             fault: fault.unwrap_or_default().to_owned(),
-            locks: locks[..known].last().map_or(0, |(_, count)| *count),
+            locks: locks[..change_count].last().map_or(0, |(_, count)| *count),
             ..Lane::default()
         }
     }
