@@ -308,7 +308,7 @@ spec: {selector: {app: web}}
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata: {name: web}
-spec: {host: web, subsets: [{name: old, labels: {versioned_deployment: a}}, {name: new, labels: {versioned_deployment: b}}]}
+spec: {host: web, subsets: [{name: old, labels: {version: a}}, {name: new, labels: {version: b}}]}
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
