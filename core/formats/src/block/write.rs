@@ -145,8 +145,8 @@ fn scenario_yaml(link: &Link, has_steps: bool) -> String {
     for step in steps.iter_mut().filter_map(Value::as_object_mut) {
         let text = step.remove("says").unwrap_or_default();
         step.insert("text".to_owned(), text);
-        // An embedded simulation applies all of a step's settings, so it does not need these keys.
-        step.retain(|key, _| !["control", "from", "cause"].contains(&key.as_str()));
+        // The steps of a block lack these keys: an embed applies all their settings, and picks the request to draw.
+        step.retain(|key, _| !["control", "from", "cause", "follow"].contains(&key.as_str()));
     }
     if !story.is_empty() {
         keys.insert("story".to_owned(), story.into());

@@ -42,7 +42,7 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
     assert_eq!(value("p50 of slow"), Some(0.05));
     assert_eq!(value("availability of slow"), Some(1.0));
     assert_eq!(value("availability of never"), None);
-    assert!(run.summary.objectives[0].says.contains("slow"));
+    assert!(run.summary.objectives[0].says.contains("for Slow"));
     let (total_goodput, slow_goodput) =
         (value("goodput").unwrap(), value("goodput of slow").unwrap());
     assert!(
