@@ -279,7 +279,7 @@ impl Link {
         }
         let control_states = controls(&self.document, &self.original);
         let moves = moves_since(&self.document, &self.original);
-        let settings: Vec<_> = control_states
+        let mut settings: Vec<_> = control_states
             .into_iter()
             .filter(ControlState::is_changed)
             .map(|state| (state.name, state.text))
@@ -293,9 +293,8 @@ impl Link {
         let interventions = faults(&self.document)
             .split_off(original_fault_count.min(faults(&self.document).len()));
         let mut rebuilt = self.original.clone();
-        for (name, text) in &settings {
-            apply(&mut rebuilt, name, text).ok()?;
-        }
+        // A choice matches none of its options once a slider has changed one of their values. The other settings then carry its effect.
+        settings.retain(|(name, text)| apply(&mut rebuilt, name, text).is_ok());
         for fault in &interventions {
             rebuilt.intervene(fault.clone());
         }
