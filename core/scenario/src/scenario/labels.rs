@@ -103,6 +103,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("claims.", "*", "not set"),
     ("story.", "*", "not set"),
     ("challenge", "*", "not set"),
+    ("introduction", "*", "not set"),
     ("recorded", "*", "not set"),
     ("id", "id", "not set"),
 ];
