@@ -372,7 +372,7 @@ export interface ObjectiveResult {
 export interface FaultSpan {
   /** Index in the scenario's fault list of this fault, or of the chaos (random faults) entry that generated it. */
   origin: number;
-  /** Effect in a few words: `app/1 crashes`. */
+  /** A short description of the fault's effect, such as `app/1 crashes`. */
   label: string;
   /** Start, in seconds. */
   from: number;
@@ -410,7 +410,7 @@ export interface ProcessShape {
   label: string;
   /** Index of the process's node in `Topology::nodes`. */
   node: number;
-  /** The zone of its host, written `region/zone`. */
+  /** The zone of the process's host, written `region/zone`. */
   zone: string;
 }
 
