@@ -98,7 +98,9 @@ impl System {
             // Overdue requests may yet exhaust their retries.
             let retries_succeed =
                 tally.count(ClientOutcome::Retried) > 0 && tally.overdue().is_none();
-            if symptom > Symptom::PacketLoss && retries_succeed {
+            // A queue or a cache miss fails no attempt by itself, so the retries may have another cause.
+            let is_indirect = (Symptom::CacheMisses..=Symptom::Stuck).contains(&symptom);
+            if symptom > Symptom::PacketLoss && !is_indirect && retries_succeed {
                 Style::Repeat.says(format!("{text}, but retries succeed"))
             } else {
                 Label { style, text }
