@@ -70,7 +70,7 @@ pub struct Caveat {
 }
 
 /// The words with which a released notice introduces a warning.
-fn heading(slo: &str) -> String {
+fn warning_prefix(slo: &str) -> String {
     format!("Warning for {slo}: ")
 }
 
@@ -104,7 +104,7 @@ impl Caveat {
             }
             None => (tag, None),
         };
-        let start = slo.as_deref().map_or(0, |slo| heading(slo).len());
+        let start = slo.as_deref().map_or(0, |slo| warning_prefix(slo).len());
         Some(Self {
             code: serde_json::from_value(code.into()).ok()?,
             text: text.get(start..)?.to_owned(),
@@ -115,7 +115,7 @@ impl Caveat {
     /// The caveat as a released notice, without a tag; `None` for a truncation, which has a separate field.
     pub fn notice(&self) -> Option<String> {
         (self.code != CaveatCode::Truncated).then(|| match &self.slo {
-            Some(slo) => heading(slo) + &self.text,
+            Some(slo) => warning_prefix(slo) + &self.text,
             None => self.text.clone(),
         })
     }
@@ -153,13 +153,13 @@ mod tests {
 
     #[test]
     fn a_summary_restores_caveats_whatever_their_wording() {
-        let passed = |want: &str| ObjectiveResult {
+        let passed_slo = |want: &str| ObjectiveResult {
             want: want.to_owned(),
             holds: Holds::Yes,
             says: String::new(),
         };
         let mut summary = Summary {
-            objectives: vec![passed("p99 <= 1"), passed("p99 <= 10")],
+            objectives: vec![passed_slo("p99 <= 1"), passed_slo("p99 <= 10")],
             ..Summary::default()
         };
         let warning = Caveat {

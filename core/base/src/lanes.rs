@@ -17,10 +17,10 @@ pub struct Lanes {
 
 #[derive(Debug, Default)]
 struct LaneGroup {
-    lanes: u32,
+    lane_count: u32,
     free: SortedSet<u32>,
     /// The occupied lanes, each with the time at which it becomes free.
-    taken: BinaryHeap<Reverse<(Instant, u32)>>,
+    occupied: BinaryHeap<Reverse<(Instant, u32)>>,
 }
 
 impl Lanes {
@@ -28,15 +28,15 @@ impl Lanes {
     /// start time.
     pub fn give(&mut self, group: u16, from: Instant, to: Instant) -> u32 {
         let group = self.groups.entry(group).or_default();
-        while let Some(Reverse((_, lane))) = group.taken.peek().filter(|next| next.0.0 <= from) {
+        while let Some(Reverse((_, lane))) = group.occupied.peek().filter(|next| next.0.0 <= from) {
             group.free.insert(*lane);
-            group.taken.pop();
+            group.occupied.pop();
         }
         let lane = group.free.pop_first().unwrap_or_else(|| {
-            group.lanes += 1;
-            group.lanes - 1
+            group.lane_count += 1;
+            group.lane_count - 1
         });
-        group.taken.push(Reverse((to, lane)));
+        group.occupied.push(Reverse((to, lane)));
         lane
     }
 }

@@ -176,11 +176,13 @@ pub fn result_id<'a>(
     name: &str,
     mut ids: impl Iterator<Item = &'a str> + Clone,
 ) -> Option<&'a str> {
-    fn letters(word: &str) -> impl Iterator<Item = u8> {
-        let letters = word.bytes().filter(|letter| !b" -_.()'".contains(letter));
-        letters.map(|letter| letter.to_ascii_lowercase())
+    fn normalized_bytes(word: &str) -> impl Iterator<Item = u8> {
+        let significant_bytes = word.bytes().filter(|letter| !b" -_.()'".contains(letter));
+        significant_bytes.map(|letter| letter.to_ascii_lowercase())
     }
-    let matches_name = |candidate: &str| candidate == name || letters(candidate).eq(letters(name));
+    let matches_name = |candidate: &str| {
+        candidate == name || normalized_bytes(candidate).eq(normalized_bytes(name))
+    };
     ids.clone().find(|id| matches_name(id)).or_else(|| {
         let (_, aliased_id) = result_names().find(|(alias, _)| matches_name(alias))?;
         ids.find(|id| *id == aliased_id)

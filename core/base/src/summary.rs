@@ -297,19 +297,19 @@ impl Summary {
 
     /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
-        let objectives = self.objectives.iter().filter(|slo| slo.holds == Holds::No);
+        let failed_slos = self.objectives.iter().filter(|slo| slo.holds == Holds::No);
         let is_slo = |id: &str| {
             self.objectives
                 .iter()
                 .any(|slo| crate::internal::names_verdict(&slo.want, id))
         };
-        let verdicts = self
+        let failed_verdicts = self
             .verdicts
             .iter()
             .filter(|verdict| verdict.holds == Holds::No);
-        let verdicts = verdicts.filter(move |verdict| !is_slo(&verdict.id));
-        let verdicts = verdicts.map(|verdict| verdict.id.as_str());
-        objectives.map(|slo| slo.want.as_str()).chain(verdicts)
+        let non_slo_verdicts = failed_verdicts.filter(move |verdict| !is_slo(&verdict.id));
+        let verdict_ids = non_slo_verdicts.map(|verdict| verdict.id.as_str());
+        failed_slos.map(|slo| slo.want.as_str()).chain(verdict_ids)
     }
 
     /// Moves the values of every chart line into one flat array, which can be transferred without serialisation.

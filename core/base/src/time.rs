@@ -80,7 +80,7 @@ impl Span {
     /// Rounds `nanos` to whole nanoseconds. Negative values and NaN become zero, and overflow saturates.
     #[inline]
     pub fn nearest(nanos: f64) -> Self {
-        Self(nearest(nanos))
+        Self(round_to_u64(nanos))
     }
 
     /// A span of whole milliseconds.
@@ -90,7 +90,7 @@ impl Span {
 
     /// Converts seconds to a span, rounded to the nanosecond. Negative values and NaN become zero, and overflow saturates.
     pub fn from_secs(seconds: f64) -> Self {
-        Self(nearest(seconds * SECOND as f64))
+        Self(round_to_u64(seconds * SECOND as f64))
     }
 
     /// The duration in seconds, for display. The conversion may round, so do not use it for ordering.
@@ -106,7 +106,7 @@ impl Span {
     /// Multiplies this duration by a non-negative `factor`, rounding to the nanosecond.
     #[must_use]
     pub fn scaled(self, factor: f64) -> Self {
-        Self(nearest(self.0 as f64 * factor))
+        Self(round_to_u64(self.0 as f64 * factor))
     }
 }
 
@@ -175,7 +175,7 @@ impl Mul<u64> for Span {
 /// An `f64` of 2^52 or more has no fractional bits, so adding 2^52 rounds the value and leaves the result in the low bits. This is faster than a cast,
 /// which needs a range check.
 #[inline]
-fn nearest(value: f64) -> u64 {
+fn round_to_u64(value: f64) -> u64 {
     const TWO_POW_52: f64 = (1_u64 << 52) as f64;
     if value < TWO_POW_52 {
         let clamped_value = if value > 0.0 { value } else { 0.0 };
@@ -186,7 +186,7 @@ fn nearest(value: f64) -> u64 {
 }
 
 /// The accepted spellings of each time unit, and its length in nanoseconds.
-const UNITS: [(&str, u64); 7] = [
+const UNIT_SPELLINGS: [(&str, u64); 7] = [
     ("ms msec millis millisecond milliseconds", 1_000_000),
     ("s sec secs second seconds", SECOND),
     ("us \u{b5}s \u{3bc}s usec microsecond microseconds", 1_000),
@@ -197,8 +197,8 @@ const UNITS: [(&str, u64); 7] = [
 ];
 
 /// The length of a unit of time, in any of its spellings.
-pub(crate) fn unit(name: &str) -> Option<Span> {
-    let mut units = UNITS.iter();
+pub(crate) fn parse_unit(name: &str) -> Option<Span> {
+    let mut units = UNIT_SPELLINGS.iter();
     let (_, size) = units.find(|(names, _)| names.split(' ').any(|spelling| spelling == name))?;
     Some(Span(*size))
 }
@@ -258,7 +258,7 @@ fn parse_nanos(mut text: &str) -> Option<u64> {
     loop {
         let (number, rest) = text.split_at(text.find(|c| !is_numeric(c))?);
         let (unit_name, rest) = rest.split_at(rest.find(is_numeric).unwrap_or(rest.len()));
-        let Span(size) = unit(unit_name.trim()).filter(|size| size.0 < previous_unit)?;
+        let Span(size) = parse_unit(unit_name.trim()).filter(|size| size.0 < previous_unit)?;
         total_nanos = total_nanos.checked_add(scale_decimal(number, size)?)?;
         if rest.is_empty() {
             // Only half the `u64` range is allowed, so that adding two parsed durations cannot overflow.

@@ -23,8 +23,8 @@ impl Topology {
     /// Describes the link with this index by its sender's and receiver's labels, such as `app/1 to db`.
     pub fn way(&self, link: u32) -> String {
         let link = &self.links[link as usize];
-        let name = |process: u32| &self.processes[process as usize].label;
-        format!("{} to {}", name(link.from), name(link.to))
+        let process_label = |process: u32| &self.processes[process as usize].label;
+        format!("{} to {}", process_label(link.from), process_label(link.to))
     }
 
     /// True if a node, process or route (`caller->callee`) is named `name`.

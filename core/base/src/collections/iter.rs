@@ -121,11 +121,11 @@ impl<K, V> IntoIterator for SortedMap<K, V> {
     type IntoIter = vec::IntoIter<(K, V)>;
 
     fn into_iter(mut self) -> Self::IntoIter {
-        if self.head.is_empty() {
-            return self.tail.into_iter();
+        if self.leading_chunks.is_empty() {
+            return self.last_chunk.into_iter();
         }
         let mut entries = Vec::with_capacity(self.len);
-        for chunk in 0..=self.head.len() {
+        for chunk in 0..=self.leading_chunks.len() {
             entries.append(&mut mem::take(self.chunk_mut(chunk)));
         }
         entries.into_iter()

@@ -17,9 +17,9 @@ const CHUNK_BYTES: usize = 2048;
 #[derive(Clone)]
 pub struct SortedMap<K, V> {
     /// All chunks except the last. No chunk in this list is empty.
-    pub(super) head: Vec<Vec<(K, V)>>,
+    pub(super) leading_chunks: Vec<Vec<(K, V)>>,
     /// The last chunk, which is empty only if the map is.
-    pub(super) tail: Vec<(K, V)>,
+    pub(super) last_chunk: Vec<(K, V)>,
     pub(super) len: usize,
 }
 
@@ -39,8 +39,8 @@ impl<K, V> SortedMap<K, V> {
 
     pub const fn new() -> Self {
         Self {
-            head: Vec::new(),
-            tail: Vec::new(),
+            leading_chunks: Vec::new(),
+            last_chunk: Vec::new(),
             len: 0,
         }
     }
@@ -54,17 +54,17 @@ impl<K, V> SortedMap<K, V> {
     }
 
     pub fn clear(&mut self) {
-        self.head.clear();
-        self.tail.clear();
+        self.leading_chunks.clear();
+        self.last_chunk.clear();
         self.len = 0;
     }
 
     pub fn iter(&self) -> Iter<'_, K, V> {
-        Iter::new(&[], &self.head, &self.tail)
+        Iter::new(&[], &self.leading_chunks, &self.last_chunk)
     }
 
     pub fn iter_mut(&mut self) -> IterMut<'_, K, V> {
-        IterMut::new(&mut [], &mut self.head, &mut self.tail)
+        IterMut::new(&mut [], &mut self.leading_chunks, &mut self.last_chunk)
     }
 
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + ExactSizeIterator + Clone {
@@ -92,7 +92,7 @@ impl<K, V> SortedMap<K, V> {
     }
 
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
-        self.tail.last().map(|(key, value)| (key, value))
+        self.last_chunk.last().map(|(key, value)| (key, value))
     }
 
     pub fn first_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
@@ -103,7 +103,7 @@ impl<K, V> SortedMap<K, V> {
     }
 
     pub fn last_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
-        let mut at = self.end();
+        let mut at = self.end_position();
         at.index = at.index.checked_sub(1)?;
         Some(OccupiedEntry { map: self, at })
     }
@@ -118,33 +118,35 @@ impl<K, V> SortedMap<K, V> {
 
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
         self.len = 0;
-        for chunk_index in 0..=self.head.len() {
+        for chunk_index in 0..=self.leading_chunks.len() {
             let chunk = self.chunk_mut(chunk_index);
             chunk.retain_mut(|(key, value)| keep(key, value));
             self.len += chunk.len();
         }
-        self.head.retain(|chunk| !chunk.is_empty());
+        self.leading_chunks.retain(|chunk| !chunk.is_empty());
         self.refill_tail();
     }
 
     pub(super) fn chunk(&self, chunk: usize) -> &[(K, V)] {
-        self.head.get(chunk).unwrap_or(&self.tail)
+        self.leading_chunks.get(chunk).unwrap_or(&self.last_chunk)
     }
 
     pub(super) fn chunk_mut(&mut self, chunk_index: usize) -> &mut Vec<(K, V)> {
-        self.head.get_mut(chunk_index).unwrap_or(&mut self.tail)
+        self.leading_chunks
+            .get_mut(chunk_index)
+            .unwrap_or(&mut self.last_chunk)
     }
 
-    fn end(&self) -> Position {
+    fn end_position(&self) -> Position {
         Position {
-            chunk: self.head.len(),
-            index: self.tail.len(),
+            chunk: self.leading_chunks.len(),
+            index: self.last_chunk.len(),
         }
     }
 
     pub(super) fn insert_at(&mut self, mut position: Position, entry: (K, V)) -> &mut V {
         if self.chunk(position.chunk).len() >= Self::MAX_CHUNK_LEN {
-            position = self.split(position);
+            position = self.split_chunk(position);
         }
         self.len += 1;
         let chunk = self.chunk_mut(position.chunk);
@@ -154,9 +156,9 @@ impl<K, V> SortedMap<K, V> {
 
     /// Splits the chunk that contains an insertion point, and returns the new position of that point.
     #[cold]
-    fn split(&mut self, position: Position) -> Position {
+    fn split_chunk(&mut self, position: Position) -> Position {
         // An append starts a new chunk, so keys inserted in ascending order fill every chunk completely.
-        let split_index = if position == self.end() {
+        let split_index = if position == self.end_position() {
             position.index
         } else {
             Self::MAX_CHUNK_LEN / 2
@@ -164,7 +166,7 @@ impl<K, V> SortedMap<K, V> {
         let chunk = self.chunk_mut(position.chunk);
         let upper = chunk.split_off(split_index);
         let lower = mem::replace(chunk, upper);
-        self.head.insert(position.chunk, lower);
+        self.leading_chunks.insert(position.chunk, lower);
         position
             .index
             .checked_sub(split_index)
@@ -178,7 +180,7 @@ impl<K, V> SortedMap<K, V> {
         self.len -= 1;
         let chunk = self.chunk_mut(position.chunk);
         let entry = chunk.remove(position.index);
-        if chunk.is_empty() && !self.head.is_empty() {
+        if chunk.is_empty() && !self.leading_chunks.is_empty() {
             self.remove_chunk(position.chunk);
         }
         entry
@@ -186,15 +188,17 @@ impl<K, V> SortedMap<K, V> {
 
     #[cold]
     fn remove_chunk(&mut self, chunk_index: usize) {
-        let removed_chunk = self.head.remove(chunk_index.min(self.head.len() - 1));
-        if self.tail.is_empty() {
-            self.tail = removed_chunk;
+        let removed_chunk = self
+            .leading_chunks
+            .remove(chunk_index.min(self.leading_chunks.len() - 1));
+        if self.last_chunk.is_empty() {
+            self.last_chunk = removed_chunk;
         }
     }
 
     fn refill_tail(&mut self) {
-        if self.tail.is_empty() && !self.head.is_empty() {
-            self.remove_chunk(self.head.len());
+        if self.last_chunk.is_empty() && !self.leading_chunks.is_empty() {
+            self.remove_chunk(self.leading_chunks.len());
         }
     }
 }
@@ -270,9 +274,9 @@ impl<K: Ord, V> SortedMap<K, V> {
             let entries = &mut self.chunk_mut(from.chunk)[from.index..to.index];
             return IterMut::new(entries, &mut [], &mut []);
         }
-        let (earlier_chunks, later_chunks) = self.head.split_at_mut(to.chunk);
+        let (earlier_chunks, later_chunks) = self.leading_chunks.split_at_mut(to.chunk);
         let (first_chunk, middle) = earlier_chunks[from.chunk..].split_at_mut(1);
-        let last_chunk = later_chunks.first_mut().unwrap_or(&mut self.tail);
+        let last_chunk = later_chunks.first_mut().unwrap_or(&mut self.last_chunk);
         IterMut::new(
             &mut first_chunk[0][from.index..],
             middle,
@@ -284,10 +288,10 @@ impl<K: Ord, V> SortedMap<K, V> {
     pub fn split_off(&mut self, key: &K) -> Self {
         let (Ok(at) | Err(at)) = self.search(key);
         let mut upper_map = mem::take(self);
-        self.head = upper_map.head.drain(..at.chunk).collect();
-        self.tail = upper_map.chunk_mut(0).drain(..at.index).collect();
+        self.leading_chunks = upper_map.leading_chunks.drain(..at.chunk).collect();
+        self.last_chunk = upper_map.chunk_mut(0).drain(..at.index).collect();
         self.refill_tail();
-        self.len = self.head.iter().map(Vec::len).sum::<usize>() + self.tail.len();
+        self.len = self.leading_chunks.iter().map(Vec::len).sum::<usize>() + self.last_chunk.len();
         upper_map.len -= self.len;
         upper_map
     }
@@ -301,10 +305,10 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (mut chunk, mut end) = (0, self.head.len());
+        let (mut chunk, mut end) = (0, self.leading_chunks.len());
         while chunk < end {
             let middle = (chunk + end) >> 1;
-            match self.head[middle].last() {
+            match self.leading_chunks[middle].last() {
                 Some((last, _)) if last.borrow() < key => chunk = middle + 1,
                 _ => end = middle,
             }
@@ -331,7 +335,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         if from.chunk == to.chunk {
             return Iter::new(&first_chunk[from.index..to.index], &[], &[]);
         }
-        let middle = &self.head[from.chunk + 1..to.chunk];
+        let middle = &self.leading_chunks[from.chunk + 1..to.chunk];
         Iter::new(&first_chunk[from.index..], middle, &last_chunk[..to.index])
     }
 
@@ -344,7 +348,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         let to = match end {
             Bound::Included(key) => self.position_beside(key, true),
             Bound::Excluded(key) => self.position_beside(key, false),
-            Bound::Unbounded => self.end(),
+            Bound::Unbounded => self.end_position(),
         };
         (from, to.max(from))
     }

@@ -85,7 +85,7 @@ fn random_operations_agree_with_a_b_tree() {
                 assert_matches_oracle(&map, &oracle);
                 assert!(map.clone().into_iter().eq(oracle.clone()));
             }
-            max_chunks = max_chunks.max(map.head.len());
+            max_chunks = max_chunks.max(map.leading_chunks.len());
         }
     }
     assert!(max_chunks > 10, "{max_chunks}");
@@ -97,7 +97,10 @@ fn equality_hashes_and_serialisation_ignore_the_insertion_order() {
     let oracle: BTreeMap<_, _> = entries().collect();
     let (ascending, descending): (SortedMap<_, _>, SortedMap<_, _>) =
         (entries().collect(), entries().rev().collect());
-    assert_ne!(ascending.head.len(), descending.head.len());
+    assert_ne!(
+        ascending.leading_chunks.len(),
+        descending.leading_chunks.len()
+    );
     assert_eq!(ascending, descending);
     assert_eq!([hash(&ascending), hash(&descending)], [hash(&oracle); 2]);
     let json = serde_json::to_string(&oracle).unwrap();

@@ -41,7 +41,7 @@ struct TableEntry {
     logarithm: f64,
 }
 
-static CENTRES: [TableEntry; 1 << CELL_BITS] = centres();
+static CENTRES: [TableEntry; 1 << CELL_BITS] = build_lookup_table();
 
 /// The natural logarithm of a positive number that is neither subnormal nor infinite, within two units in the last place.
 #[inline(always)]
@@ -69,7 +69,7 @@ fn higher_order_terms(r: f64) -> f64 {
     (low + square * middle) + square * square * high
 }
 
-const fn centres() -> [TableEntry; 1 << CELL_BITS] {
+const fn build_lookup_table() -> [TableEntry; 1 << CELL_BITS] {
     let mut centres = [TableEntry {
         inverse: 1.0,
         logarithm: 0.0,

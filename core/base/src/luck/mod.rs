@@ -213,20 +213,20 @@ pub struct Draw {
 
 impl Draw {
     #[inline]
-    fn words(self) -> [u64; 2] {
+    fn random_words(self) -> [u64; 2] {
         threefry::threefry2x64(self.key, self.counter)
     }
 
     /// A uniform random number in the open interval (0, 1). Repeated calls on the same draw return the same number.
     #[inline]
     pub fn uniform(self) -> f64 {
-        to_open_unit_interval(self.words()[0])
+        to_open_unit_interval(self.random_words()[0])
     }
 
     /// A second uniform random number in (0, 1), independent of [`Self::uniform`].
     #[inline]
     pub fn second(self) -> f64 {
-        to_open_unit_interval(self.words()[1])
+        to_open_unit_interval(self.random_words()[1])
     }
 
     /// A uniform random integer in `0..n`, or 0 if `n` is 0.
@@ -235,14 +235,14 @@ impl Draw {
     /// each number is off by less than 2^-32.
     #[inline]
     pub fn below(self, n: u32) -> u32 {
-        below(self.words()[0], n)
+        scale_to_range(self.random_words()[0], n)
     }
 
     /// Two independent uniform random integers, in `0..n` and `0..m`.
     #[inline]
     pub fn two_below(self, n: u32, m: u32) -> (u32, u32) {
-        let [first, second] = self.words();
-        (below(first, n), below(second, m))
+        let [first, second] = self.random_words();
+        (scale_to_range(first, n), scale_to_range(second, m))
     }
 
     /// True with this probability: never for 0 or less (or NaN), always for 1 or more.
@@ -256,7 +256,7 @@ impl Draw {
 
 /// The high half of a word, scaled to `0..n`.
 #[inline]
-fn below(word: u64, n: u32) -> u32 {
+fn scale_to_range(word: u64, n: u32) -> u32 {
     (((word >> 32) * u64::from(n)) >> 32) as u32
 }
 

@@ -4,10 +4,10 @@ use super::*;
 
 const DRAW_COUNT: u64 = 1 << 17;
 const RNG: Luck = Luck::new(Seed(7));
-const ORDERS: Entity = Entity::named("orders/1");
+const ORDERS_ENTITY: Entity = Entity::named("orders/1");
 
 fn nth_draw(n: u64) -> Draw {
-    RNG.draw(ORDERS, Purpose::Work, DrawKey::ordinal(n))
+    RNG.draw(ORDERS_ENTITY, Purpose::Work, DrawKey::ordinal(n))
 }
 
 /// Pearson's chi-squared statistic of counts that should be equal.
@@ -90,7 +90,7 @@ fn draws_with_adjacent_inputs_are_independent() {
     assert_independent("purposes", |n| {
         (
             nth_draw(n).uniform(),
-            RNG.draw(ORDERS, Purpose::Latency, DrawKey::ordinal(n))
+            RNG.draw(ORDERS_ENTITY, Purpose::Latency, DrawKey::ordinal(n))
                 .uniform(),
         )
     });
@@ -105,14 +105,14 @@ fn draws_with_adjacent_inputs_are_independent() {
         (
             nth_draw(n).uniform(),
             other_rng
-                .draw(ORDERS, Purpose::Work, DrawKey::ordinal(n))
+                .draw(ORDERS_ENTITY, Purpose::Work, DrawKey::ordinal(n))
                 .uniform(),
         )
     });
     assert_independent("attempts", |n| {
         let draw_for_attempt = |attempt| {
             RNG.draw(
-                ORDERS,
+                ORDERS_ENTITY,
                 Purpose::Loss,
                 DrawKey::leg(stream_key(n as u32), attempt, 0),
             )
@@ -123,7 +123,7 @@ fn draws_with_adjacent_inputs_are_independent() {
 }
 
 fn stream_key(request: u32) -> Fortune {
-    Fortune::of_request(ORDERS, 0, request)
+    Fortune::of_request(ORDERS_ENTITY, 0, request)
 }
 
 /// Each call of a request, and each user's request, needs an independent random stream.
@@ -136,7 +136,7 @@ fn stream_keys_of_requests_and_calls_do_not_collide() {
                 stream_keys.push(stream_key(request).call(Entity::named(route), call_position));
             }
         }
-        stream_keys.push(Fortune::of_request(ORDERS, 1, request));
+        stream_keys.push(Fortune::of_request(ORDERS_ENTITY, 1, request));
     }
     let count = stream_keys.len();
     stream_keys.sort_unstable();
@@ -149,7 +149,7 @@ fn stream_keys_of_requests_and_calls_do_not_collide() {
 fn one_draw_over_many_seeds_is_uniform() {
     let mut histogram = [0_u32; 64];
     for seed in 0..DRAW_COUNT {
-        let draw = Luck::new(Seed(seed)).draw(ORDERS, Purpose::Arrival, DrawKey::ordinal(0));
+        let draw = Luck::new(Seed(seed)).draw(ORDERS_ENTITY, Purpose::Arrival, DrawKey::ordinal(0));
         histogram[bin_index(draw.uniform(), 64) as usize] += 1;
     }
     assert_uniform(&histogram, "seeds");
@@ -164,7 +164,7 @@ fn every_input_bit_changes_half_of_the_output() {
     for bit in 0..256_usize {
         let mut changed_bits = 0;
         for trial in 0..INPUT_COUNT {
-            let input = [trial, ORDERS.0, trial * 3, Purpose::Work as u64];
+            let input = [trial, ORDERS_ENTITY.0, trial * 3, Purpose::Work as u64];
             let mut flipped = input;
             flipped[bit / 64] ^= 1 << (bit % 64);
             let (before, after) = (generate(input), generate(flipped));
@@ -196,7 +196,7 @@ fn below_covers_its_range_evenly() {
     let mut histogram = [0_u32; 10];
     (0..DRAW_COUNT).for_each(|n| histogram[nth_draw(n).below(10) as usize] += 1);
     assert_uniform(&histogram, "below");
-    assert_eq!(below(u64::MAX, 3), 2);
+    assert_eq!(scale_to_range(u64::MAX, 3), 2);
     assert_eq!(nth_draw(0).below(0), 0);
 }
 
@@ -244,5 +244,8 @@ fn entity_hashes_and_draws_match_golden_values() {
         Purpose::Latency,
         DrawKey::leg(Fortune(7), 1, 2),
     );
-    assert_eq!(draw.words(), [0x3538_7c9e_2b42_4016, 0x4814_4489_27dd_77f1]);
+    assert_eq!(
+        draw.random_words(),
+        [0x3538_7c9e_2b42_4016, 0x4814_4489_27dd_77f1]
+    );
 }

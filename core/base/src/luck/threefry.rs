@@ -23,7 +23,7 @@ const KEY_SCHEDULE_PARITY: u64 = 0x1BD1_1BDA_A9FC_1A22;
 /// The rounds are unrolled manually, because compilers do not unroll the loop. Constant rotation distances make a draw more than twice as fast.
 #[inline(always)]
 pub(crate) fn threefry2x64(key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
-    let schedule = schedule(key);
+    let schedule = key_schedule(key);
     let words = [
         counter[0].wrapping_add(key[0]),
         counter[1].wrapping_add(key[1]),
@@ -31,20 +31,23 @@ pub(crate) fn threefry2x64(key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
     let words = four_rounds(words, ODD_GROUP_ROTATIONS, schedule, 1);
     let words = four_rounds(words, EVEN_GROUP_ROTATIONS, schedule, 2);
     let words = four_rounds(words, ODD_GROUP_ROTATIONS, schedule, 3);
-    round(words, EVEN_GROUP_ROTATIONS[0])
+    mix_round(words, EVEN_GROUP_ROTATIONS[0])
 }
 
 /// Builds the key schedule: the two key words and a parity word, which makes the XOR of all three a constant.
 #[inline(always)]
-fn schedule(key: [u64; 2]) -> [u64; 3] {
+fn key_schedule(key: [u64; 2]) -> [u64; 3] {
     [key[0], key[1], KEY_SCHEDULE_PARITY ^ key[0] ^ key[1]]
 }
 
 /// Applies four rounds, followed by key injection number `step`.
 #[inline(always)]
 fn four_rounds(words: [u64; 2], rotation: [u32; 4], schedule: [u64; 3], step: usize) -> [u64; 2] {
-    let words = round(
-        round(round(round(words, rotation[0]), rotation[1]), rotation[2]),
+    let words = mix_round(
+        mix_round(
+            mix_round(mix_round(words, rotation[0]), rotation[1]),
+            rotation[2],
+        ),
         rotation[3],
     );
     let second_subkey = schedule[(step + 1) % 3].wrapping_add(step as u64);
@@ -55,7 +58,7 @@ fn four_rounds(words: [u64; 2], rotation: [u32; 4], schedule: [u64; 3], step: us
 }
 
 #[inline(always)]
-fn round([left, right]: [u64; 2], rotation: u32) -> [u64; 2] {
+fn mix_round([left, right]: [u64; 2], rotation: u32) -> [u64; 2] {
     let left = left.wrapping_add(right);
     [left, right.rotate_left(rotation) ^ left]
 }
@@ -71,7 +74,7 @@ mod tests {
 
     /// Known answers from the file `kat_vectors` of Random123, the authors' implementation.
     #[test]
-    fn thirteen_rounds_give_the_published_answers() {
+    fn thirteen_rounds_match_the_published_test_vectors() {
         assert_eq!(
             threefry2x64([0; 2], [0; 2]),
             [0xf167_b032_c3b4_80bd, 0xe91f_9fee_4b7a_6fb5]
@@ -100,7 +103,7 @@ mod tests {
                 } else {
                     EVEN_GROUP_ROTATIONS
                 },
-                schedule(key),
+                key_schedule(key),
                 step,
             )
         })
@@ -108,7 +111,7 @@ mod tests {
 
     /// The 20- and 32-round variants cover parts of the key schedule that the 13-round variant does not.
     #[test]
-    fn more_rounds_give_the_published_answers() {
+    fn more_rounds_match_the_published_test_vectors() {
         assert_eq!(
             with_round_groups(5, [0; 2], [0; 2]),
             [0xc2b6_e3a8_c2c6_9865, 0x6f81_ed42_f350_084d]

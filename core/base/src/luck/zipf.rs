@@ -16,9 +16,9 @@ const MAX_EXPONENT: f64 = 10.0;
 #[derive(Clone, Debug)]
 pub struct Zipf {
     /// Cumulative probability of each key.
-    cumulative: Arc<[f64]>,
+    cdf: Arc<[f64]>,
     /// The guide table. It splits [0, 1) into 2^k equal cells and holds the lowest key of each cell, followed by the highest key overall.
-    guide: Arc<[u32]>,
+    guide_table: Arc<[u32]>,
 }
 
 impl Zipf {
@@ -36,27 +36,27 @@ impl Zipf {
                 "expected a key skew (Zipf exponent) from 0 to {MAX_EXPONENT}, found {s}"
             ));
         }
-        let cumulative = cumulative(n, s);
-        let guide = guide(&cumulative).into();
+        let cumulative = build_cdf(n, s);
+        let guide = build_guide_table(&cumulative).into();
         Ok(Self {
-            cumulative: cumulative.into(),
-            guide,
+            cdf: cumulative.into(),
+            guide_table: guide,
         })
     }
 
     /// The key for a uniform `u` in (0, 1), from [`Draw::uniform`](super::Draw::uniform); a larger `u` never gives a more
     /// popular key.
     pub fn sample(&self, u: f64) -> u32 {
-        let cell_count = self.guide.len() - 1;
+        let cell_count = self.guide_table.len() - 1;
         let cell = ((u * cell_count as f64) as usize).min(cell_count - 1);
-        let (min_key, max_key) = (self.guide[cell], self.guide[cell + 1]);
-        let candidates = &self.cumulative[min_key as usize..max_key as usize];
+        let (min_key, max_key) = (self.guide_table[cell], self.guide_table[cell + 1]);
+        let candidates = &self.cdf[min_key as usize..max_key as usize];
         min_key + candidates.partition_point(|threshold| *threshold <= u) as u32
     }
 }
 
 /// Computes the cumulative probability of each key. The last value is exactly 1.
-fn cumulative(n: u32, s: f64) -> Vec<f64> {
+fn build_cdf(n: u32, s: f64) -> Vec<f64> {
     let mut total = 0.0;
     let mut accumulate_weight = |rank: u32| {
         total += libm::pow(f64::from(rank), -s);
@@ -70,7 +70,7 @@ fn cumulative(n: u32, s: f64) -> Vec<f64> {
 ///
 /// The cell count is a power of two, so the cell index is computed exactly. Otherwise a number just below a cell boundary could round into the next
 /// cell and select the wrong key.
-fn guide(cumulative: &[f64]) -> Vec<u32> {
+fn build_guide_table(cumulative: &[f64]) -> Vec<u32> {
     let cell_count = cumulative.len().next_power_of_two();
     let mut key = 0;
     let mut guide: Vec<u32> = (0..cell_count)
@@ -150,12 +150,12 @@ mod tests {
         ] {
             let zipf = Zipf::new(n, s).unwrap();
             let boundaries = zipf
-                .cumulative
+                .cdf
                 .iter()
                 .flat_map(|c| [c.next_down(), *c, c.next_up()]);
             let grid = (0..10_000).map(|step| f64::from(step) / 10_000.0);
             for u in boundaries.chain(grid).filter(|u| *u < 1.0) {
-                let full_search_key = zipf.cumulative.partition_point(|threshold| *threshold <= u);
+                let full_search_key = zipf.cdf.partition_point(|threshold| *threshold <= u);
                 assert_eq!(
                     zipf.sample(u) as usize,
                     full_search_key.min(n as usize - 1),

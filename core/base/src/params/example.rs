@@ -23,7 +23,7 @@ pub fn open_declared<'a>(
         };
         Some(format!("{}: {text}", field.name()))
     };
-    open(value, path, issues, &|| {
+    expect_object(value, path, issues, &|| {
         let entries: Vec<_> = declared
             .iter()
             .filter_map(example_entry)
@@ -44,7 +44,7 @@ pub fn open_tagged<'a>(
     path: &'a Path,
     issues: &mut Issues,
 ) -> Option<Object<'a>> {
-    open(value, path, issues, &|| {
+    expect_object(value, path, issues, &|| {
         let tag_value = tag_values
             .iter()
             .find(|word| value == **word)
@@ -53,7 +53,7 @@ pub fn open_tagged<'a>(
     })
 }
 
-fn open<'a>(
+fn expect_object<'a>(
     value: &'a Value,
     path: &'a Path,
     issues: &mut Issues,

@@ -6,7 +6,9 @@ use std::collections::BTreeMap;
 use serde_json::{Map, Value, json};
 
 use super::issue::shorten;
-use super::suggestion::{NameSource, alternatives, message, nearest, nearest_key, unknown_key};
+use super::suggestion::{
+    NameSource, describe_valid_names, nearest, nearest_key, unknown_key, unknown_name_message,
+};
 use super::terms::option_of;
 use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
 use crate::luck::Distribution;
@@ -109,12 +111,12 @@ pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Is
                 "option"
             };
             let suggestion = option_of(key, input, words).or_else(|| nearest(input, words));
-            message(NameSource::Scenario, noun, input, suggestion, words)
+            unknown_name_message(NameSource::Scenario, noun, input, suggestion, words)
         }
         None => format!(
             "found {}; {}",
             describe_value(value),
-            alternatives(NameSource::Scenario, "option", words)
+            describe_valid_names(NameSource::Scenario, "option", words)
         ),
     };
     issues.add(path, problem);
@@ -175,7 +177,7 @@ fn describe_value(value: &Value) -> String {
 pub struct Object<'a> {
     map: &'a Map<String, Value>,
     path: &'a Path,
-    known: Vec<&'static str>,
+    known_keys: Vec<&'static str>,
 }
 
 impl<'a> Object<'a> {
@@ -188,7 +190,7 @@ impl<'a> Object<'a> {
         Some(Self {
             map,
             path,
-            known: Vec::new(),
+            known_keys: Vec::new(),
         })
     }
 
@@ -199,13 +201,13 @@ impl<'a> Object<'a> {
         words: &'static [&'static str],
         issues: &mut Issues,
     ) -> Option<&'static str> {
-        self.known.push(tag);
+        self.known_keys.push(tag);
         let tag_value = self.map.get(tag).unwrap_or(&Value::Null);
         let matching_tag = words.iter().find(|word| tag_value == **word);
         if !self.map.contains_key(tag) {
             let problem = format!(
                 "found no `{tag}` key; {}",
-                alternatives(NameSource::Scenario, "option", words)
+                describe_valid_names(NameSource::Scenario, "option", words)
             );
             issues.add(&self.path.child(tag), problem);
         } else if matching_tag.is_none() {
@@ -223,7 +225,7 @@ impl<'a> Object<'a> {
         issues: &mut Issues,
     ) -> Option<T> {
         let path = self.path.child(declared.name());
-        let Some(value) = self.entry(declared, &path, issues) else {
+        let Some(value) = self.field_value(declared, &path, issues) else {
             return default.map(|default| default());
         };
         let parsed_value = T::read(value, &path, issues)?;
@@ -234,13 +236,13 @@ impl<'a> Object<'a> {
     }
 
     /// Looks up the JSON value of a declared field. Adds a validation error if a required field is missing.
-    fn entry(
+    fn field_value(
         &mut self,
         declared: &Declaration,
         path: &Path,
         issues: &mut Issues,
     ) -> Option<&'a Value> {
-        self.known.push(declared.name());
+        self.known_keys.push(declared.name());
         let value = self.map.get(declared.name());
         if value.is_none() && declared.default.is_none() {
             issues.add(
@@ -254,10 +256,11 @@ impl<'a> Object<'a> {
     /// Reports every unknown key. The root object may also have `$schema`.
     pub fn close(&self, issues: &mut Issues) {
         let is_known = |name: &&String| {
-            self.known.contains(&name.as_str()) || *name == SCHEMA && self.path.as_str().is_empty()
+            self.known_keys.contains(&name.as_str())
+                || *name == SCHEMA && self.path.as_str().is_empty()
         };
         for name in self.map.keys().filter(|name| !is_known(name)) {
-            issues.add(&self.path.child(name), unknown_key(name, &self.known));
+            issues.add(&self.path.child(name), unknown_key(name, &self.known_keys));
         }
     }
 }

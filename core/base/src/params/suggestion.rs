@@ -30,14 +30,14 @@ impl NameSource {
         known: impl IntoIterator<Item = &'a str>,
     ) -> String {
         let known: Vec<_> = known.into_iter().collect();
-        message(self, noun, input, nearest(input, &known), &known)
+        unknown_name_message(self, noun, input, nearest(input, &known), &known)
     }
 }
 
 /// Lowercases a word and removes its separators. A long word is truncated to bound the cost of computing edit distances.
 #[inline(never)]
 fn normalise(word: &str) -> String {
-    super::terms::letters(&shorten(word)).collect()
+    super::terms::normalised_chars(&shorten(word)).collect()
 }
 
 /// The closest match for `input` in `known`, for a "did you mean" hint; `None` if no word is similar by edit distance, prefix or suffix.
@@ -96,7 +96,7 @@ pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
 
 /// Lists the valid names. For a long list, gives a few examples and says where to find the rest.
 #[inline(never)]
-pub(super) fn alternatives(source: NameSource, noun: &str, known: &[&str]) -> String {
+pub(super) fn describe_valid_names(source: NameSource, noun: &str, known: &[&str]) -> String {
     let list_first = |count: usize| listed(known[..count].iter().copied());
     let source = match source {
         NameSource::Schema => "`netsplit schema` lists",
@@ -121,7 +121,7 @@ pub(super) fn alternatives(source: NameSource, noun: &str, known: &[&str]) -> St
 }
 
 #[inline(never)]
-pub(super) fn message(
+pub(super) fn unknown_name_message(
     source: NameSource,
     noun: &str,
     input: &str,
@@ -130,7 +130,7 @@ pub(super) fn message(
 ) -> String {
     let hint = match suggestion {
         Some(word) => format!("did you mean `{}`?", shorten(word)),
-        None => alternatives(source, noun, known),
+        None => describe_valid_names(source, noun, known),
     };
     format!("found the unknown {noun} \"{}\"; {hint}", shorten(input))
 }
@@ -148,7 +148,7 @@ pub fn unknown_key(input: &str, known: &[&str]) -> String {
     let suggestion = synonym_entry
         .map(|(key, _)| *key)
         .or_else(|| nearest_key(input, known));
-    message(NameSource::Schema, "key", input, suggestion, known)
+    unknown_name_message(NameSource::Schema, "key", input, suggestion, known)
 }
 
 /// The valid keys that an unknown-key error suggests.

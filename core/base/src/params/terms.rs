@@ -95,7 +95,7 @@ pub const OPTION_TERMS: &[(&str, &str, &str)] = &[
 ];
 
 /// The characters of a word, in lower case and without separators.
-pub(super) fn letters(word: &str) -> impl Iterator<Item = char> {
+pub(super) fn normalised_chars(word: &str) -> impl Iterator<Item = char> {
     let letters = word
         .chars()
         .filter(|letter| !matches!(letter, ' ' | '-' | '_'));
@@ -104,7 +104,7 @@ pub(super) fn letters(word: &str) -> impl Iterator<Item = char> {
 
 /// True if two spellings differ only in case and punctuation: `virtual_nodes` and `Virtual nodes`.
 pub fn is_same_term(left: &str, right: &str) -> bool {
-    letters(left).eq(letters(right))
+    normalised_chars(left).eq(normalised_chars(right))
 }
 
 /// Resolves the synonym `term` to one of `words`, the allowed values of the option `key`; `None` if it matches none.

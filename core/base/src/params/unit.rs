@@ -93,7 +93,9 @@ impl FromStr for Rate {
             let noun = count[digits.len()..].trim().trim_end_matches('s');
             let has_known_noun = RATE_NOUNS.split(' ').any(|known| known == noun);
             let count = parse_decimal(if has_known_noun { digits } else { count })?;
-            Some(Self(count / crate::time::unit(period.trim())?.as_secs()))
+            Some(Self(
+                count / crate::time::parse_unit(period.trim())?.as_secs(),
+            ))
         };
         parse_rate().map_or_else(
             || parse_error(text, "a rate such as 100/s, 6/min or 3600/h"),

@@ -96,7 +96,7 @@ impl Distribution {
     /// Returns a message that says what was expected and what was found.
     pub fn check(&self) -> Result<(), String> {
         self.check_at_depth(0)?;
-        let component_count = self.parts();
+        let component_count = self.component_count();
         if component_count > MAX_COMPONENTS {
             return Err(format!(
                 "expected a distribution with at most {MAX_COMPONENTS} components or quantiles, found {component_count}"
@@ -188,10 +188,10 @@ impl Distribution {
     }
 
     /// The total number of mixture components or quantile points, which bounds the work per sample.
-    fn parts(&self) -> usize {
+    fn component_count(&self) -> usize {
         match self {
-            Self::Mixture(parts) => parts.iter().map(|(_, part)| part.parts()).sum(),
-            Self::Shifted { rest, .. } => rest.parts(),
+            Self::Mixture(parts) => parts.iter().map(|(_, part)| part.component_count()).sum(),
+            Self::Shifted { rest, .. } => rest.component_count(),
             Self::Quantiles(points) => points.len(),
             _ => 1,
         }

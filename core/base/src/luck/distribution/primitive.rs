@@ -24,7 +24,7 @@ pub(super) enum Primitive {
 impl Primitive {
     /// Quantile at `u`, for `u` strictly inside (0, 1).
     #[inline]
-    pub(super) fn at(&self, u: f64) -> f64 {
+    pub(super) fn quantile(&self, u: f64) -> f64 {
         match self {
             Self::Constant(value) => *value,
             Self::Uniform { low, width } => low + width * u,

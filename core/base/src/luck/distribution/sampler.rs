@@ -9,7 +9,7 @@ use crate::time::{SECOND, Span};
 #[derive(Clone, Debug)]
 struct Component {
     /// The component's weight.
-    share: f64,
+    weight: f64,
     /// The cumulative weight, including this component.
     cumulative_weight: f64,
     /// A constant added to each sample.
@@ -20,7 +20,7 @@ struct Component {
 /// A [`Distribution`] with precomputed constants; sampling allocates nothing.
 #[derive(Clone, Debug)]
 pub struct Sampler {
-    parts: Box<[Component]>,
+    components: Box<[Component]>,
     /// The value of every sample if the distribution is constant, as the latency of most network links is.
     constant: Option<Span>,
 }
@@ -35,10 +35,10 @@ impl Sampler {
         if let Some(span) = self.constant {
             return span;
         }
-        match &*self.parts {
-            [only] => only.at(draw.uniform()),
+        match &*self.components {
+            [only] => only.sample_at(draw.uniform()),
             parts => choose_component(parts, draw.second())
-                .map_or(Span::ZERO, |part| part.at(draw.uniform())),
+                .map_or(Span::ZERO, |part| part.sample_at(draw.uniform())),
         }
     }
 
@@ -56,24 +56,24 @@ impl Sampler {
     }
 
     pub(super) fn compile(distribution: &Distribution) -> Self {
-        let mut parts = Vec::new();
-        flatten(distribution, 1.0, Span::ZERO, &mut parts);
+        let mut components = Vec::new();
+        flatten(distribution, 1.0, Span::ZERO, &mut components);
         let mut cumulative_weight = 0.0;
-        for part in &mut parts {
-            cumulative_weight += part.share;
+        for part in &mut components {
+            cumulative_weight += part.weight;
             part.cumulative_weight = cumulative_weight;
         }
-        let constant = match &parts[..] {
+        let constant = match &components[..] {
             [
                 only @ Component {
                     primitive: Primitive::Constant(_),
                     ..
                 },
-            ] => Some(only.at(0.5)),
+            ] => Some(only.sample_at(0.5)),
             _ => None,
         };
         Self {
-            parts: parts.into(),
+            components: components.into(),
             constant,
         }
     }
@@ -84,25 +84,29 @@ impl Sampler {
             return 1.0;
         }
         let weighted_cdf = |part: &Component| {
-            part.share * part.primitive.cdf(span.0 as f64 - part.offset.0 as f64)
+            part.weight * part.primitive.cdf(span.0 as f64 - part.offset.0 as f64)
         };
-        self.parts.iter().map(weighted_cdf).sum::<f64>().min(1.0)
+        self.components
+            .iter()
+            .map(weighted_cdf)
+            .sum::<f64>()
+            .min(1.0)
     }
 
     /// Mean in seconds; `None` if it is infinite.
     #[doc(hidden)]
     pub fn mean(&self) -> Option<f64> {
         let mut total = 0.0;
-        for part in &self.parts {
-            total += part.share * (part.offset.0 as f64 + part.primitive.mean()?);
+        for part in &self.components {
+            total += part.weight * (part.offset.0 as f64 + part.primitive.mean()?);
         }
         Some(total / SECOND as f64)
     }
 
     /// The `p`-quantile.
     pub(super) fn quantile(&self, p: f64) -> Span {
-        match &*self.parts {
-            [only] => only.at(p),
+        match &*self.components {
+            [only] => only.sample_at(p),
             _ => self.bisect_quantile(p),
         }
     }
@@ -125,8 +129,8 @@ impl Sampler {
 impl Component {
     /// The component's sample for the uniform random number `u`.
     #[inline]
-    fn at(&self, u: f64) -> Span {
-        (self.offset + Span::nearest(self.primitive.at(u))).min(MAX_DURATION)
+    fn sample_at(&self, u: f64) -> Span {
+        (self.offset + Span::nearest(self.primitive.quantile(u))).min(MAX_DURATION)
     }
 }
 
@@ -171,7 +175,7 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
         }
     };
     parts.push(Component {
-        share,
+        weight: share,
         cumulative_weight: 0.0,
         offset,
         primitive,

@@ -13,7 +13,7 @@ const MAX_DEPTH: u32 = 4;
 const DURATION_SYNTAX: &str = "a time such as 250ms, 1.5s or 2min";
 
 /// The name of each distribution function, with an example of its syntax.
-pub(super) const FORMS: [(&str, &str); 7] = [
+pub(super) const FUNCTION_EXAMPLES: [(&str, &str); 7] = [
     ("uniform", "uniform(5ms, 10ms)"),
     ("exp", "exp(5ms)"),
     ("normal", "normal(10ms, 2ms)"),
@@ -32,14 +32,14 @@ impl FromStr for Distribution {
     ///
     /// Returns a message that says what was expected and what was found.
     fn from_str(text: &str) -> Result<Self, String> {
-        let distribution = read(text, 0)?;
+        let distribution = parse_distribution(text, 0)?;
         distribution.check()?;
         Ok(distribution)
     }
 }
 
 /// Parses a duration, a function, or a duration plus a function.
-fn read(text: &str, depth: u32) -> Result<Distribution, String> {
+fn parse_distribution(text: &str, depth: u32) -> Result<Distribution, String> {
     let text = text.trim();
     if !text.starts_with(|character: char| character.is_ascii_digit()) {
         return parse_function(text, depth);
@@ -54,7 +54,7 @@ fn read(text: &str, depth: u32) -> Result<Distribution, String> {
     })
 }
 
-/// Parses a function name with arguments, as in [`FORMS`].
+/// Parses a function name with arguments, as in [`FUNCTION_EXAMPLES`].
 fn parse_function(text: &str, depth: u32) -> Result<Distribution, String> {
     let call = text.strip_suffix(')').and_then(|call| call.split_once('('));
     let (name, argument_text) = call.ok_or_else(|| parse_error(text, &expected_syntax(text)))?;
@@ -81,7 +81,9 @@ fn parse_function(text: &str, depth: u32) -> Result<Distribution, String> {
         },
         ("mix", parts) => {
             let child_depth = next_depth(depth)?;
-            Distribution::Mixture(parse_pairs(parts, |part| read(part, child_depth))?)
+            Distribution::Mixture(parse_pairs(parts, |part| {
+                parse_distribution(part, child_depth)
+            })?)
         }
         ("quantiles", points) => Distribution::Quantiles(parse_pairs(points, parse_duration)?),
         _ => return Err(parse_error(text, &expected_syntax(text))),
@@ -94,11 +96,14 @@ fn expected_syntax(text: &str) -> String {
         text.strip_prefix(name)
             .is_some_and(|rest| rest.trim_start().starts_with('('))
     };
-    match FORMS.iter().find(|(name, _)| starts_with_call(name)) {
+    match FUNCTION_EXAMPLES
+        .iter()
+        .find(|(name, _)| starts_with_call(name))
+    {
         Some((_, form)) => (*form).to_owned(),
         None => format!(
             "a time such as 250ms, {}, or 75ms + exp(5ms)",
-            FORMS.map(|(_, form)| form).join(", ")
+            FUNCTION_EXAMPLES.map(|(_, form)| form).join(", ")
         ),
     }
 }
@@ -119,13 +124,13 @@ fn parse_pairs<T>(
     pairs: &[&str],
     parse_value: impl Fn(&str) -> Result<T, String>,
 ) -> Result<Vec<(f64, T)>, String> {
-    let pair = |pair: &&str| {
+    let parse_pair = |pair: &&str| {
         let (percentage, value) = pair
             .split_once(':')
             .ok_or_else(|| parse_error(pair, "a percentage and a value, such as 95%: 5ms"))?;
         Ok((parse_percentage(percentage)?, parse_value(value)?))
     };
-    pairs.iter().map(pair).collect()
+    pairs.iter().map(parse_pair).collect()
 }
 
 fn parse_duration(text: &str) -> Result<Span, String> {

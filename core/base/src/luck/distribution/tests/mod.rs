@@ -7,7 +7,7 @@ use super::*;
 use crate::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
 
 /// One distribution of each kind, as canonical text.
-const KINDS: [&str; 11] = [
+const EXAMPLE_DISTRIBUTIONS: [&str; 11] = [
     "250ms",
     "uniform(5ms, 10ms)",
     "exp(5ms)",
@@ -21,7 +21,7 @@ const KINDS: [&str; 11] = [
     "mix(50%: 1ms + mix(20%: 2ms, 80%: exp(1ms)), 49.5%: uniform(1ms, 3ms), 0.5%: pareto(1ms, 3))",
 ];
 
-fn read(text: &str) -> Distribution {
+fn parse_distribution(text: &str) -> Distribution {
     text.parse()
         .unwrap_or_else(|error| panic!("{text}: {error}"))
 }

@@ -7,15 +7,18 @@ const SAMPLE_COUNT: u64 = 200_000;
 /// The mean of samples is within five standard deviations of the computed mean.
 #[test]
 fn sample_means_match_the_computed_mean() {
-    for text in KINDS.into_iter().filter(|text| !text.contains("1.5")) {
-        let sampler = read(text).sampler();
+    for text in EXAMPLE_DISTRIBUTIONS
+        .into_iter()
+        .filter(|text| !text.contains("1.5"))
+    {
+        let sampler = parse_distribution(text).sampler();
         let samples: Vec<f64> = (0..SAMPLE_COUNT)
             .map(|n| sampler.sample(draw(n)).as_secs())
             .collect();
         let count = SAMPLE_COUNT as f64;
         let mean = samples.iter().sum::<f64>() / count;
         let variance = samples.iter().map(|x| (x - mean) * (x - mean)).sum::<f64>() / count;
-        let expected = read(text).mean().unwrap();
+        let expected = parse_distribution(text).mean().unwrap();
         assert!(
             (mean - expected).abs() <= 5.0 * (variance / count).sqrt() + 1e-9,
             "{text}: {mean}"
@@ -38,18 +41,24 @@ fn means_match_closed_forms() {
         // The mean of a normal clamped at zero, with mean near zero and deviation s, is s / sqrt(2 pi).
         ("normal(1ns, 1s)", 0.398_942_280_901_432_7),
     ] {
-        let mean = read(text).mean().unwrap();
+        let mean = parse_distribution(text).mean().unwrap();
         assert!((mean - expected).abs() < 1e-9, "{text}: {mean}");
     }
-    assert_eq!(read("pareto(50ms, 1)").mean(), None);
-    assert_eq!(read("mix(99%: 1ms, 1%: pareto(50ms, 0.9))").mean(), None);
+    assert_eq!(parse_distribution("pareto(50ms, 1)").mean(), None);
+    assert_eq!(
+        parse_distribution("mix(99%: 1ms, 1%: pareto(50ms, 0.9))").mean(),
+        None
+    );
 }
 
 /// The fraction of samples below the p-quantile is p, within five standard deviations.
 #[test]
 fn sample_percentiles_match_the_computed_percentiles() {
-    for text in KINDS.into_iter().filter(|text| *text != "250ms") {
-        let distribution = read(text);
+    for text in EXAMPLE_DISTRIBUTIONS
+        .into_iter()
+        .filter(|text| *text != "250ms")
+    {
+        let distribution = parse_distribution(text);
         let sampler = distribution.sampler();
         let samples: Vec<Span> = (0..SAMPLE_COUNT).map(|n| sampler.sample(draw(n))).collect();
         for p in [0.01, 0.1, 0.5, 0.9, 0.99, 0.999] {
@@ -87,7 +96,7 @@ fn percentiles_match_closed_forms() {
         ("mix(50%: 1ms, 50%: 9ms)", 0.5, 1_000_000),
         ("mix(50%: 1ms, 50%: 9ms)", 0.51, 9_000_000),
     ] {
-        let actual = read(text).quantile(p).0;
+        let actual = parse_distribution(text).quantile(p).0;
         assert!(actual.abs_diff(nanos) <= 1, "{text} at {p}: {actual}");
     }
 }
@@ -95,8 +104,8 @@ fn percentiles_match_closed_forms() {
 /// The p-quantile is the first nanosecond at which the CDF reaches p, up to rounding.
 #[test]
 fn cdf_and_quantile_are_inverse() {
-    for text in KINDS {
-        let distribution = read(text);
+    for text in EXAMPLE_DISTRIBUTIONS {
+        let distribution = parse_distribution(text);
         for percent in 1..100 {
             let p = f64::from(percent) / 100.0;
             let Span(nanos) = distribution.quantile(p);
@@ -116,8 +125,8 @@ fn cdf_and_quantile_are_inverse() {
 
 #[test]
 fn samples_are_monotonic_in_the_uniform_draw() {
-    for text in KINDS {
-        let distribution = read(text);
+    for text in EXAMPLE_DISTRIBUTIONS {
+        let distribution = parse_distribution(text);
         let quantiles: Vec<Span> = (0..=2000)
             .map(|step| distribution.quantile(f64::from(step) / 2000.0))
             .collect();
@@ -127,9 +136,15 @@ fn samples_are_monotonic_in_the_uniform_draw() {
 
 #[test]
 fn samples_are_capped_at_one_hour() {
-    assert_eq!(read("pareto(1s, 0.1)").quantile(1.0), Span(3600 * SECOND));
-    assert_eq!(read("1h + exp(1h)").quantile(0.5), Span(3600 * SECOND));
-    assert_eq!(read("exp(5ms)").quantile(0.0), Span::ZERO);
+    assert_eq!(
+        parse_distribution("pareto(1s, 0.1)").quantile(1.0),
+        Span(3600 * SECOND)
+    );
+    assert_eq!(
+        parse_distribution("1h + exp(1h)").quantile(0.5),
+        Span(3600 * SECOND)
+    );
+    assert_eq!(parse_distribution("exp(5ms)").quantile(0.0), Span::ZERO);
 }
 
 /// A distribution that was constructed without validation must not panic, which would crash the web app.
@@ -164,7 +179,7 @@ fn unchecked_parameters_give_samples_without_panic() {
 #[test]
 fn samples_match_golden_values() {
     for (text, expected) in GOLDEN_SAMPLES {
-        let sampler = read(text).sampler();
+        let sampler = parse_distribution(text).sampler();
         let samples: [u64; 10] = std::array::from_fn(|n| sampler.sample(draw(n as u64)).0);
         assert_eq!(samples, expected, "{text}");
     }

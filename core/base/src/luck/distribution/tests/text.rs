@@ -1,19 +1,23 @@
 //! Tests the text form of distributions: round trips, errors and limits.
 
-use super::super::text::FORMS;
+use super::super::text::FUNCTION_EXAMPLES;
 use super::*;
 
 #[test]
 fn canonical_text_round_trips() {
-    for text in KINDS {
-        assert_eq!(read(text).to_string(), text);
+    for text in EXAMPLE_DISTRIBUTIONS {
+        assert_eq!(parse_distribution(text).to_string(), text);
     }
     for weight in [0.07, 0.29, 0.57, 1e-9, 0.123_456_789_012_345_67, 1.0 / 3.0] {
         let mixture = Distribution::Mixture(vec![
             (weight, Distribution::Constant(Span(1))),
             (1.0 - weight, Distribution::Constant(Span(2))),
         ]);
-        assert_eq!(read(&mixture.to_string()), mixture, "{mixture}");
+        assert_eq!(
+            parse_distribution(&mixture.to_string()),
+            mixture,
+            "{mixture}"
+        );
     }
 }
 
@@ -29,7 +33,7 @@ fn parsing_ignores_whitespace() {
         ("mix(7 %:exp(5ms),93%:1ms)", "mix(7%: exp(5ms), 93%: 1ms)"),
         ("mix(050.0%: 1ms, 50%: 2ms)", "mix(50%: 1ms, 50%: 2ms)"),
     ] {
-        assert_eq!(read(input).to_string(), canonical);
+        assert_eq!(parse_distribution(input).to_string(), canonical);
     }
 }
 
@@ -95,8 +99,8 @@ fn size_and_depth_are_limited() {
         )
     };
     assert_eq!(
-        read(&nested_mixture(4)).quantile(0.5),
-        read("exp(1ms)").quantile(0.5)
+        parse_distribution(&nested_mixture(4)).quantile(0.5),
+        parse_distribution("exp(1ms)").quantile(0.5)
     );
     assert!(
         nested_mixture(5)
@@ -116,7 +120,7 @@ fn size_and_depth_are_limited() {
             vec![format!("{}%: 1ms", 100.0 / parts as f64); parts].join(", ")
         )
     };
-    assert_eq!(read(&wide_mixture(32)).parts(), 32);
+    assert_eq!(parse_distribution(&wide_mixture(32)).component_count(), 32);
     assert!(
         wide_mixture(33)
             .parse::<Distribution>()
@@ -132,7 +136,7 @@ fn size_and_depth_are_limited() {
 /// The input is corrupted by deleting or duplicating parts of it.
 #[test]
 fn corrupted_text_never_panics_the_parser() {
-    for text in KINDS {
+    for text in EXAMPLE_DISTRIBUTIONS {
         for (index, character) in text.char_indices() {
             let (before, after) = (&text[..index], &text[index + character.len_utf8()..]);
             for corrupted_text in [
@@ -142,7 +146,7 @@ fn corrupted_text_never_panics_the_parser() {
             ] {
                 if let Ok(distribution) = corrupted_text.parse::<Distribution>() {
                     assert_eq!(
-                        read(&distribution.to_string()),
+                        parse_distribution(&distribution.to_string()),
                         distribution,
                         "{corrupted_text}"
                     );
@@ -155,7 +159,7 @@ fn corrupted_text_never_panics_the_parser() {
 /// Error messages show an example of every form, so each example must parse.
 #[test]
 fn the_examples_in_error_messages_parse() {
-    for (_, form) in FORMS {
-        read(form);
+    for (_, form) in FUNCTION_EXAMPLES {
+        parse_distribution(form);
     }
 }
